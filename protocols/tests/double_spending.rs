@@ -4,27 +4,33 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::protocol::{Cluster, Protocol};
-use sim_core::world::World;
-use sim_core::{Duration, MachineId, NodeId, Setup, Simulation, Time};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Duration, MachineId, NodeId, Simulation, SimulationSetup, Time};
 use sim_protocols::nakamoto::laws::{self, AttackModel};
-use sim_protocols::nakamoto::{Block, Coin, Config, MiningStrategy, Nakamoto, Payment, Request};
+use sim_protocols::nakamoto::{
+    Block, CoinId, Config, MiningStrategy, NakamotoNode, Payment, Request,
+};
 
 const ATTACKER: NodeId = NodeId(0);
 const MERCHANT: NodeId = NodeId(1);
 
-type Run = Simulation<Nakamoto, SingleReplyClient<Nakamoto>>;
+type Run = Simulation<NakamotoNode, SingleReplyClient<NakamotoNode>>;
 
 /// Sets up two nodes with zero latency. The first is an attacker with `percent` percent of the hash power.
 fn run(seed: u64, percent: u32, config: &Config) -> Run {
-    let of = |percent| Config { hash_power: Chance::from_percent(percent), ..config.clone() };
+    let of = |percent| Config { hash_power: Probability::from_percent(percent), ..config.clone() };
     let honest = Config { strategy: MiningStrategy::Honest, ..of(100 - percent) };
     let end = Time::ZERO + Duration::from_secs(5_000 * 3_600);
-    let mut setup = Setup::new(seed, World::calm(2, end), Cluster::new(vec![of(percent), honest]));
+    let mut setup = SimulationSetup::new(
+        seed,
+        EnvironmentSettings::calm(2, end),
+        Cluster::new(vec![of(percent), honest]),
+    );
     if config.strategy == MiningStrategy::DoubleSpend {
-        let task = Request(Payment { coin: Coin(7), to: MERCHANT });
+        let task = Request(Payment { coin: CoinId(7), to: MERCHANT });
         setup.script = vec![ScriptedTask { at: Time::ZERO, through: ATTACKER, task, expect: None }];
     }
     Simulation::new(setup)

@@ -6,8 +6,10 @@ use std::ops::ControlFlow;
 
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::ScriptedTask;
-use sim_core::explore::{Alone, Budget, Ending, Exploration, Found, Limits, Model};
-use sim_core::subject::{Check, ConfigOf, Subject};
+use sim_core::explore::{
+    Alone, Ending, Exploration, ExplorationModel, Found, SearchLimits, StateSpaceBounds,
+};
+use sim_core::subject::{CheckerFactory, ConfigOf, Subject};
 use sim_core::{Cluster, NodeId, Time};
 use sim_protocols::paxos::{self, PaxosSubject};
 use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
@@ -16,10 +18,10 @@ use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
 fn search<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
-    budget: &Budget,
+    budget: &StateSpaceBounds,
     alike: fn(&Cluster<ConfigOf<S>>, NodeId, NodeId) -> bool,
 ) -> Found {
-    let mut model = Model::new(cluster.clone());
+    let mut model = ExplorationModel::new(cluster.clone());
     model.alike = alike;
     model.budget = budget.clone();
     let named = |name: &str| Some(NodeId(u32::from(name.as_bytes()[0] - b'A')));
@@ -30,14 +32,14 @@ fn search<S: Subject>(
     // Check the same invariants as a scenario with `always: all`, which excludes those in `EARLY_WARNINGS`.
     for property in S::PROPERTIES.iter().filter(|property| !EARLY_WARNINGS.contains(&property.name))
     {
-        if let Check::Invariant(make) = &property.check {
+        if let CheckerFactory::Invariant(make) = &property.check {
             model.invariants.push((property.name, make(cluster)));
         }
     }
     let begin: fn(_) -> Exploration = S::EXPLORE.expect("the protocol supports exploration");
     let keep_searching = |_: &_| ControlFlow::Continue(());
     begin(model)
-        .run(&Limits::default(), &Alone, keep_searching)
+        .run(&SearchLimits::default(), &Alone, keep_searching)
         .expect("the protocol supports exploration")
 }
 
@@ -54,7 +56,7 @@ fn verdict(found: &Found) -> (Option<&'static str>, u32) {
 fn assert_symmetry_is_sound<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
-    budget: &Budget,
+    budget: &StateSpaceBounds,
     namings: usize,
 ) {
     let with = search::<S>(cluster, script, budget, S::alike);
@@ -87,22 +89,22 @@ fn acceptors_are_alike_and_proposers_are_not() {
     assert_symmetry_is_sound::<PaxosSubject>(
         &paxos_cluster(2, None),
         &requests,
-        &Budget::default(),
+        &StateSpaceBounds::default(),
         2,
     );
-    let crash = Budget { crashes: 1, ..Budget::default() };
+    let crash = StateSpaceBounds { crashes: 1, ..StateSpaceBounds::default() };
     assert_symmetry_is_sound::<PaxosSubject>(&paxos_cluster(2, None), &requests, &crash, 2);
     let requests = [(3, "propose 1"), (4, "propose 2")];
     let flawed = paxos_cluster(3, Some(paxos::Flaw::IgnoresAccepted));
-    assert_symmetry_is_sound::<PaxosSubject>(&flawed, &requests, &Budget::default(), 6);
+    assert_symmetry_is_sound::<PaxosSubject>(&flawed, &requests, &StateSpaceBounds::default(), 6);
 }
 
 #[test]
 fn participants_are_alike_unless_the_script_names_one() {
     let timers = ["Votes", "Doubt", "Acknowledgements"].map(|name| (name.to_owned(), 1));
-    let budget = Budget { crashes: 1, copies: 0, timers: timers.to_vec() };
+    let budget = StateSpaceBounds { crashes: 1, copies: 0, timers: timers.to_vec() };
     for flaw in [None, Some(two_phase_commit::Flaw::AbortsWhenBlocked)] {
-        let refuse = sim_core::chance::Chance::from_percent(50);
+        let refuse = sim_core::chance::Probability::from_percent(50);
         let config = two_phase_commit::Config { refuse, flaw, ..Default::default() };
         let cluster = Cluster::new(vec![config; 3]);
         assert_symmetry_is_sound::<TwoPhaseCommitSubject>(

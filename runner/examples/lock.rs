@@ -16,7 +16,7 @@ use serde::Deserialize;
 use sim_core::check::{Invariant, Step};
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
-use sim_core::subject::{self, Flaws, Named, Point, Property, Subject};
+use sim_core::subject::{self, CoveragePoint, Flaws, Named, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol};
 use sim_runner::Catalogue;
 
@@ -175,7 +175,8 @@ impl Subject for LockService {
     const PROMISE: &'static str = "one holder at a time";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const ROLES: &'static [&'static str] = &["node", "holder"];
-    const POINTS: &'static [Point] = &[Point { name: "lent", about: "a node got the lock" }];
+    const POINTS: &'static [CoveragePoint] =
+        &[CoveragePoint { name: "lent", about: "a node got the lock" }];
     const PROPERTIES: &'static [Property<Self>] =
         &[Property::always::<MutualExclusion>("one_holder", "at most one node has the lock")];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -20,7 +20,7 @@ use serde::Deserialize;
 use sim_core::check::{Invariant, Step};
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
-use sim_core::subject::{self, Check, Flaws, Named, Point, Property, Subject};
+use sim_core::subject::{self, CheckerFactory, CoveragePoint, Flaws, Named, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol};
 use sim_runner::Catalogue;
 
@@ -168,12 +168,12 @@ impl Subject for TokenRing {
     const PROMISE: &'static str = "one holder at a time, and every node gets its turn";
     const MESSAGES: &'static [&'static str] = Token::NAMES;
     const ROLES: &'static [&'static str] = &["node", "holder"];
-    const POINTS: &'static [Point] =
-        &[Point { name: "went_round", about: "the token returned to the first node" }];
+    const POINTS: &'static [CoveragePoint] =
+        &[CoveragePoint { name: "went_round", about: "the token returned to the first node" }];
     const PROPERTIES: &'static [Property<Self>] = &[Property {
         name: "one_holder",
         about: "at most one node has the token",
-        check: Check::Invariant(|_| Box::<MutualExclusion>::default()),
+        check: CheckerFactory::Invariant(|_| Box::<MutualExclusion>::default()),
     }];
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }

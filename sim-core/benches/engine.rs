@@ -10,18 +10,18 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::hash::{Fingerprint, content};
 use sim_core::process::{Node as Handle, Process, Program};
 use sim_core::protocol::{Cluster, Never};
-use sim_core::rng::Key;
-use sim_core::world::{LinkSettings, World};
-use sim_core::{Context, Duration, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::rng::RngKey;
+use sim_core::world::{EnvironmentSettings, LinkSettings};
+use sim_core::{Context, Duration, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 const ROUNDS: usize = 7;
 const EVENTS: u64 = 200_000;
-const LATENCY: Delay =
-    Delay::Uniform { from: Duration::from_millis(1), to: Duration::from_millis(10) };
+const LATENCY: DelayDistribution =
+    DelayDistribution::Uniform { from: Duration::from_millis(1), to: Duration::from_millis(10) };
 
 fn main() {
     let words: Vec<String> =
@@ -42,7 +42,7 @@ type Bench = (&'static str, fn() -> f64);
 const BENCHES: &[Bench] = &[
     ("step: a message that is answered", || run(2, Workload::Echo(1), latency(LATENCY))),
     ("step: a message to oneself without delay", || {
-        run(1, Workload::Echo(1), latency(Delay::NONE))
+        run(1, Workload::Echo(1), latency(DelayDistribution::NONE))
     }),
     ("queue: 10 messages pending", || run(2, Workload::Echo(10), latency(LATENCY))),
     ("queue: 1,000 messages pending", || run(2, Workload::Echo(1_000), latency(LATENCY))),
@@ -53,12 +53,12 @@ const BENCHES: &[Bench] = &[
     ("async: and a timeout set again at each message", || {
         run_as::<Process<EchoProgram>>(2, true, latency(LATENCY))
     }),
-    ("timers: fires and is set again", || run(2, Workload::Tick, latency(Delay::NONE))),
+    ("timers: fires and is set again", || run(2, Workload::Tick, latency(DelayDistribution::NONE))),
     ("timers: set again at each message", || run(2, Workload::ResetTimer, latency(LATENCY))),
     ("choices: three for each message", || run(2, Workload::Choose, latency(LATENCY))),
     ("network: a fixed latency", || run(2, Workload::Echo(1), latency(MS))),
     ("network: an exponential latency", || {
-        run(2, Workload::Echo(1), latency(Delay::exponential(Duration::from_millis(5))))
+        run(2, Workload::Echo(1), latency(DelayDistribution::exponential(Duration::from_millis(5))))
     }),
     ("network: may lose, copy and reorder", || run(10, Workload::Broadcast, unreliable_link())),
     ("draw: a key and a number below 1,000", draws),
@@ -66,7 +66,7 @@ const BENCHES: &[Bench] = &[
     ("content: 32 bytes", contents),
 ];
 
-const MS: Delay = Delay::Fixed(Duration::from_millis(1));
+const MS: DelayDistribution = DelayDistribution::Fixed(Duration::from_millis(1));
 
 /// The behaviour of a node.
 #[derive(Clone, Copy, Debug)]
@@ -159,12 +159,12 @@ impl Program for EchoProgram {
     }
 }
 
-fn latency(latency: Delay) -> LinkSettings {
+fn latency(latency: DelayDistribution) -> LinkSettings {
     LinkSettings { latency, ..LinkSettings::default() }
 }
 
 fn unreliable_link() -> LinkSettings {
-    let chance = Chance::from_percent(1);
+    let chance = Probability::from_percent(1);
     LinkSettings { latency: LATENCY, loss: chance, duplicate: chance, reorder: chance }
 }
 
@@ -174,11 +174,11 @@ fn run(nodes: u32, workload: Workload, link: LinkSettings) -> f64 {
 }
 
 fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64 {
-    let mut world = World::calm(nodes, Time::MAX);
+    let mut world = EnvironmentSettings::calm(nodes, Time::MAX);
     world.network.link = link;
     world.limits.events_at_one_instant = u32::MAX;
     let cluster = Cluster::new(vec![config; nodes as usize]);
-    let mut simulation = Simulation::<P>::new(Setup::new(1, world, cluster));
+    let mut simulation = Simulation::<P>::new(SimulationSetup::new(1, world, cluster));
     let mut events = |count: u64| (0..count).filter(|_| simulation.next_event()).count();
     // Warm up the buffers and let the queue reach its steady-state size.
     events(EVENTS);
@@ -187,7 +187,7 @@ fn run_as<P: Protocol>(nodes: u32, config: P::Config, link: LinkSettings) -> f64
 }
 
 fn draws() -> f64 {
-    each(|number| Key::new(7).about(number).draw().below(1_000))
+    each(|number| RngKey::new(7).about(number).draw().below(1_000))
 }
 
 fn fingerprints() -> f64 {

@@ -41,10 +41,10 @@ pub use Unhashed as Shortcut;
 /// use sim_core::check::Step;
 /// use sim_core::context::Effect;
 /// use sim_core::{Cluster, Duration, NodeId, Protocol, MachineId, Time};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// // An invariant can be unit tested with a manually built step.
-/// let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
+/// let node = MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
 /// let effects = [Effect::Write { record: 7 }, Effect::Flush];
 /// let (time, seat) = (Time::ZERO, MachineId(0));
 /// let step =
@@ -77,8 +77,8 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// ```
     /// # use sim_core::check::Step;
     /// # use sim_core::context::Effect;
-    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
-    /// let write = |record| Effect::<Highest>::Write { record };
+    /// # use sim_core::{NodeId, MachineId, Time, example::MaxGossipNode};
+    /// let write = |record| Effect::<MaxGossipNode>::Write { record };
     /// let effects = [write(1), Effect::Flush, write(2)];
     /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let cut = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
@@ -101,8 +101,8 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// ```
     /// # use sim_core::check::Step;
     /// # use sim_core::context::{Destination, Effect};
-    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
-    /// let effects = [Effect::<Highest>::Send { to: Destination::Others, message: 7 }, Effect::Flush];
+    /// # use sim_core::{NodeId, MachineId, Time, example::MaxGossipNode};
+    /// let effects = [Effect::<MaxGossipNode>::Send { to: Destination::Others, message: 7 }, Effect::Flush];
     /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let step = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
     /// assert!(step.messages().eq(&[7]));
@@ -120,9 +120,9 @@ impl<'a, P: Protocol> Step<'a, P> {
     /// # use sim_core::check::Step;
     /// # use sim_core::context::Effect;
     /// # use sim_core::id::{ClientId, RequestId};
-    /// # use sim_core::{NodeId, MachineId, Time, example::Highest};
+    /// # use sim_core::{NodeId, MachineId, Time, example::MaxGossipNode};
     /// let request = RequestId { client: ClientId(0), number: 1 };
-    /// let effects = [Effect::<Highest>::Reply { request, reply: 7 }];
+    /// let effects = [Effect::<MaxGossipNode>::Reply { request, reply: 7 }];
     /// let (time, seat, node) = (Time::ZERO, MachineId(0), NodeId(0));
     /// let step = Step { time, seat, node, incarnation: 0, state: None, effects: &effects };
     /// assert!(step.replies().eq([(request, &7)]));
@@ -151,20 +151,20 @@ impl<P: Protocol> fmt::Debug for Step<'_, P> {
 /// ```
 /// use sim_core::Simulation;
 /// use sim_core::check::{Invariant, Step, UpcomingStep};
-/// # use sim_core::example::{Highest, asking};
+/// # use sim_core::example::{MaxGossipNode, asking};
 ///
 /// /// Checks that no step raises a node's number by more than 5, by saving the number before each step.
 /// #[derive(Default)]
 /// struct SmallSteps(std::collections::BTreeMap<sim_core::NodeId, u64>);
 ///
-/// impl Invariant<Highest> for SmallSteps {
+/// impl Invariant<MaxGossipNode> for SmallSteps {
 ///     fn observes_inputs(&self) -> bool {
 ///         true
 ///     }
-///     fn before_step(&mut self, step: &UpcomingStep<'_, Highest>) {
+///     fn before_step(&mut self, step: &UpcomingStep<'_, MaxGossipNode>) {
 ///         self.0.insert(step.node, step.state.seen);
 ///     }
-///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
+///     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) -> Result<(), String> {
 ///         match (self.0.get(&step.node), step.state) {
 ///             (Some(before), Some(after)) if after.seen > before + 5 => {
 ///                 Err(format!("a number jumped to {}", after.seen))
@@ -208,13 +208,13 @@ impl<P: Protocol> fmt::Debug for UpcomingStep<'_, P> {
 /// ```
 /// use sim_core::Simulation;
 /// use sim_core::check::{Invariant, Step};
-/// # use sim_core::example::{Highest, asking};
+/// # use sim_core::example::{MaxGossipNode, asking};
 ///
 /// /// Requires that no node's number exceeds a limit.
 /// struct UpperBound(u64);
 ///
-/// impl Invariant<Highest> for UpperBound {
-///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
+/// impl Invariant<MaxGossipNode> for UpperBound {
+///     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) -> Result<(), String> {
 ///         match step.state {
 ///             Some(state) if state.seen > self.0 => {
 ///                 Err(format!("{} got to {}", step.node, state.seen))
@@ -247,16 +247,16 @@ pub trait Invariant<P: Protocol> {
     ///
     /// use sim_core::check::{Invariant, Step};
     /// use sim_core::{NodeId, RequestId, Simulation, Time};
-    /// # use sim_core::example::{Highest, asking};
+    /// # use sim_core::example::{MaxGossipNode, asking};
     ///
     /// /// A reply is never less than the number in its request.
     /// struct ReplyLowerBound(BTreeMap<RequestId, u64>);
     ///
-    /// impl Invariant<Highest> for ReplyLowerBound {
+    /// impl Invariant<MaxGossipNode> for ReplyLowerBound {
     ///     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, number: &u64) {
     ///         self.0.insert(id, *number);
     ///     }
-    ///     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
+    ///     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) -> Result<(), String> {
     ///         match step.replies().find(|(id, reply)| **reply < self.0[id]) {
     ///             Some((id, reply)) => Err(format!("{id} returned {reply}")),
     ///             None => Ok(()),
@@ -300,20 +300,20 @@ pub trait Invariant<P: Protocol> {
 ///
 /// ```
 /// use sim_core::check::{Invariant, ExplorableInvariant, Step};
-/// # use sim_core::{NodeId, MachineId, Time, example::Highest};
+/// # use sim_core::{NodeId, MachineId, Time, example::MaxGossipNode};
 ///
 /// /// Counts steps, and is never violated.
 /// #[derive(Clone, Hash)]
 /// struct StepCounter(u64);
 ///
-/// impl Invariant<Highest> for StepCounter {
-///     fn observe(&mut self, _: &Step<'_, Highest>) -> Result<(), String> {
+/// impl Invariant<MaxGossipNode> for StepCounter {
+///     fn observe(&mut self, _: &Step<'_, MaxGossipNode>) -> Result<(), String> {
 ///         self.0 += 1;
 ///         Ok(())
 ///     }
 /// }
 ///
-/// let before: Box<dyn ExplorableInvariant<Highest>> = Box::new(StepCounter(0));
+/// let before: Box<dyn ExplorableInvariant<MaxGossipNode>> = Box::new(StepCounter(0));
 /// let mut after = before.copy();
 /// # let (time, seat, node, incarnation, state) = (Time::ZERO, MachineId(0), NodeId(0), 0, None);
 /// # let step = Step { time, seat, node, incarnation, state, effects: &[] };
@@ -392,7 +392,7 @@ impl<T> DerefMut for Unhashed<T> {
 /// use sim_core::check::{LivenessChecker, Step};
 /// use sim_core::id::NodeSet;
 /// use sim_core::{Duration, Simulation, Time};
-/// # use sim_core::example::{Highest, asking};
+/// # use sim_core::example::{MaxGossipNode, asking};
 ///
 /// /// Met once all three nodes have received `number`.
 /// struct Convergence {
@@ -401,8 +401,8 @@ impl<T> DerefMut for Unhashed<T> {
 ///     since: Option<Time>,
 /// }
 ///
-/// impl LivenessChecker<Highest> for Convergence {
-///     fn observe(&mut self, step: &Step<'_, Highest>) {
+/// impl LivenessChecker<MaxGossipNode> for Convergence {
+///     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) {
 ///         if step.state.is_some_and(|node| node.seen >= self.number) {
 ///             self.there.insert(step.node);
 ///         }
@@ -457,14 +457,14 @@ pub trait LivenessChecker<P: Protocol> {
     /// use sim_core::check::{LivenessChecker, Step};
     /// use sim_core::fault::{Fault, FaultKind};
     /// use sim_core::{Duration, NodeId, MachineId, Simulation, Time};
-    /// # use sim_core::example::{Highest, asking};
+    /// # use sim_core::example::{MaxGossipNode, asking};
     ///
     /// /// The condition holds while node n0 has a number in memory, so it stops holding if n0 crashes.
     /// #[derive(Default)]
     /// struct Retention(Option<Time>);
     ///
-    /// impl LivenessChecker<Highest> for Retention {
-    ///     fn observe(&mut self, step: &Step<'_, Highest>) {
+    /// impl LivenessChecker<MaxGossipNode> for Retention {
+    ///     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) {
     ///         if step.node == NodeId(0) && step.state.is_some_and(|node| node.seen > 0) {
     ///             self.0.get_or_insert(step.time);
     ///         }

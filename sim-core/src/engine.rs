@@ -7,9 +7,9 @@
 //! - An [`Engine`] lists the names that a scenario can use ([`ProtocolMetadata`]).
 //! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
 //!   refers to them by [ID](ConfigId).
-//! - A [`Simulator`] runs a [`Plan`], and can be reused for further runs. Unless tracing is enabled, it makes only a
+//! - A [`Simulator`] runs a [`RunPlan`], and can be reused for further runs. Unless tracing is enabled, it makes only a
 //!   few virtual calls per run, regardless of the number of events.
-//! - A [`Tracer`] checks the event logs of another implementation of the protocol.
+//! - A [`TraceCodec`] checks the event logs of another implementation of the protocol.
 
 mod drawn;
 mod facts;
@@ -19,17 +19,17 @@ mod tracer;
 mod value_store;
 
 pub use self::facts::{
-    Facts, PropertyFacts, PropertyKind, PropertyMetadata, ProtocolMetadata, QuantityFacts,
-    QuantityMetadata, Unit,
+    Facts, MetricMetadata, MetricUnit, PropertyFacts, PropertyKind, PropertyMetadata,
+    ProtocolMetadata, QuantityFacts, Unit,
 };
 pub use self::plan::{
-    ConfigId, Load, OnTask, Plan, RequiredProperty, ResultId, ScriptLineCallback, TaskCallback,
-    TaskId, TaskSource,
+    ConfigId, Load, OnTask, Plan, RequiredProperty, ResultId, RunPlan, ScriptLineCallback,
+    TaskCallback, TaskId, TaskSource,
 };
-pub use self::simulator::{Operation, QuantityValue, Simulator};
-pub use self::tracer::{TracedNodes, tracer};
-pub use self::value_store::{ValueStore, ValueStoreOf};
-pub use crate::observe::tracer::Tracer;
+pub use self::simulator::{MetricValue, Operation, OperationView, Simulator};
+pub use self::tracer::{StateReconstructor, TracedNodes, tracer};
+pub use self::value_store::{TypedValueStore, ValueStore};
+pub use crate::observe::tracer::{TraceCodec, Tracer};
 
 use std::marker::PhantomData;
 
@@ -39,30 +39,30 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 
+/// The former name of [`MetricValue`], kept for backward compatibility.
+#[doc(no_inline)]
+pub use MetricValue as Amount;
 /// The former name of [`PropertyKind`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use PropertyKind as Tense;
-/// The former name of [`QuantityValue`], kept for backward compatibility.
-#[doc(no_inline)]
-pub use QuantityValue as Amount;
 /// The former name of [`RequiredProperty`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use RequiredProperty as Demand;
+/// The former name of [`TypedValueStore`], kept for backward compatibility.
+#[doc(no_inline)]
+pub use TypedValueStore as TermsOf;
 /// The former name of [`ValueStore`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ValueStore as Terms;
-/// The former name of [`ValueStoreOf`], kept for backward compatibility.
-#[doc(no_inline)]
-pub use ValueStoreOf as TermsOf;
 
 /// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
 ///
 /// ```
 /// use sim_core::engine::RunnableSubject;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
 /// const fn runs_from_a_file<S: RunnableSubject>() {}
-/// runs_from_a_file::<HighestNumber>();
+/// runs_from_a_file::<MaxGossipSubject>();
 /// ```
 pub trait RunnableSubject:
     Subject<
@@ -88,9 +88,9 @@ where
 ///
 /// ```
 /// use sim_core::engine::{self, Engine};
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let engines: Vec<Box<dyn Engine>> = vec![engine::of::<HighestNumber>()];
+/// let engines: Vec<Box<dyn Engine>> = vec![engine::of::<MaxGossipSubject>()];
 /// let names: Vec<&str> = engines.iter().map(|engine| engine.facts().name).collect();
 /// assert_eq!(names, ["highest"]);
 /// ```
@@ -105,23 +105,24 @@ pub trait Engine: Send + Sync {
 ///
 /// ```
 /// use sim_core::engine;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// assert_eq!(engine::of::<HighestNumber>().facts().operations, ["offer"]);
+/// assert_eq!(engine::of::<MaxGossipSubject>().facts().operations, ["offer"]);
 /// ```
 #[must_use]
 pub fn of<S: RunnableSubject>() -> Box<dyn Engine> {
-    Box::new(EngineOf::<S>(PhantomData))
+    Box::new(TypedEngine::<S>(PhantomData))
 }
 
-struct EngineOf<S>(PhantomData<fn() -> S>);
+/// The implementation of [`Engine`] for the protocol `S`.
+struct TypedEngine<S>(PhantomData<fn() -> S>);
 
-impl<S: RunnableSubject> Engine for EngineOf<S> {
+impl<S: RunnableSubject> Engine for TypedEngine<S> {
     fn facts(&self) -> ProtocolMetadata {
         ProtocolMetadata::of::<S>()
     }
 
     fn terms(&self) -> Box<dyn ValueStore + Send + Sync> {
-        Box::new(ValueStoreOf::<S>::default())
+        Box::new(TypedValueStore::<S>::default())
     }
 }

@@ -4,21 +4,25 @@ mod highest;
 mod highest_number;
 mod max_register;
 
-pub use self::highest::{Highest, Tell};
-pub use self::highest_number::HighestNumber;
+/// The former name of [`MaxGossipNode`], kept for backward compatibility.
+pub use self::highest::MaxGossipNode as Highest;
+pub use self::highest::{MaxGossipNode, Tell};
+pub use self::highest_number::MaxGossipSubject;
+/// The former name of [`MaxGossipSubject`], kept for backward compatibility.
+pub use self::highest_number::MaxGossipSubject as HighestNumber;
 pub use self::max_register::MaxRegister;
 use crate::client::{ScriptedTask, SingleReplyClient};
-use crate::world::World;
-use crate::{Cluster, Duration, NodeId, Setup, Time};
+use crate::world::EnvironmentSettings;
+use crate::{Cluster, Duration, NodeId, SimulationSetup, Time};
 
 /// Sets up a 100 ms run with three nodes, no faults and a message latency of 1 ms. A client sends each of `numbers` as
 /// a request: the first to `n0` at the start of the run, the second to `n1` 1 ms later, and so on.
 #[must_use]
-pub fn asking(numbers: &[u64]) -> Setup<Highest, SingleReplyClient<Highest>> {
+pub fn asking(numbers: &[u64]) -> SimulationSetup<MaxGossipNode, SingleReplyClient<MaxGossipNode>> {
     let ms = Duration::from_millis;
-    let mut world = World::calm(3, Time::ZERO + ms(100));
+    let mut world = EnvironmentSettings::calm(3, Time::ZERO + ms(100));
     world.network.link.latency = ms(1).into();
-    let mut setup = Setup::new(1, world, Cluster::new(vec![ms(10); 3]));
+    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![ms(10); 3]));
     for (turn, &task) in (0..).zip(numbers) {
         let (at, through) = (Time::ZERO + ms(u64::from(turn)), NodeId(turn % 3));
         setup.script.push(ScriptedTask { at, through, task, expect: None });

@@ -2,7 +2,7 @@
 //!
 //! The search visits every reachable state, using the same handlers as a [`Simulation`](crate::Simulation). Time is not
 //! modelled: messages in flight may arrive in any order or never, and a pending timer may fire at any point. Every
-//! outcome of each random choice is tried. To keep the state space finite, a [`Budget`] limits the number of timer
+//! outcome of each random choice is tried. To keep the state space finite, a [`StateSpaceBounds`] limits the number of timer
 //! firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and never
 //! time out.
 //!
@@ -15,19 +15,19 @@
 //! use std::ops::ControlFlow;
 //!
 //! use sim_core::client::{SingleReplyClient, ScriptedTask};
-//! use sim_core::explore::{SingleThread, Budget, StopReason, Exploration, Limits, Model};
+//! use sim_core::explore::{SingleThreadedPool, StateSpaceBounds, StopReason, Exploration, SearchLimits, ExplorationModel};
 //! use sim_core::{Cluster, Duration, NodeId, Time};
-//! # use sim_core::example::Highest;
+//! # use sim_core::example::MaxGossipNode;
 //!
-//! let mut model = Model::<Highest, SingleReplyClient<Highest>>::new(Cluster::new(vec![Duration::ZERO; 2]));
+//! let mut model = ExplorationModel::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(Cluster::new(vec![Duration::ZERO; 2]));
 //! model.script.push(ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None });
-//! model.budget = Budget { crashes: 1, copies: 0, timers: vec![("Tell".into(), 1)] };
+//! model.budget = StateSpaceBounds { crashes: 1, copies: 0, timers: vec![("Tell".into(), 1)] };
 //! let go_on = |_: &_| ControlFlow::Continue(());
-//! let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+//! let found = Exploration::of(model).run(&SearchLimits::default(), &SingleThreadedPool, go_on).unwrap();
 //! assert!(matches!(found.ending, StopReason::Complete));
 //! ```
 //!
-//! If nodes are [interchangeable](Model::alike), the search visits only one of each group of states that differ only in
+//! If nodes are [interchangeable](ExplorationModel::alike), the search visits only one of each group of states that differ only in
 //! node names. The other states in the group are [still counted](SearchResult::stand_for).
 //!
 //! # Assumptions
@@ -52,10 +52,10 @@ use std::fmt;
 use std::hash::Hash;
 use std::ops::ControlFlow;
 
-pub use self::budget::Budget;
+pub use self::budget::{Budget, StateSpaceBounds};
 pub use self::counterexample::Counterexample;
 use self::search::Search;
-use self::stepper::Stepper;
+use self::stepper::StepExecutor;
 use self::symmetry::renamings;
 use crate::check::ExplorableInvariant;
 use crate::contract::client::{Client, ScriptedTask};
@@ -65,25 +65,25 @@ use crate::values::id::NodeId;
 /// The former name of [`SearchResult`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use SearchResult as Found;
-/// The former name of [`SingleThread`], kept for backward compatibility.
+/// The former name of [`SingleThreadedPool`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use SingleThread as Alone;
+pub use SingleThreadedPool as Alone;
 /// The former name of [`StopReason`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use StopReason as Ending;
-/// The former name of [`Workers`], kept for backward compatibility.
+/// The former name of [`WorkerPool`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use Workers as Crew;
+pub use WorkerPool as Crew;
 
 /// A protocol that can be searched exhaustively. This is implemented automatically for any protocol whose state can be
 /// cloned, compared and hashed.
 ///
 /// ```
 /// use sim_core::explore::Explorable;
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// fn explorable<P: Explorable>() {}
-/// explorable::<Highest>();
+/// explorable::<MaxGossipNode>();
 /// ```
 pub trait Explorable: Protocol + Clone + Eq + Hash {}
 
@@ -92,15 +92,15 @@ impl<P: Protocol + Clone + Eq + Hash> Explorable for P {}
 /// The input of an exhaustive search: a small cluster, its client requests and the invariants to check.
 ///
 /// ```
-/// use sim_core::explore::Model;
+/// use sim_core::explore::ExplorationModel;
 /// use sim_core::{Cluster, Duration, client::NoClient};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let mut model = Model::<Highest, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
+/// let mut model = ExplorationModel::<MaxGossipNode, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
 /// model.budget.timers.push(("Tell".into(), 2));
 /// assert!(model.script.is_empty() && model.invariants.is_empty());
 /// ```
-pub struct Model<P: Protocol, C: Client<P>> {
+pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// The nodes and their configs.
     pub cluster: Cluster<P::Config>,
     /// The client requests. Each client sends its requests in order, one at a time, but requests from different clients
@@ -109,22 +109,31 @@ pub struct Model<P: Protocol, C: Client<P>> {
     /// The invariants, by name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
     /// The bounds of the search.
-    pub budget: Budget,
+    pub budget: StateSpaceBounds,
     /// Decides whether two nodes are interchangeable, for symmetry reduction. See
     /// [`Subject::alike`](crate::subject::Subject::alike).
     pub alike: fn(&Cluster<P::Config>, NodeId, NodeId) -> bool,
 }
 
-impl<P: Protocol, C: Client<P>> Model<P, C> {
+/// The former name of [`ExplorationModel`], kept for backward compatibility.
+pub use self::ExplorationModel as Model;
+
+impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
     /// Creates a model with no requests, an empty budget and no interchangeable nodes.
     #[must_use]
     pub fn new(cluster: Cluster<P::Config>) -> Self {
         let (script, invariants) = (Vec::new(), Vec::new());
-        Self { cluster, script, invariants, budget: Budget::default(), alike: |_, _, _| false }
+        Self {
+            cluster,
+            script,
+            invariants,
+            budget: StateSpaceBounds::default(),
+            alike: |_, _, _| false,
+        }
     }
 }
 
-impl<P: Protocol, C: Client<P>> fmt::Debug for Model<P, C> {
+impl<P: Protocol, C: Client<P>> fmt::Debug for ExplorationModel<P, C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.invariants.iter().map(|(name, _)| *name).collect();
         f.debug_struct("Model")
@@ -141,31 +150,31 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for Model<P, C> {
 /// ```
 /// use std::ops::ControlFlow;
 ///
-/// use sim_core::explore::{SingleThread, Exploration, Limits, Model};
+/// use sim_core::explore::{SingleThreadedPool, Exploration, SearchLimits, ExplorationModel};
 /// use sim_core::{Cluster, Duration, client::NoClient};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let model = Model::<Highest, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
+/// let model = ExplorationModel::<MaxGossipNode, NoClient>::new(Cluster::new(vec![Duration::ZERO; 2]));
 /// let go_on = |_: &_| ControlFlow::Continue(());
-/// let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+/// let found = Exploration::of(model).run(&SearchLimits::default(), &SingleThreadedPool, go_on).unwrap();
 /// // The states differ only in whether 0, 1 or 2 nodes have started, because by default no timer may fire.
 /// assert_eq!((found.states, found.depth), (3, 2));
 /// ```
 pub struct Exploration {
     search: Search,
-    budget: Budget,
+    budget: StateSpaceBounds,
 }
 
 impl Exploration {
     /// Prepares a search of the model's state space.
     #[must_use]
-    pub fn of<P: Explorable, C: Client<P> + Clone + Hash>(model: Model<P, C>) -> Self
+    pub fn of<P: Explorable, C: Client<P> + Clone + Hash>(model: ExplorationModel<P, C>) -> Self
     where
         C::Task: Hash,
     {
         let (budget, names) = (model.budget.clone(), renamings(&model));
         let ways = names.len();
-        Self { search: Search::new(Box::new(Stepper::new(model, names)), ways), budget }
+        Self { search: Search::new(Box::new(StepExecutor::new(model, names)), ways), budget }
     }
 
     /// Makes the search also run `checkers` on the client history. If `checks_script` is set, it also checks that each
@@ -189,9 +198,9 @@ impl Exploration {
     /// alternatives to enumerate.
     pub fn run(
         self,
-        limits: &Limits,
-        workers: &impl Workers,
-        watch: impl FnMut(&Progress) -> ControlFlow<()>,
+        limits: &SearchLimits,
+        workers: &impl WorkerPool,
+        watch: impl FnMut(&SearchProgress) -> ControlFlow<()>,
     ) -> Result<SearchResult, ExplorationError> {
         Ok(self.explore(limits, workers, watch)?.found)
     }
@@ -205,9 +214,9 @@ impl Exploration {
     /// alternatives to enumerate.
     pub fn explore(
         self,
-        limits: &Limits,
-        workers: &impl Workers,
-        watch: impl FnMut(&Progress) -> ControlFlow<()>,
+        limits: &SearchLimits,
+        workers: &impl WorkerPool,
+        watch: impl FnMut(&SearchProgress) -> ControlFlow<()>,
     ) -> Result<SearchReport, ExplorationError> {
         self.search.run(&self.budget, limits, workers, watch)
     }
@@ -241,21 +250,24 @@ impl fmt::Debug for Exploration {
 /// Limits on the depth and memory use of a search. The search stops early if it reaches either limit.
 ///
 /// ```
-/// use sim_core::explore::Limits;
+/// use sim_core::explore::SearchLimits;
 ///
 /// // Search at most twenty steps deep, using up to 1 GiB.
-/// let limits = Limits { depth: 20, memory: 1 << 30 };
-/// assert!(limits.depth < Limits::default().depth);
+/// let limits = SearchLimits { depth: 20, memory: 1 << 30 };
+/// assert!(limits.depth < SearchLimits::default().depth);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Limits {
+pub struct SearchLimits {
     /// The maximum number of steps on a path, including the steps that start the nodes.
     pub depth: u32,
     /// The maximum memory to use for states, in bytes.
     pub memory: u64,
 }
 
-impl Default for Limits {
+/// The former name of [`SearchLimits`], kept for backward compatibility.
+pub use self::SearchLimits as Limits;
+
+impl Default for SearchLimits {
     /// Unlimited depth and 4 GiB of memory.
     fn default() -> Self {
         Self { depth: u32::MAX, memory: 4 << 30 }
@@ -265,14 +277,14 @@ impl Default for Limits {
 /// The progress of a search.
 ///
 /// ```
-/// use sim_core::explore::Progress;
+/// use sim_core::explore::SearchProgress;
 ///
-/// let line = |at: &Progress| format!("{} states, depth {}", at.states, at.depth);
-/// let progress = Progress { states: 70, depth: 4, frontier: 12, memory: 4_096 };
+/// let line = |at: &SearchProgress| format!("{} states, depth {}", at.states, at.depth);
+/// let progress = SearchProgress { states: 70, depth: 4, frontier: 12, memory: 4_096 };
 /// assert_eq!(line(&progress), "70 states, depth 4");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Progress {
+pub struct SearchProgress {
     /// The number of states found.
     pub states: u64,
     /// The depth of the states that are currently being expanded.
@@ -282,6 +294,9 @@ pub struct Progress {
     /// The memory in use, in bytes.
     pub memory: u64,
 }
+
+/// The former name of [`SearchProgress`], kept for backward compatibility.
+pub use self::SearchProgress as Progress;
 
 /// The result of a search.
 ///
@@ -389,12 +404,12 @@ impl std::error::Error for ExplorationError {}
 /// workers.
 ///
 /// ```
-/// use sim_core::explore::Workers;
+/// use sim_core::explore::WorkerPool;
 ///
 /// /// Processes the work items in reverse order.
 /// struct Backwards;
 ///
-/// impl Workers for Backwards {
+/// impl WorkerPool for Backwards {
 ///     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
 ///         let mut done: Vec<R> = work.into_iter().rev().map(run).collect();
 ///         done.reverse();
@@ -404,22 +419,25 @@ impl std::error::Error for ExplorationError {}
 ///
 /// assert_eq!(Backwards.share(vec![1, 2, 3], |number| number * number), [1, 4, 9]);
 /// ```
-pub trait Workers {
+pub trait WorkerPool {
     /// Calls `run` on each item of `work`, and returns the results in the same order as the items.
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R>;
 }
 
+/// The former name of [`WorkerPool`], kept for backward compatibility.
+pub use self::WorkerPool as Workers;
+
 /// Runs all work sequentially on the calling thread.
 ///
 /// ```
-/// use sim_core::explore::{SingleThread, Workers};
+/// use sim_core::explore::{SingleThreadedPool, WorkerPool};
 ///
-/// assert_eq!(SingleThread.share(vec![1, 2, 3], |number| number + 1), [2, 3, 4]);
+/// assert_eq!(SingleThreadedPool.share(vec![1, 2, 3], |number| number + 1), [2, 3, 4]);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct SingleThread;
+pub struct SingleThreadedPool;
 
-impl Workers for SingleThread {
+impl WorkerPool for SingleThreadedPool {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         work.into_iter().map(run).collect()
     }

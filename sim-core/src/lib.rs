@@ -19,18 +19,18 @@
 //! ```
 //! use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
 //! use sim_core::fault::{Fault, FaultKind};
-//! use sim_core::world::World;
-//! use sim_core::{Cluster, Duration, NodeId, MachineId, Setup, Simulation, Time};
-//! # use sim_core::example::Highest;
+//! use sim_core::world::EnvironmentSettings;
+//! use sim_core::{Cluster, Duration, NodeId, MachineId, SimulationSetup, Simulation, Time};
+//! # use sim_core::example::MaxGossipNode;
 //!
 //! let at = |millis| Time::ZERO + Duration::from_millis(millis);
-//! let mut world = World::calm(3, at(100));
+//! let mut world = EnvironmentSettings::calm(3, at(100));
 //! world.network.link.latency = Duration::from_millis(1).into();
 //! let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
 //! world.faults.push(Fault { at: at(2), until: Some(at(50)), kind });
 //!
 //! let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-//! let mut setup = Setup::<Highest, SingleReplyClient<Highest>>::new(1, world, cluster);
+//! let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
 //! let (through, expect) = (NodeId(0), Some(ExpectedOutcome::Value(7)));
 //! setup.script.push(ScriptedTask { at: at(1), through, task: 7, expect });
 //!
@@ -41,7 +41,7 @@
 //! assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
 //! ```
 //!
-//! The examples in this crate use the `Highest` protocol, whose source is shown under [`Protocol`]. Unless an example
+//! The examples in this crate use the `MaxGossipNode` protocol, whose source is shown under [`Protocol`]. Unless an example
 //! builds its own `setup`, it runs three nodes for 100 ms. Every 10 ms, each node broadcasts the highest number it has
 //! seen. Messages take 1 ms to arrive, and a client sends the number 7 to `n0` at the start of the run.
 //!
@@ -132,7 +132,7 @@ pub use values::{chance, hash, id, rng, time, units};
 pub use context::Context;
 pub use id::{MachineId, NodeId, RequestId, Seat};
 pub use protocol::{Cluster, Protocol};
-pub use run::node::Status;
-pub use sim::{Setup, Simulation};
+pub use run::node::{ProcessStatus, Status};
+pub use sim::{Setup, Simulation, SimulationSetup};
 pub use time::{Duration, Time};
 pub use values::fate::{DeliveryOutcome, Fate};

@@ -122,18 +122,20 @@ pub use sim_derive::Roles;
 #[cfg(feature = "derive")]
 pub use sim_derive::Subject;
 
-pub use self::fault_model::{FaultModel, Hazard, PermanentFailures};
-pub use self::highlights::Highlights;
-pub use self::operations::{NodeByName, OperationBounds, Operations, Scope};
-pub use self::quantity::{Gauge, Law, Quantity, RunOf, TheoreticalValue};
-pub use self::review::{ConfigDiagnostic, Finding, Review};
+pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
+pub use self::highlights::StateSummaryWriter;
+pub use self::operations::{NodeByName, OperationBounds, OperationTable, Operations, Scope};
+pub use self::quantity::{
+    Gauge, Law, MeasurementFn, MetricDefinition, Quantity, RunOf, TheoreticalValue,
+};
+pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics, Finding};
 use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::ForgeFn;
-use crate::explore::{Exploration, Model};
+use crate::explore::{Exploration, ExplorationModel};
 #[cfg(feature = "serde")]
-use crate::observe::tracer::Tracer;
+use crate::observe::tracer::TraceCodec;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::NodeId;
 
@@ -152,11 +154,12 @@ pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>
 pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
 /// The type of the results in the client history of `S`.
 pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
-/// The [`Operations`] table for the clients of `S`.
-pub type OperationsOf<S> = Operations<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
+/// The [`OperationTable`] table for the clients of `S`.
+pub type OperationsOf<S> = OperationTable<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
 
 /// A function that prepares an exhaustive search of the protocol `S`.
-pub type ExploreOf<S> = fn(Model<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
+pub type ExploreOf<S> =
+    fn(ExplorationModel<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
 
 /// A boxed invariant checker for the protocol `S`.
 pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>;
@@ -177,13 +180,13 @@ pub use self::HistoryCheckerOf as JudgeOf;
 /// ```
 #[doc = include_str!("example/highest_number.rs")]
 ///
-/// assert_eq!((HighestNumber::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
+/// assert_eq!((MaxGossipSubject::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
 /// # use sim_core::id::{ClientId, RequestId};
-/// # use sim_core::rng::Key;
+/// # use sim_core::rng::RngKey;
 /// # use sim_core::subject::OperationBounds;
 /// # let id = RequestId { client: ClientId(0), number: 1 };
 /// # let scope = OperationBounds { keys: 10, nodes: 3 };
-/// # assert!((HighestNumber::OPERATIONS.draw)(0, scope, id, &mut Key::new(1).draw()) < 10);
+/// # assert!((MaxGossipSubject::OPERATIONS.draw)(0, scope, id, &mut RngKey::new(1).draw()) < 10);
 /// ```
 pub trait Subject: 'static {
     /// The state machine that runs on each node.
@@ -203,29 +206,29 @@ pub trait Subject: 'static {
     /// The possible values of [`Protocol::role`].
     const ROLES: &'static [&'static str] = &["node"];
     /// The operations that clients can request.
-    const OPERATIONS: OperationsOf<Self> = Operations::NONE;
+    const OPERATIONS: OperationsOf<Self> = OperationTable::NONE;
     /// The coverage points that the protocol passes to [`Context::reached`](crate::Context::reached).
-    const POINTS: &'static [Point] = &[];
+    const POINTS: &'static [CoveragePoint] = &[];
     /// The [`Context::buggify`](crate::Context::buggify) sites, where the protocol can take a legal but unusual code
     /// path.
-    const SITES: &'static [Point] = &[];
+    const SITES: &'static [CoveragePoint] = &[];
     /// The properties that can be checked.
     const PROPERTIES: &'static [Property<Self>];
     /// The faults that the protocol tolerates, and the settings and cluster sizes to test. This determines what is
     /// randomised when a scenario uses `swarm: all`.
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY;
     /// The quantities that a sweep can measure, in addition to coverage points and the built-in quantities.
-    const QUANTITIES: &'static [Quantity<Self>] = &[];
-    /// The names of the quantities that are plain numbers, such as the hop count of a lookup. Since [gauges](Gauge)
+    const QUANTITIES: &'static [MetricDefinition<Self>] = &[];
+    /// The names of the quantities that are plain numbers, such as the hop count of a lookup. Since [gauges](MeasurementFn)
     /// report durations or percentages, the number 1 is represented as one second or as 100%.
     const NUMBERS: &'static [&'static str] = &[];
     /// The values that theory predicts for the protocol's coverage points and quantities.
     const LAWS: &'static [TheoreticalValue<Self>] = &[];
     /// The ways in which a Byzantine node can forge messages. A node that equivocates uses the first entry: it sends
     /// the correct message to some peers and the forged message to the rest.
-    const FORGERIES: &'static [Forgery<Self>] = &[];
+    const FORGERIES: &'static [MessageForgery<Self>] = &[];
     /// Adversarial schedulers, which use knowledge of the protocol to delay its messages.
-    const SCHEDULERS: &'static [Scheduler<Self>] = &[];
+    const SCHEDULERS: &'static [AdversarialScheduler<Self>] = &[];
     /// The known bugs that a config can switch on. Usually [`Flaw::TABLE`](Flaws).
     const FLAWS: &'static [Flaw] = &[];
     /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This lets a
@@ -234,7 +237,7 @@ pub trait Subject: 'static {
 
     /// The kinds of requests whose replies are deliberately left unchecked, each with an explanation. `sim zoo` reports
     /// a kind of request if no property checks its replies and it is not listed here.
-    const UNJUDGED: &'static [Point] = &[];
+    const UNJUDGED: &'static [CoveragePoint] = &[];
 
     /// Enables exhaustive search. Set this to [`Exploration::of`] if the protocol is
     /// [`Explorable`](crate::explore::Explorable) and its client can also be cloned and hashed.
@@ -243,11 +246,11 @@ pub trait Subject: 'static {
     /// Enables checking the traces of other implementations against the protocol's invariants. Set this to
     /// [`engine::tracer`](crate::engine::tracer).
     #[cfg(feature = "serde")]
-    const TRACER: Option<fn() -> Box<dyn Tracer>> = None;
+    const TRACER: Option<fn() -> Box<dyn TraceCodec>> = None;
 
     /// Selects what the HTML cluster view shows for a process: its most important fields and its replicated log. By
     /// default, the view picks fields from the `Debug` output. This is never called during a sweep.
-    fn highlight(process: &Self::Protocol, highlights: &mut dyn Highlights) {
+    fn highlight(process: &Self::Protocol, highlights: &mut dyn StateSummaryWriter) {
         let _ = (process, highlights);
     }
 
@@ -260,7 +263,7 @@ pub trait Subject: 'static {
     /// - no handler, client or invariant compares the IDs of these nodes or depends on their order (even the order in
     ///   which messages are sent matters, because a node may crash between two sends);
     /// - node IDs are stored as [`NodeId`] or [`NodeSet`](crate::id::NodeSet) rather than as indexes into a table, and
-    ///   any collection that is keyed by node ID is [`Unordered`](crate::hash::Unordered).
+    ///   any collection that is keyed by node ID is [`OrderInsensitive`](crate::hash::OrderInsensitive).
     ///
     /// To test an implementation, run the search both with and without symmetry reduction. The number of states in the
     /// full search should equal [`SearchResult::stand_for`](crate::explore::SearchResult::stand_for) in the reduced
@@ -273,7 +276,7 @@ pub trait Subject: 'static {
 
     /// Validates the configuration: warns about settings that the protocol adjusts or ignores, and rejects clusters
     /// that it cannot run in. By default, every config is accepted.
-    fn review(review: &mut Review<'_, ConfigOf<Self>>) {
+    fn review(review: &mut ConfigDiagnostics<'_, ConfigOf<Self>>) {
         let _ = review;
     }
 
@@ -298,15 +301,15 @@ pub trait Subject: 'static {
 ///
 /// ```
 /// use sim_core::check::{Invariant, Step};
-/// use sim_core::subject::{Check, Property, Subject};
-/// # use sim_core::{client::SingleReplyClient, example::Highest};
+/// use sim_core::subject::{CheckerFactory, Property, Subject};
+/// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
 ///
 /// #[derive(Clone, Default, Hash)]
 /// struct NeverFalls(Vec<u64>);
 ///
-/// impl Invariant<Highest> for NeverFalls {
+/// impl Invariant<MaxGossipNode> for NeverFalls {
 ///     // …
-/// #     fn observe(&mut self, _: &Step<'_, Highest>) -> Result<(), String> {
+/// #     fn observe(&mut self, _: &Step<'_, MaxGossipNode>) -> Result<(), String> {
 /// #         Ok(())
 /// #     }
 /// }
@@ -314,15 +317,15 @@ pub trait Subject: 'static {
 /// struct HighestNumber;
 ///
 /// impl Subject for HighestNumber {
-/// #     type Protocol = Highest;
-/// #     type Client = SingleReplyClient<Highest>;
+/// #     type Protocol = MaxGossipNode;
+/// #     type Client = SingleReplyClient<MaxGossipNode>;
 /// #     const NAME: &'static str = "highest";
 /// #     const PROMISE: &'static str = "every node gets to know the highest number";
 ///     const PROPERTIES: &'static [Property<Self>] =
 ///         &[Property::always::<NeverFalls>("never_falls", "a node's number never decreases")];
 ///     // …
 /// }
-/// assert!(matches!(HighestNumber::PROPERTIES[0].check, Check::Invariant(_)));
+/// assert!(matches!(HighestNumber::PROPERTIES[0].check, CheckerFactory::Invariant(_)));
 /// ```
 pub struct Property<S: Subject + ?Sized> {
     /// The property's name in scenarios.
@@ -330,7 +333,7 @@ pub struct Property<S: Subject + ?Sized> {
     /// A one-line description.
     pub about: &'static str,
     /// How the property is checked.
-    pub check: Check<S>,
+    pub check: CheckerFactory<S>,
 }
 
 /// Provides the name and description of the property that a checker verifies. The derive macro takes both from the
@@ -371,7 +374,7 @@ impl<S: Subject + ?Sized> Property<S> {
 
     /// Declares a property whose checker needs a custom constructor, for example to read the cluster's configuration.
     #[must_use]
-    pub const fn of<D: Described>(check: Check<S>) -> Self {
+    pub const fn of<D: Described>(check: CheckerFactory<S>) -> Self {
         Self { name: D::NAME, about: D::ABOUT, check }
     }
 
@@ -381,7 +384,7 @@ impl<S: Subject + ?Sized> Property<S> {
         name: &'static str,
         about: &'static str,
     ) -> Self {
-        Self { name, about, check: Check::Invariant(|_| Box::new(I::default())) }
+        Self { name, about, check: CheckerFactory::Invariant(|_| Box::new(I::default())) }
     }
 
     /// Declares a liveness property with an explicit name and description. It is checked by `G::default()`.
@@ -390,7 +393,7 @@ impl<S: Subject + ?Sized> Property<S> {
         name: &'static str,
         about: &'static str,
     ) -> Self {
-        Self { name, about, check: Check::Goal(|_| Box::new(G::default())) }
+        Self { name, about, check: CheckerFactory::Goal(|_| Box::new(G::default())) }
     }
 
     /// Declares a property that is checked against the client history at the end of the run.
@@ -398,8 +401,8 @@ impl<S: Subject + ?Sized> Property<S> {
     /// ```
     /// use sim_core::check::{HistoryChecker, HistoryVerdict};
     /// use sim_core::history::History;
-    /// use sim_core::subject::{Check, Property, Subject};
-    /// # use sim_core::{client::SingleReplyClient, example::Highest};
+    /// use sim_core::subject::{CheckerFactory, Property, Subject};
+    /// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
     ///
     /// struct Answered;
     ///
@@ -413,8 +416,8 @@ impl<S: Subject + ?Sized> Property<S> {
     /// struct HighestNumber;
     ///
     /// impl Subject for HighestNumber {
-    /// #     type Protocol = Highest;
-    /// #     type Client = SingleReplyClient<Highest>;
+    /// #     type Protocol = MaxGossipNode;
+    /// #     type Client = SingleReplyClient<MaxGossipNode>;
     /// #     const NAME: &'static str = "highest";
     /// #     const PROMISE: &'static str = "every node gets to know the highest number";
     ///     const PROPERTIES: &'static [Property<Self>] = &[Property::of_the_history(
@@ -424,7 +427,7 @@ impl<S: Subject + ?Sized> Property<S> {
     ///     )];
     ///     // …
     /// }
-    /// assert!(matches!(HighestNumber::PROPERTIES[0].check, Check::History(_)));
+    /// assert!(matches!(HighestNumber::PROPERTIES[0].check, CheckerFactory::History(_)));
     /// ```
     #[must_use]
     pub const fn of_the_history(
@@ -432,29 +435,29 @@ impl<S: Subject + ?Sized> Property<S> {
         about: &'static str,
         judge: fn() -> HistoryCheckerOf<S>,
     ) -> Self {
-        Self { name, about, check: Check::History(judge) }
+        Self { name, about, check: CheckerFactory::History(judge) }
     }
 }
 
 /// The kind of a property, with a constructor for its checker.
 ///
 /// ```
-/// use sim_core::subject::{Check, Subject};
+/// use sim_core::subject::{CheckerFactory, Subject};
 ///
 /// /// Returns the key under which a scenario lists this kind of property.
-/// fn word<S: Subject>(check: &Check<S>) -> &'static str {
+/// fn word<S: Subject>(check: &CheckerFactory<S>) -> &'static str {
 ///     match check {
-///         Check::Invariant(_) | Check::History(_) => "always",
-///         Check::Goal(_) => "eventually",
+///         CheckerFactory::Invariant(_) | CheckerFactory::History(_) => "always",
+///         CheckerFactory::Goal(_) => "eventually",
 ///     }
 /// }
 /// # use sim_core::check::{LivenessChecker, Step};
 /// # use sim_core::subject::Property;
-/// # use sim_core::{Time, example::{Highest, HighestNumber}};
+/// # use sim_core::{Time, example::{MaxGossipNode, MaxGossipSubject}};
 /// # #[derive(Default)]
 /// # struct Everywhere;
-/// # impl LivenessChecker<Highest> for Everywhere {
-/// #     fn observe(&mut self, _: &Step<'_, Highest>) {}
+/// # impl LivenessChecker<MaxGossipNode> for Everywhere {
+/// #     fn observe(&mut self, _: &Step<'_, MaxGossipNode>) {}
 /// #     fn met_since(&self) -> Option<Time> {
 /// #         None
 /// #     }
@@ -463,11 +466,11 @@ impl<S: Subject + ?Sized> Property<S> {
 /// #     }
 /// # }
 ///
-/// type Promise = Property<HighestNumber>;
+/// type Promise = Property<MaxGossipSubject>;
 /// let everywhere = Promise::eventually::<Everywhere>("everywhere", "all nodes know it");
 /// assert_eq!(word(&everywhere.check), "eventually");
 /// ```
-pub enum Check<S: Subject + ?Sized> {
+pub enum CheckerFactory<S: Subject + ?Sized> {
     /// Checked after every step. Scenarios list it under `always`.
     Invariant(fn(&Cluster<ConfigOf<S>>) -> InvariantOf<S>),
     /// Must be met within a given time after the last fault. Scenarios list it under `eventually`.
@@ -476,43 +479,49 @@ pub enum Check<S: Subject + ?Sized> {
     History(fn() -> HistoryCheckerOf<S>),
 }
 
+/// The former name of [`CheckerFactory`], kept for backward compatibility.
+pub use self::CheckerFactory as Check;
+
 /// A coverage point, which marks a place in the protocol's code. A scenario can list the point under `sometimes` to
 /// require that at least one run reaches it.
 ///
 /// ```
-/// use sim_core::subject::Point;
-/// # use sim_core::{Context, NodeId, example::Highest};
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+/// use sim_core::subject::CoveragePoint;
+/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
-/// const POINTS: [Point; 1] =
-///     [Point { name: "overtaken", about: "a node received a higher number than its own" }];
+/// const POINTS: [CoveragePoint; 1] =
+///     [CoveragePoint { name: "overtaken", about: "a node received a higher number than its own" }];
 ///
 /// cx.reached(POINTS[0].name);
 /// assert_eq!(cx.effects(), ["reached overtaken"]);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct Point {
+pub struct CoveragePoint {
     /// The point's name in scenarios.
     pub name: &'static str,
     /// A one-line description of when the point is reached.
     pub about: &'static str,
 }
 
+/// The former name of [`CoveragePoint`], kept for backward compatibility.
+pub use self::CoveragePoint as Point;
+
 /// A forged message that a Byzantine node can send.
 ///
 /// ```
-/// use sim_core::subject::Forgery;
-/// # use sim_core::{Context, NodeId, example::{Highest, HighestNumber}};
+/// use sim_core::subject::MessageForgery;
+/// # use sim_core::{Context, NodeId, example::{MaxGossipNode, MaxGossipSubject}};
 ///
-/// const BOASTS: Forgery<HighestNumber> = Forgery {
+/// const BOASTS: MessageForgery<MaxGossipSubject> = MessageForgery {
 ///     name: "boast",
 ///     about: "sends a number higher than any that a client requested",
 ///     forge: |_, number| Some(number + 1_000),
 /// };
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 /// assert_eq!((BOASTS.forge)(&mut cx, &7), Some(1_007));
 /// ```
-pub struct Forgery<S: Subject + ?Sized> {
+pub struct MessageForgery<S: Subject + ?Sized> {
     /// The name that scenarios use in `how: NAME`.
     pub name: &'static str,
     /// A one-line description of the forged message.
@@ -521,20 +530,23 @@ pub struct Forgery<S: Subject + ?Sized> {
     pub forge: ForgeFn<S::Protocol>,
 }
 
+/// The former name of [`MessageForgery`], kept for backward compatibility.
+pub use self::MessageForgery as Forgery;
+
 /// An adversarial scheduler: see [`scheduler`](crate::scheduler).
 ///
 /// ```
-/// use sim_core::subject::Scheduler;
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::subject::AdversarialScheduler;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// const FIRST_COMES_LAST: Scheduler<HighestNumber> = Scheduler {
+/// const FIRST_COMES_LAST: AdversarialScheduler<MaxGossipSubject> = AdversarialScheduler {
 ///     name: "first_comes_last",
 ///     about: "delays the messages of the first node",
 ///     puts_off: |due| due.from.0 == 0,
 /// };
 /// assert_eq!(FIRST_COMES_LAST.name, "first_comes_last");
 /// ```
-pub struct Scheduler<S: Subject + ?Sized> {
+pub struct AdversarialScheduler<S: Subject + ?Sized> {
     /// The name that scenarios use in `network: { scheduler: { NAME: 10ms } }`.
     pub name: &'static str,
     /// A one-line description of the scheduler's strategy.
@@ -542,6 +554,9 @@ pub struct Scheduler<S: Subject + ?Sized> {
     /// Decides whether to delay a message that is about to be delivered.
     pub puts_off: DelayPredicate<S::Protocol>,
 }
+
+/// The former name of [`AdversarialScheduler`], kept for backward compatibility.
+pub use self::AdversarialScheduler as Scheduler;
 
 /// A known bug that a config can switch on.
 ///

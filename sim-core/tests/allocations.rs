@@ -6,14 +6,14 @@
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::Cell;
 
-use sim_core::adversary::{Attack, ByzantineBehaviour};
-use sim_core::chance::{Chance, Delay};
+use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::SingleReplyClient;
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
-use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 /// Counts the allocations of the current thread only, because tests run in parallel.
 struct CountingAllocator;
@@ -93,7 +93,7 @@ impl Protocol for Node {
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: u8) {
         cx.set_timer(timer, GAP);
         cx.broadcast([1; 4]);
-        if cx.chance(Chance::from_percent(10)) {
+        if cx.chance(Probability::from_percent(10)) {
             let some = cx.sample(2);
             cx.multicast(some, [2; 4]);
         }
@@ -106,7 +106,7 @@ impl Protocol for Node {
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: u64) {
-        if cx.chance(Chance::from_percent(1)) {
+        if cx.chance(Probability::from_percent(1)) {
             cx.redirect(id, None);
         } else {
             cx.reply(id, request);
@@ -118,22 +118,26 @@ impl Protocol for Node {
     }
 }
 
-const GAP: Delay = Delay::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
+const GAP: DelayDistribution =
+    DelayDistribution::Uniform { from: Duration::from_millis(2), to: Duration::from_millis(4) };
 
-fn setup(nodes: u32, load: Workload) -> Setup<Node, SingleReplyClient<Node>> {
-    let mut world = World::calm(nodes, Time::ZERO + Duration::from_secs(2));
+fn setup(nodes: u32, load: Workload) -> SimulationSetup<Node, SingleReplyClient<Node>> {
+    let mut world = EnvironmentSettings::calm(nodes, Time::ZERO + Duration::from_secs(2));
     world.network.link = LinkSettings {
-        latency: Delay::Uniform { from: Duration::from_micros(100), to: Duration::from_millis(1) },
-        loss: Chance::NEVER,
-        duplicate: Chance::from_percent(1),
-        reorder: Chance::from_percent(1),
+        latency: DelayDistribution::Uniform {
+            from: Duration::from_micros(100),
+            to: Duration::from_millis(1),
+        },
+        loss: Probability::NEVER,
+        duplicate: Probability::from_percent(1),
+        reorder: Probability::from_percent(1),
     };
     if let Workload::PingPong = load {
         // Disable duplication, because each duplicate would start another endless exchange of messages.
-        world.network.link.duplicate = Chance::NEVER;
+        world.network.link.duplicate = Probability::NEVER;
     }
     world.disk.fsync = Duration::from_micros(200).into();
-    let mut setup = Setup::new(1, world, Cluster::new(vec![load; nodes as usize]));
+    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![load; nodes as usize]));
     if let Workload::Serving = load {
         setup.world.clients.count = 3;
         setup.world.clients.pace = RequestPacing::Closed { think: Duration::from_millis(1).into() };
@@ -147,12 +151,15 @@ fn lasting_faults() -> Vec<Fault> {
     let all: Vec<Endpoint> = (0..5).map(|seat| Endpoint::Seat(MachineId(seat))).collect();
     let of = |seat: u32| vec![MachineId(seat)];
     let link = LinkSettings {
-        latency: Delay::Uniform { from: Duration::from_micros(100), to: Duration::from_millis(3) },
-        loss: Chance::from_percent(5),
-        duplicate: Chance::from_percent(5),
-        reorder: Chance::from_percent(5),
+        latency: DelayDistribution::Uniform {
+            from: Duration::from_micros(100),
+            to: Duration::from_millis(3),
+        },
+        loss: Probability::from_percent(5),
+        duplicate: Probability::from_percent(5),
+        reorder: Probability::from_percent(5),
     };
-    let lie = |how| Attack { how, towards: None };
+    let lie = |how| ByzantineAttack { how, towards: None };
     let slow = DiskFault::Slow { fsync: Duration::from_millis(1).into() };
     let kinds = [
         FaultKind::Link { from: all.clone(), to: all.clone(), link },
@@ -177,7 +184,7 @@ fn allocations_of_a_warm_run(nodes: u32, load: Workload, warm_after: u32) -> (u6
 }
 
 fn allocations_of_warm(
-    setup: impl Fn() -> Setup<Node, SingleReplyClient<Node>>,
+    setup: impl Fn() -> SimulationSetup<Node, SingleReplyClient<Node>>,
     warm_after: u32,
 ) -> (u64, u64) {
     let mut simulation = Simulation::new(setup());

@@ -44,6 +44,7 @@ pub fn constant(condition: &Expr, known: &Constants) -> Option<bool> {
 
 /// Whether a pattern can only match when a flaw is enabled.
 pub fn needs_flaw(pattern: &Pat) -> bool {
+    /// A syntax visitor that records whether the code mentions `Flaw`.
     struct FlawFinder(bool);
     impl Visit<'_> for FlawFinder {
         fn visit_ident(&mut self, name: &syn::Ident) {

@@ -149,7 +149,7 @@ fn functions<'a>(file: &'a str, syntax: &'a syn::File) -> Vec<ParsedFunction<'a>
                     let name = method.sig.ident.to_string();
                     let is_handler = match of.map(|of| of.ident.to_string()).as_deref() {
                         None => false,
-                        Some("Machine" | "Lift") => true,
+                        Some("StateMachine" | "EffectAdapter") => true,
                         Some("Protocol")
                             if name.starts_with("on_") || name == "new" || name == "restore" =>
                         {

@@ -19,10 +19,10 @@ use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::NoClient;
 use sim_core::id::NodeSet;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
-use sim_core::subject::{Check, Flaw, Point, Property, Subject};
+use sim_core::subject::{CheckerFactory, CoveragePoint, Flaw, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, Time};
 use sim_protocol_parts::tables::point;
-use sim_swim::{Accuracy, Completeness, Detector, Swim};
+use sim_swim::{Detector, FailureDetectorAccuracy, FailureDetectorCompleteness, SwimNode};
 
 use crate::flaw::flaw;
 
@@ -282,7 +282,7 @@ impl Detector for FocaNode {
 /// the second is a function that passes a `foca` node's step to it.
 struct LivenessAdapter<G>(G, fn(&mut G, &Step<'_, FocaNode>));
 
-impl<G: LivenessChecker<Swim>> LivenessChecker<FocaNode> for LivenessAdapter<G> {
+impl<G: LivenessChecker<SwimNode>> LivenessChecker<FocaNode> for LivenessAdapter<G> {
     fn observe(&mut self, step: &Step<'_, FocaNode>) {
         (self.1)(&mut self.0, step);
     }
@@ -334,7 +334,7 @@ impl Subject for FocaSubject {
         "Broadcast",
         "TurnUndead",
     ];
-    const POINTS: &'static [Point] = &[
+    const POINTS: &'static [CoveragePoint] = &[
         point("helped", "a member answered an indirect ping after the direct ping had failed"),
         point("declared_dead", "a suspected member did not refute the suspicion in time"),
         point("refuted", "a member that was declared dead turned out to be alive"),
@@ -343,15 +343,21 @@ impl Subject for FocaSubject {
         Property {
             name: "completeness",
             about: "every running member has marked every crashed member as dead",
-            check: Check::Goal(|cluster| {
-                Box::new(LivenessAdapter(Completeness::new(cluster), Completeness::see))
+            check: CheckerFactory::Goal(|cluster| {
+                Box::new(LivenessAdapter(
+                    FailureDetectorCompleteness::new(cluster),
+                    FailureDetectorCompleteness::see,
+                ))
             }),
         },
         Property {
             name: "accuracy",
             about: "no running member is believed to be dead",
-            check: Check::Goal(|cluster| {
-                Box::new(LivenessAdapter(Accuracy::new(cluster), Accuracy::see))
+            check: CheckerFactory::Goal(|cluster| {
+                Box::new(LivenessAdapter(
+                    FailureDetectorAccuracy::new(cluster),
+                    FailureDetectorAccuracy::see,
+                ))
             }),
         },
     ];

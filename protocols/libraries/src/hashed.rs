@@ -5,6 +5,7 @@ use std::hash::Hasher;
 
 /// Hashes a value's `Debug` output.
 pub(crate) fn hash_debug_output(value: &impl Debug, state: &mut impl Hasher) {
+    /// Feeds formatted text to a hasher.
     struct HashWriter<'a, H>(&'a mut H);
 
     impl<H: Hasher> fmt::Write for HashWriter<'_, H> {

@@ -15,10 +15,10 @@ use ::omnipaxos::messages::sequence_paxos::PaxosMsg;
 use ::omnipaxos::util::LogEntry;
 use ::omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use serde::Deserialize;
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_protocol_parts::tables::point;
@@ -53,14 +53,14 @@ pub(crate) struct OmniPaxosNode {
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
     heartbeat: Duration,
-    election_timeout: Delay,
+    election_timeout: DelayDistribution,
     flaw: Option<LibraryMisuse>,
 }
 
 impl Default for Config {
     fn default() -> Self {
         let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
-        let election_timeout = Delay::Uniform { from, to };
+        let election_timeout = DelayDistribution::Uniform { from, to };
         Self { heartbeat: Duration::from_millis(50), election_timeout, flaw: None }
     }
 }
@@ -326,7 +326,7 @@ impl Subject for OmniPaxosSubject {
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = &[
+    const POINTS: &'static [CoveragePoint] = &[
         point("leader_elected", "a candidate received promises from a majority"),
         point("leader_deposed", "a leader learned of a higher ballot"),
         point("log_truncated", "a node replaced entries that its leader does not have"),

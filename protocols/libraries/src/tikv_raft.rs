@@ -14,11 +14,11 @@ use ::raft::eraftpb::{Entry, HardState, Message, MessageType};
 use ::raft::storage::MemStorage;
 use ::raft::{RawNode, StateRole};
 use serde::Deserialize;
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
 use sim_protocol_parts::tables::point;
@@ -45,7 +45,7 @@ pub(crate) struct RaftNode {
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
     heartbeat: Duration,
-    election_timeout: Delay,
+    election_timeout: DelayDistribution,
     pre_vote: bool,
     check_quorum: bool,
     flaw: Option<LibraryMisuse>,
@@ -54,7 +54,7 @@ pub(crate) struct Config {
 impl Default for Config {
     fn default() -> Self {
         let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
-        let election_timeout = Delay::Uniform { from, to };
+        let election_timeout = DelayDistribution::Uniform { from, to };
         let heartbeat = Duration::from_millis(50);
         Self { heartbeat, election_timeout, pre_vote: false, check_quorum: false, flaw: None }
     }
@@ -378,7 +378,7 @@ impl Subject for TikvRaftSubject {
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = &[
+    const POINTS: &'static [CoveragePoint] = &[
         point("leader_elected", "a candidate received votes from a majority"),
         point("leader_deposed", "a leader learned of a higher term"),
         point("split_vote", "a candidate's election timed out before it had won"),

@@ -18,10 +18,10 @@ use ::yrs::{
 use serde::Deserialize;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{Flaw, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StaysWithIt;
-use sim_protocol_parts::copies::{ConvergentReplica, EventualReplicaEquality};
+use sim_protocol_parts::copies::{ConvergentReplica, ReplicaConvergence};
 use sim_protocol_parts::tables::point;
 use sim_shared_text::{
     AnsweredIsKept, CollaborativeText, Command, Editor, Reply, SameEditsSameText, Spread,
@@ -285,7 +285,7 @@ impl Subject for YrsSubject {
     const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
     const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
-    const POINTS: &'static [Point] = &[
+    const POINTS: &'static [CoveragePoint] = &[
         point("heard_again", "a node received an update that it already had"),
         point("heard_too_early", "a node received an update before one that it depends on"),
         point("told_again", "a node sent another node the edits that it was missing"),
@@ -301,7 +301,7 @@ impl Subject for YrsSubject {
             "answered_is_kept",
             "after a crash, a node still has every edit that it confirmed to its users",
         ),
-        Property::eventually::<EventualReplicaEquality<String>>(
+        Property::eventually::<ReplicaConvergence<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),

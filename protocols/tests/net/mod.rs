@@ -8,11 +8,11 @@ use sim_core::check::{Invariant, Step};
 use sim_core::context::{Destination, Effect};
 use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
-use sim_core::subject::{Check, Subject};
+use sim_core::subject::{CheckerFactory, Subject};
 use sim_core::time::Time;
 use sim_protocols::kv::{self, Kv};
 use sim_protocols::raft::{
-    Config, Entry, EntryId, EntryPayload, Index, Message, Raft, RaftKv, Record, Request, Term,
+    Config, Entry, EntryId, EntryPayload, Index, Message, Raft, RaftSubject, Record, Request, Term,
     Timer,
 };
 
@@ -49,12 +49,13 @@ impl TestCluster {
     /// Each node's current term is set to the term of its last entry.
     pub(crate) fn with_logs(logs: &[&[u64]], config: Config) -> Self {
         let cluster = Cluster::new(vec![config; logs.len()]);
-        let invariants = RaftKv::PROPERTIES.iter().filter_map(|property| match property.check {
-            Check::Invariant(make) => {
-                Some(NamedInvariant { name: property.name, invariant: make(&cluster) })
-            }
-            Check::Goal(_) | Check::History(_) => None,
-        });
+        let invariants =
+            RaftSubject::PROPERTIES.iter().filter_map(|property| match property.check {
+                CheckerFactory::Invariant(make) => {
+                    Some(NamedInvariant { name: property.name, invariant: make(&cluster) })
+                }
+                CheckerFactory::Goal(_) | CheckerFactory::History(_) => None,
+            });
         let mut net = Self {
             invariants: invariants.collect(),
             nodes: logs.iter().map(|_| None).collect(),

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use sim_core::check::consistency::CommitStatus;
-use sim_core::check::workload::Counter;
+use sim_core::check::workload::CounterChecker;
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
-use sim_core::subject::{Operations, Property, Subject};
+use sim_core::subject::{OperationTable, Property, Subject};
 use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::ReadWriteRequest;
 
 use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
-use crate::history::{ReadFreshness, ReplyMatcher, answered_at, describe_operation};
+use crate::history::{ReadFreshness, ReplyKindChecker, answered_at, describe_operation};
 
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
@@ -34,7 +34,7 @@ pub enum Reply {
 }
 
 /// The operations `add` and `read`.
-pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
     names: &["add", "read"],
     draw: |kind, _, _, draw| {
         if kind == 0 { Request::Add(1 + draw.below(5)) } else { Request::Read }
@@ -53,7 +53,7 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
         };
         reply.map_err(|_| "write `added 3` or a sum, such as `7`".into())
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// `fresh_reads`: a read includes every addition that was acknowledged before the read began, and does not exceed the
@@ -81,9 +81,9 @@ pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>
 
 /// A sequential implementation of the counter, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(u64);
+pub struct CounterStateMachine(u64);
 
-impl State {
+impl CounterStateMachine {
     /// Executes a request.
     pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -101,17 +101,17 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
         Request::Add(amount) => *reply == Reply::Added(*amount),
         Request::Read => matches!(reply, Reply::Value(_)),
     };
-    Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
+    Box::new(ReplyKindChecker { answers, check: Box::new(CounterReadChecker(reads)) })
 }
 
 /// Checks that the result of each read is no more than the sum of the requested additions. If stale reads are not
 /// allowed, the result must also be at least the sum of the acknowledged additions.
-struct BoundsChecker(ReadFreshness);
+struct CounterReadChecker(ReadFreshness);
 
-impl HistoryChecker<Request, Reply> for BoundsChecker {
+impl HistoryChecker<Request, Reply> for CounterReadChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
-        let (mut counter, mut checked) = (Counter::default(), Vec::new());
+        let (mut counter, mut checked) = (CounterChecker::default(), Vec::new());
         for operation in history.operations() {
             let open = operation.invoked.order..answered_at(operation);
             match (operation.asked, &operation.outcome) {
@@ -136,6 +136,7 @@ impl HistoryChecker<Request, Reply> for BoundsChecker {
     }
 }
 
+/// The additions that were acknowledged to clients, and their sum.
 #[derive(Default)]
 struct AcknowledgedAdditions {
     requests: BTreeSet<RequestId>,
@@ -193,7 +194,11 @@ mod tests {
 
     #[test]
     fn the_sequential_counter_has_fresh_reads() {
-        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+        assert_sound::<TestNode, _>(
+            &OPERATIONS,
+            CounterStateMachine::apply,
+            &[fresh_reads(), valid_reads()],
+        );
     }
 
     #[test]

@@ -7,12 +7,12 @@ use sim_core::history::{History, Operation, Outcome};
 
 /// A history checker that first verifies that each reply is of the right kind for its request, and then runs the
 /// checker that it wraps.
-pub(crate) struct ReplyMatcher<O, R> {
+pub(crate) struct ReplyKindChecker<O, R> {
     pub(crate) answers: fn(&O, &R) -> bool,
     pub(crate) check: Box<dyn HistoryChecker<O, R>>,
 }
 
-impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyMatcher<O, R> {
+impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome

@@ -8,7 +8,7 @@ use sim_core::RequestId;
 use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::{Command as Request, Key, OPERATIONS, Output as Reply};
 use sim_protocol_parts::kv::{Kv, linearizability};
-use sim_protocol_parts::machine::Machine as _;
+use sim_protocol_parts::machine::StateMachine as _;
 
 use crate::WorkloadSubject;
 pub use crate::convergence::converges;
@@ -22,9 +22,9 @@ pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 
 /// A sequential implementation of the key-value store, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(Kv);
+pub struct KvStateMachine(Kv);
 
-impl State {
+impl KvStateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         self.0.apply(request)
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_sequential_store_is_linearizable() {
-        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, KvStateMachine::apply, &[linearizable()]);
     }
 
     #[test]

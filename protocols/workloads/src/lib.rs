@@ -12,12 +12,12 @@
 //!
 //! ```
 //! use sim_workloads::prelude::*;
-//! use sim_workloads::register::{self, Reply, Request, State};
+//! use sim_workloads::register::{self, Reply, Request, RegisterStateMachine};
 //!
 //! /// A register in the memory of one node.
 //! #[derive(Debug, Subject)]
 //! #[subject(workload = register, guarantees = [linearizable])]
-//! struct Server(State);
+//! struct Server(RegisterStateMachine);
 //!
 //! impl Protocol for Server {
 //!     type Config = ();
@@ -28,7 +28,7 @@
 //!     type Record = Never;
 //!
 //!     fn new(_: NodeId, _: &Cluster<()>) -> Self {
-//!         Self(State::default())
+//!         Self(RegisterStateMachine::default())
 //!     }
 //!
 //!     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
@@ -94,8 +94,8 @@ pub mod prelude {
         DiskDone, Kind, MessageKindId, Never, Recovered, RecoveredRecords, SyncOutcome, Tag,
     };
     pub use sim_core::subject::{
-        Described, FaultModel, Flaws, Hazard, Named, PermanentFailures, Points, Property, Roles,
-        Subject,
+        Described, FaultClass, FaultModel, Flaws, Named, PermanentCrashTolerance, Points, Property,
+        Roles, Subject,
     };
     pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 

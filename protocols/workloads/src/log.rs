@@ -8,15 +8,15 @@ use std::fmt;
 
 use sim_core::RequestId;
 use sim_core::check::HistoryChecker;
-use sim_core::check::consistency::{ConsistencyModel, ListAppend, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::history::{Access, GenericOperation, Value};
-use sim_core::subject::{Operations, Property};
+use sim_core::subject::{OperationTable, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{linearizability, parse_value, value_of};
 
 use crate::WorkloadSubject;
 pub use crate::convergence::converges;
-use crate::history::ReplyMatcher;
+use crate::history::ReplyKindChecker;
 use crate::numbers;
 
 /// A request to the log.
@@ -38,7 +38,7 @@ pub enum Reply {
 }
 
 /// The operations `append` and `read`.
-pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
     names: &["append", "read"],
     draw: |kind, _, id, _| if kind == 0 { Request::Append(value_of(id)) } else { Request::Read },
     parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
@@ -52,7 +52,7 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
             .ok_or_else(|| "write `done` or the entries, such as `[7 3]`".into()),
     },
     reading: |_, request, reply| Some(reading(*request, reply)),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// `linearizable`: every operation appears to take effect at one instant between its request and
@@ -71,9 +71,9 @@ pub const fn consistent_prefix<S: WorkloadSubject<Request, Reply>>() -> Property
 
 /// A sequential implementation of the log, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(Vec<u64>);
+pub struct LogStateMachine(Vec<u64>);
 
-impl State {
+impl LogStateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -90,12 +90,12 @@ impl State {
 /// serializability is equivalent to linearizability (Herlihy & Wing, TOPLAS 1990).
 fn checker(required_order: RequiredOrder) -> Box<dyn HistoryChecker<Request, Reply>> {
     let answers = |request: &Request, reply: &Reply| request.is_read() == (*reply != Reply::Done);
-    let check = Box::new(ListAppend::new(
+    let check = Box::new(ListAppendChecker::new(
         ConsistencyModel::Serializable,
         required_order,
         OPERATIONS.reading,
     ));
-    Box::new(ReplyMatcher { answers, check })
+    Box::new(ReplyKindChecker { answers, check })
 }
 
 fn reading(request: Request, reply: Option<&Reply>) -> GenericOperation {
@@ -155,7 +155,7 @@ mod tests {
     fn the_sequential_log_is_linearizable() {
         assert_sound::<TestNode, _>(
             &OPERATIONS,
-            State::apply,
+            LogStateMachine::apply,
             &[linearizable(), consistent_prefix()],
         );
     }

@@ -5,7 +5,7 @@ use std::fmt;
 use sim_core::RequestId;
 use sim_core::check::linearizable::{Model, judge};
 use sim_core::history::GenericOperation;
-use sim_core::subject::{Operations, Property};
+use sim_core::subject::{OperationTable, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_value, value_of};
 
@@ -31,7 +31,7 @@ pub enum Reply {
 }
 
 /// The operations `write` and `read`.
-pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
     names: &["write", "read"],
     draw: |kind, _, id, _| if kind == 0 { Request::Write(value_of(id)) } else { Request::Read },
     parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
@@ -46,21 +46,21 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
             .map_err(|_| "write `done`, `absent` or a value, such as `7`".into()),
     },
     reading: |_, request, reply| Some(reading(*request, reply)),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// `linearizable`: every operation appears to take effect at one instant between its request and
 /// its reply.
 #[must_use]
 pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
-    linearizability(judge::<State>)
+    linearizability(judge::<RegisterStateMachine>)
 }
 
 /// A sequential implementation of the register, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(Option<u64>);
+pub struct RegisterStateMachine(Option<u64>);
 
-impl State {
+impl RegisterStateMachine {
     /// Executes a request.
     pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         let reply;
@@ -76,7 +76,7 @@ const fn step(value: Option<u64>, request: Request) -> (Option<u64>, Reply) {
     }
 }
 
-impl Model for State {
+impl Model for RegisterStateMachine {
     type Operation = Request;
     type Result = Reply;
     type Key = Key;
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn the_sequential_register_is_linearizable() {
-        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, RegisterStateMachine::apply, &[linearizable()]);
     }
 
     #[test]

@@ -5,14 +5,14 @@ use std::fmt;
 
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
-use sim_core::subject::{Operations, Property, Subject};
+use sim_core::subject::{OperationTable, Property, Subject};
 use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{parse_value, value_of};
 
 use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
-use crate::history::{ReadFreshness, ReplyMatcher, answered_at, describe_operation};
+use crate::history::{ReadFreshness, ReplyKindChecker, answered_at, describe_operation};
 use crate::numbers;
 
 /// A request to the set.
@@ -34,7 +34,7 @@ pub enum Reply {
 }
 
 /// The operations `add` and `read`.
-pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
+pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
     names: &["add", "read"],
     draw: |kind, _, id, _| if kind == 0 { Request::Add(value_of(id)) } else { Request::Read },
     parse: |text, _| match *text.split_whitespace().collect::<Vec<_>>() {
@@ -47,7 +47,7 @@ pub const OPERATIONS: Operations<Request, Request, Reply> = Operations {
         None => (numbers::parse(text).map(Reply::Elements))
             .ok_or_else(|| "write `added 7` or the elements, such as `[3 7]`".into()),
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// `fresh_reads`: a read returns every element whose addition was acknowledged before the read began, and only elements
@@ -78,9 +78,9 @@ where
 
 /// A sequential implementation of the set, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(BTreeSet<u64>);
+pub struct SetStateMachine(BTreeSet<u64>);
 
-impl State {
+impl SetStateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -98,14 +98,14 @@ fn checker(reads: ReadFreshness) -> Box<dyn HistoryChecker<Request, Reply>> {
         Request::Add(element) => *reply == Reply::Added(*element),
         Request::Read => matches!(reply, Reply::Elements(_)),
     };
-    Box::new(ReplyMatcher { answers, check: Box::new(BoundsChecker(reads)) })
+    Box::new(ReplyKindChecker { answers, check: Box::new(SetReadChecker(reads)) })
 }
 
 /// Checks that each read returns only elements that a client asked to add. If reads must be fresh, also checks that
 /// each read includes every element whose addition had already been acknowledged.
-struct BoundsChecker(ReadFreshness);
+struct SetReadChecker(ReadFreshness);
 
-impl HistoryChecker<Request, Reply> for BoundsChecker {
+impl HistoryChecker<Request, Reply> for SetReadChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
         // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
@@ -136,6 +136,7 @@ impl HistoryChecker<Request, Reply> for BoundsChecker {
     }
 }
 
+/// The elements whose addition was acknowledged to a client.
 #[derive(Default)]
 struct AcknowledgedAdditions(BTreeSet<u64>);
 
@@ -187,7 +188,11 @@ mod tests {
 
     #[test]
     fn the_sequential_set_has_fresh_reads() {
-        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &[fresh_reads(), valid_reads()]);
+        assert_sound::<TestNode, _>(
+            &OPERATIONS,
+            SetStateMachine::apply,
+            &[fresh_reads(), valid_reads()],
+        );
     }
 
     #[test]

@@ -8,8 +8,8 @@ use sim_core::check::HistoryVerdict;
 use sim_core::client::SingleReplyClient;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
-use sim_core::rng::Key;
-use sim_core::subject::{Check, InvocationOf, OperationBounds, Operations, ResultOf};
+use sim_core::rng::RngKey;
+use sim_core::subject::{CheckerFactory, InvocationOf, OperationBounds, OperationTable, ResultOf};
 use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
@@ -56,13 +56,15 @@ impl<Q: TestValue, R: TestValue, V: TestValue + Default> Subject for StubReplica
     const PROPERTIES: &'static [Property<Self>] = &[];
 }
 
-type OperationsOf<S> = Operations<InvocationOf<S>, InvocationOf<S>, ResultOf<S>>;
+type OperationsOf<S> = OperationTable<InvocationOf<S>, InvocationOf<S>, ResultOf<S>>;
 
 fn judge<S: Subject>(
     property: &Property<S>,
     history: &History<InvocationOf<S>, ResultOf<S>>,
 ) -> HistoryVerdict {
-    let Check::History(checker) = property.check else { panic!("not a property of histories") };
+    let CheckerFactory::History(checker) = property.check else {
+        panic!("not a property of histories")
+    };
     checker().judge(history)
 }
 
@@ -73,7 +75,8 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
     apply: fn(&mut M, RequestId, &InvocationOf<S>) -> ResultOf<S>,
     properties: &[Property<S>],
 ) {
-    let (mut state, mut history, mut draw) = (M::default(), History::default(), Key::new(1).draw());
+    let (mut state, mut history, mut draw) =
+        (M::default(), History::default(), RngKey::new(1).draw());
     for id in (1..=100).map(request) {
         let kind = id.number as usize % operations.names.len();
         let request = (operations.draw)(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut draw);
@@ -126,7 +129,7 @@ pub(crate) fn unmet<Q: TestValue, R: TestValue, V: TestValue + Default>(
     reply: R,
     values: [V; 2],
 ) -> Option<String> {
-    let Check::Goal(goal) = property.check else { panic!("not a liveness property") };
+    let CheckerFactory::Goal(goal) = property.check else { panic!("not a liveness property") };
     let mut goal = goal(&Cluster::new(vec![(); 2]));
     let effects = [Effect::Reply { request: request(1), reply }];
     for (node, value) in (0..).zip(values) {

@@ -20,7 +20,7 @@ pub use sim_protocol_parts::transactions::{
 };
 
 use crate::WorkloadSubject;
-use crate::history::ReplyMatcher;
+use crate::history::ReplyKindChecker;
 
 /// `strict_serializable`: the transactions appear to run one at a time, in an order that agrees
 /// with real time.
@@ -61,9 +61,9 @@ pub const fn read_committed<S: WorkloadSubject<Request, Reply>>() -> Property<S>
 
 /// A sequential implementation of the database, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct State(BTreeMap<Key, List>);
+pub struct DatabaseStateMachine(BTreeMap<Key, List>);
 
-impl State {
+impl DatabaseStateMachine {
     /// Executes a transaction.
     pub fn apply(&mut self, id: RequestId, request: &Request) -> Reply {
         let read = |key: Key| (key, self.0.get(&key).cloned().unwrap_or_default());
@@ -84,7 +84,7 @@ fn checker(
         let keys: BTreeSet<Key> = reply.0.iter().map(|(key, _)| *key).collect();
         keys.len() == reply.0.len() && keys == request.read().collect()
     };
-    Box::new(ReplyMatcher { answers, check: consistent(level, required_order) })
+    Box::new(ReplyKindChecker { answers, check: consistent(level, required_order) })
 }
 
 #[cfg(test)]
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn the_sequential_database_has_every_guarantee() {
-        assert_sound::<TestNode, _>(&OPERATIONS, State::apply, &strongest_first());
+        assert_sound::<TestNode, _>(&OPERATIONS, DatabaseStateMachine::apply, &strongest_first());
     }
 
     #[test]

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use sim_core::check::{Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
-use sim_core::subject::{self, FaultModel, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{
+    self, CoveragePoint, FaultModel, OperationTable, OperationsOf, Property, Subject,
+};
 use sim_core::{RequestId, Time};
 
 use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, ledger};
@@ -19,7 +21,7 @@ impl Subject for PaymentsSubject {
     const NAME: &'static str = "payments";
     const PROMISE: &'static str = "each accepted payment is credited exactly once";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["pay"],
         draw: |_, _, _, draw| 1 + draw.below(100),
         // Accept a bare amount (`7`) as well as `pay 7`, because `sim shrink` writes requests in their `Debug` form.
@@ -27,10 +29,10 @@ impl Subject for PaymentsSubject {
             let amount = text.strip_prefix("pay ").unwrap_or(text);
             amount.parse().map_err(|_| "write `pay 7`".into())
         },
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] =
-        &[Point { name: "sent_again", about: "a payment was not confirmed in time" }];
+    const POINTS: &'static [CoveragePoint] =
+        &[CoveragePoint { name: "sent_again", about: "a payment was not confirmed in time" }];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::always::<NoDuplicateCredits>("credited_once", "no payment is credited twice"),
         Property::eventually::<NoLostPayments>(

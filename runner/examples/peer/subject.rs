@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 
 use serde::Deserialize;
 use sim_core::client::NoClient;
-use sim_core::subject::{Flaw, Point, Property, Subject};
+use sim_core::subject::{CoveragePoint, Flaw, Property, Subject};
 use sim_core::{Protocol, Time};
 
 /// The 32-byte message that all workloads use.
@@ -84,7 +84,7 @@ impl<P: NamedProtocol> Subject for WorkloadSubject<P> {
     const PROMISE: &'static str = "nothing";
     const MESSAGES: &'static [&'static str] = P::MESSAGES;
     const ROLES: &'static [&'static str] = &["node"];
-    const POINTS: &'static [Point] = &[];
+    const POINTS: &'static [CoveragePoint] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[];
     const FLAWS: &'static [Flaw] = &[];
 }

@@ -1,6 +1,6 @@
 //! The nodes for each benchmark workload, implemented as state machines.
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::{Context, Duration, NodeId, Protocol};
 
@@ -155,7 +155,7 @@ impl Heartbeat {
         self.seen.0.resets += u64::from(self.is_pending);
         self.is_pending = true;
         let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
-        cx.set_timer(Timer::Election, Delay::Uniform { from, to });
+        cx.set_timer(Timer::Election, DelayDistribution::Uniform { from, to });
     }
 }
 

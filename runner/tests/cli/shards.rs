@@ -4,7 +4,7 @@ use std::fs;
 #[cfg(target_os = "linux")]
 use std::{path::Path, process::Command};
 
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 
 #[cfg(target_os = "linux")]
 use super::sandbox::{CommandOutput, SIM};
@@ -40,10 +40,10 @@ fn merged_shards_are_the_result_of_one_machine() {
         let alone = sandbox.ring(&[sweep, &["--out", &at("alone")]].concat());
         // Split the sweep into a random number of shards, and run them in random order. Run some shards twice, as if a
         // second machine had also run them.
-        let mut draw = Key::new(case).draw();
+        let mut draw = RngKey::new(case).draw();
         let of = 1 + draw.below(4);
         let mut shards: Vec<u64> = (1..=of).collect();
-        shards.sort_by_key(|shard| Key::new(case).about(*shard).word());
+        shards.sort_by_key(|shard| RngKey::new(case).about(*shard).word());
         run(&sandbox, sweep, &shards, of, &at("night"));
         run(&sandbox, sweep, &shards[..draw.below(of) as usize], of, &at("again"));
         fs::create_dir_all(sandbox.at(&at("again"))).expect("the folder is accessible");
@@ -134,7 +134,7 @@ fn a_shard_that_was_damaged_on_its_way_is_refused() {
     refused(&whole[..whole.len() - 1]);
     refused(&whole[..whole.len() / 2]);
     refused(&[]);
-    let mut draw = Key::new(0).draw();
+    let mut draw = RngKey::new(0).draw();
     for _ in 0..40 {
         let mut flipped = whole.clone();
         flipped[draw.below(whole.len() as u64) as usize] ^= 1 << draw.below(8);

@@ -2,14 +2,15 @@
 
 use serde::Deserialize;
 use sim_core::Context;
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
 use sim_core::history::History;
 use sim_core::id::NodeId;
 use sim_core::protocol::{Cluster, Never, Protocol};
 use sim_core::subject::{
-    Check, Flaw, Operations, OperationsOf, Point, Property, Scheduler, Subject,
+    AdversarialScheduler, CheckerFactory, CoveragePoint, Flaw, OperationTable, OperationsOf,
+    Property, Subject,
 };
 use sim_core::time::{Duration, Time};
 
@@ -20,7 +21,7 @@ pub(crate) struct StubRegister;
 #[serde(default, deny_unknown_fields)]
 pub(crate) struct RegisterConfig {
     pub(crate) heartbeat: Duration,
-    pub(crate) timeout: Delay,
+    pub(crate) timeout: DelayDistribution,
     pub(crate) replicas: u32,
     pub(crate) flaw: Option<RegisterFlaw>,
 }
@@ -90,7 +91,7 @@ impl Subject for StubRegister {
     const MESSAGES: &'static [&'static str] = &["Nothing"];
     const TIMERS: &'static [&'static str] = &["Election", "Retry"];
     const ROLES: &'static [&'static str] = &["node"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["put", "get"],
         draw: |_, _, _, _| String::new(),
         parse: |text, _| match text.split(' ').next() {
@@ -98,31 +99,34 @@ impl Subject for StubRegister {
             _ => Err("an operation is `put KEY VALUE` or `get KEY`".into()),
         },
         parse_told: |text| text.parse().map_err(|_| "an answer is a number".into()),
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = &[
-        Point { name: "leader_deposed", about: "A leader lost its office." },
-        Point { name: "log_truncated", about: "Entries were thrown away." },
+    const POINTS: &'static [CoveragePoint] = &[
+        CoveragePoint { name: "leader_deposed", about: "A leader lost its office." },
+        CoveragePoint { name: "log_truncated", about: "Entries were thrown away." },
     ];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property {
             name: "one_leader_per_term",
             about: "At most one.",
-            check: Check::Invariant(|_| Box::new(StubChecker)),
+            check: CheckerFactory::Invariant(|_| Box::new(StubChecker)),
         },
         Property {
             name: "linearizable",
             about: "As if in one place.",
-            check: Check::History(|| Box::new(StubChecker)),
+            check: CheckerFactory::History(|| Box::new(StubChecker)),
         },
         Property {
             name: "same_log",
             about: "All agree.",
-            check: Check::Goal(|_| Box::new(StubChecker)),
+            check: CheckerFactory::Goal(|_| Box::new(StubChecker)),
         },
     ];
-    const SCHEDULERS: &'static [Scheduler<Self>] =
-        &[Scheduler { name: "dawdle", about: "It delays every message.", puts_off: |_| true }];
+    const SCHEDULERS: &'static [AdversarialScheduler<Self>] = &[AdversarialScheduler {
+        name: "dawdle",
+        about: "It delays every message.",
+        puts_off: |_| true,
+    }];
     const FLAWS: &'static [Flaw] =
         &[flaw("forgets", "It forgets."), flaw("answers_early", "It hurries.")];
 

@@ -9,7 +9,7 @@ use std::fs;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use sim_core::explore::{Alone, Ending, Found, Limits};
+use sim_core::explore::{Alone, Ending, Found, SearchLimits};
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
 use sim_runner::outcome::Verdict;
@@ -69,7 +69,7 @@ fn search_in(scenario: &dyn Prepared) -> Found {
     properties.retain(|property| !scenario.expectations().violated.contains(property));
     let (exploration, depth) =
         scenario.exploration_of(&properties).expect("the scenario supports exhaustive search");
-    let limits = Limits { depth, ..Limits::default() };
+    let limits = SearchLimits { depth, ..SearchLimits::default() };
     let go_on = |_: &_| ControlFlow::Continue(());
     exploration.run(&limits, &Alone, go_on).expect("the scenario supports exhaustive search")
 }

@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::Path;
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::{Duration, Time};
@@ -71,7 +71,7 @@ fn a_node_config_overrides_individual_cluster_settings() {
     let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let own = scenario.configs.of(NodeId(3));
-    assert_eq!((own.heartbeat, own.timeout), (ms(10), Delay::Fixed(ms(200))));
+    assert_eq!((own.heartbeat, own.timeout), (ms(10), DelayDistribution::Fixed(ms(200))));
     assert_eq!(scenario.configs.of(NodeId(0)).heartbeat, ms(50));
     assert_eq!(scenario.configs.cluster(9).len(), 9, "a swarm may draw more nodes than are named");
 }
@@ -84,7 +84,7 @@ fn keys_that_an_upgrade_does_not_set_keep_their_value() {
     let upgrades = scenario.configs.upgrades().iter();
     let upgrades: Vec<_> = upgrades.map(|config| (config.heartbeat, config.timeout)).collect();
     let usual = scenario.configs.of(NodeId(0)).timeout;
-    let second = Delay::Fixed(ms(100));
+    let second = DelayDistribution::Fixed(ms(100));
     assert_eq!(upgrades, [(ms(20), usual), (ms(20), usual), (ms(20), second)]);
 }
 
@@ -103,7 +103,7 @@ fn latency_between_regions_is_symmetric_by_default() {
     let regions = "regions: { us -> eu: 45ms, eu -> asia: 120ms, asia -> eu: 130ms }";
     let latency = distant(regions, "").outline.world.network.regions.latency;
     let between = |from, to| latency.get(&(from, to)).copied();
-    let ms = |length| Some(Delay::Fixed(Duration::from_millis(length)));
+    let ms = |length| Some(DelayDistribution::Fixed(Duration::from_millis(length)));
     assert_eq!([between(0, 1), between(1, 0)], [ms(45), ms(45)]);
     assert_eq!([between(1, 2), between(2, 1)], [ms(120), ms(130)]);
     assert_eq!([between(0, 2), between(2, 0)], [None, None], "these have the usual latency");
@@ -117,7 +117,7 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
     let faults = "{ link: all, at: 1s, loss: 5% }, { link: A -> B, at: 2s, latency: 3ms }";
     let world = distant(&network, faults).outline.world;
     let [a, b, c, d] = [0, 1, 2, 3].map(|seat| Endpoint::Seat(MachineId(seat)));
-    let ms = |length| Delay::Fixed(Duration::from_millis(length));
+    let ms = |length| DelayDistribution::Fixed(Duration::from_millis(length));
     assert_eq!(world.network.overrides[&(a, b)].latency, ms(45));
     // Returns a link's settings `at` seconds into the run. If several faults change the link, the most recent fault
     // takes precedence.

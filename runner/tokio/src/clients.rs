@@ -26,7 +26,7 @@ type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 ///
 /// ```
 /// # use sim_core::NodeId;
-/// # use sim_core::files::Call;
+/// # use sim_core::files::FileOperation;
 /// # use sim_core::process::{Node, Program};
 /// # use sim_core::protocol::StorageFormat;
 /// # use sim_tokio::{Packet, clients};
@@ -56,9 +56,9 @@ type ReplySlot<R> = Rc<RefCell<Option<R>>>;
 /// #     type Message = Packet;
 /// #     type Request = u64;
 /// #     type Reply = u64;
-/// #     type Record = Call;
+/// #     type Record = FileOperation;
 /// #     type State = ();
-/// #     const DISK: StorageFormat<Call> = StorageFormat::FILES;
+/// #     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 ///
 /// async fn run(node: Node<Self>) {
 ///     let program = async {

@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::{fmt, thread};
 
 use sim_core::check::fail_node;
-use sim_core::process::host::{Caveat, Host};
+use sim_core::process::host::{Caveat, HostEnvironment};
 use sim_tokio_system::{Address, DETECTS_ESCAPES, Escape, FatalCall, print_error, terminate};
 
 pub(crate) use self::blocking::block_on;
@@ -71,7 +71,7 @@ thread_local! {
 /// Records the calls that bypassed the simulation, across all nodes of one run.
 #[derive(Default)]
 struct EscapeLog {
-    host: Option<Rc<Host>>,
+    host: Option<Rc<HostEnvironment>>,
     /// For each kind of escape, a description of the first call that caused it. Later calls are not recorded, because
     /// describing a call requires a backtrace, which is slow to capture.
     first: RefCell<BTreeMap<EscapeKind, String>>,
@@ -84,7 +84,7 @@ struct EscapeLog {
 
 impl EscapeLog {
     fn current() -> Rc<Self> {
-        let Some(host) = Host::current() else { return Rc::default() };
+        let Some(host) = HostEnvironment::current() else { return Rc::default() };
         LATEST_RUN.with_borrow_mut(|latest| {
             latest.take_if(|run| !run.host.as_ref().is_some_and(|it| Rc::ptr_eq(it, &host)));
             Rc::clone(
@@ -148,7 +148,7 @@ impl EscapeMonitor {
         }
     }
 
-    pub(crate) fn host(&self) -> Option<&Host> {
+    pub(crate) fn host(&self) -> Option<&HostEnvironment> {
         self.run.host.as_deref()
     }
 

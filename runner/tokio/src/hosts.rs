@@ -38,14 +38,14 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::time::Duration;
 
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::{Fault, FaultKind};
-use sim_core::files::Call;
-use sim_core::process::host::Host;
+use sim_core::files::FileOperation;
+use sim_core::process::host::HostEnvironment;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Never, StorageFormat};
-use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, MachineId, Setup, Simulation, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::{Cluster, MachineId, Simulation, SimulationSetup, Time};
 use sim_tokio_system::on_new_thread;
 
 use crate::net::Packet;
@@ -59,7 +59,7 @@ pub struct Builder {
     seed: u64,
     length: Duration,
     latency: Range<Duration>,
-    loss: Chance,
+    loss: Probability,
     fsync: Range<Duration>,
 }
 
@@ -78,7 +78,7 @@ impl Builder {
             seed: 0,
             length: Duration::from_secs(10),
             latency: Duration::ZERO..Duration::from_millis(100),
-            loss: Chance::NEVER,
+            loss: Probability::NEVER,
             fsync: Duration::from_millis(1)..Duration::from_millis(5),
         }
     }
@@ -116,7 +116,7 @@ impl Builder {
             (0.0..=1.0).contains(&share),
             "the fail rate must be between 0 and 1, but is {share}"
         );
-        self.loss = Chance::from_ppm((share * 1e6) as u32).expect("the rate is at most 1");
+        self.loss = Probability::from_ppm((share * 1e6) as u32).expect("the rate is at most 1");
         self
     }
 
@@ -212,7 +212,7 @@ impl Sim {
     /// Panics if a host panics, or a fault names an unknown host.
     pub fn run(&mut self) -> Result {
         let nodes = u32::try_from(self.hosts.len())?;
-        let mut world = World::calm(nodes, at(self.settings.length));
+        let mut world = EnvironmentSettings::calm(nodes, at(self.settings.length));
         let link = &mut world.network.link;
         link.latency = drawn_from(&self.settings.latency);
         link.loss = self.settings.loss;
@@ -226,11 +226,12 @@ impl Sim {
             progress: Rc::clone(&self.progress),
         };
         let cluster = Cluster::new(self.hosts.iter().map(config).collect());
-        let mut run = Simulation::new(Setup::new(self.settings.seed, world, cluster));
+        let mut run = Simulation::new(SimulationSetup::new(self.settings.seed, world, cluster));
         let mut result = Ok(Ok(()));
         let mut caveats = Vec::new();
         on_new_thread(&mut || {
-            let host = Host { seed: Some(self.settings.seed), ..Host::default() };
+            let host =
+                HostEnvironment { seed: Some(self.settings.seed), ..HostEnvironment::default() };
             caveats =
                 host.run(&mut || result = catch_unwind(AssertUnwindSafe(|| self.finish(&mut run))));
         });
@@ -304,8 +305,8 @@ fn simulated(duration: Duration) -> sim_core::Duration {
     sim_core::Duration::from_nanos(u64::try_from(duration.as_nanos()).unwrap_or(u64::MAX))
 }
 
-fn drawn_from(range: &Range<Duration>) -> Delay {
-    Delay::Uniform { from: simulated(range.start), to: simulated(range.end) }
+fn drawn_from(range: &Range<Duration>) -> DelayDistribution {
+    DelayDistribution::Uniform { from: simulated(range.start), to: simulated(range.end) }
 }
 
 fn at(since: Duration) -> Time {
@@ -337,9 +338,9 @@ impl Program for HostProgram {
     type Message = Packet;
     type Request = Never;
     type Reply = Never;
-    type Record = Call;
+    type Record = FileOperation;
     type State = ();
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let config = node.config().clone();

@@ -17,10 +17,10 @@ use std::task::{Context, Poll};
 
 use futures_util::FutureExt as _;
 use pin_project_lite::pin_project;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::hash::content;
-use sim_core::process::{DiskFailed, Node, Program};
-use sim_core::rng::Key;
+use sim_core::process::{Node, Program, SyncError};
+use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 use sim_os::net::Network;
 use slab::Slab;
@@ -47,7 +47,7 @@ thread_local! {
 /// may call [`Node::recover`], [`Node::receive`] or [`Node::write`].
 pub async fn run<A, F>(node: Node<A>, hosts: &[&str], program: F) -> F::Output
 where
-    A: Program<Message = Packet, Record = Call>,
+    A: Program<Message = Packet, Record = FileOperation>,
     F: Future,
 {
     let kernel = Kernel::boot(&node, hosts);
@@ -63,8 +63,8 @@ pub(crate) trait DynNode {
     fn send(&self, to: NodeId, packet: Packet);
     fn sleep_until(&self, end: Time) -> BoxedFuture<()>;
     fn spawn(&self, task: Pin<Box<dyn Future<Output = ()>>>);
-    fn write(&self, call: Call);
-    fn sync(&self) -> BoxedFuture<Result<(), DiskFailed>>;
+    fn write(&self, call: FileOperation);
+    fn sync(&self) -> BoxedFuture<Result<(), SyncError>>;
     fn flush(&self);
     fn halt(&self);
     fn task_delay(&self, drawn: Duration) -> Duration;
@@ -72,7 +72,7 @@ pub(crate) trait DynNode {
 
 pub(crate) type BoxedFuture<T> = Box<dyn Future<Output = T> + Unpin>;
 
-impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
+impl<A: Program<Message = Packet, Record = FileOperation>> DynNode for Node<A> {
     fn me(&self) -> NodeId {
         Self::me(self)
     }
@@ -88,10 +88,10 @@ impl<A: Program<Message = Packet, Record = Call>> DynNode for Node<A> {
     fn spawn(&self, task: Pin<Box<dyn Future<Output = ()>>>) {
         drop(Self::spawn(self, task));
     }
-    fn write(&self, call: Call) {
+    fn write(&self, call: FileOperation) {
         Self::write(self, call);
     }
-    fn sync(&self) -> BoxedFuture<Result<(), DiskFailed>> {
+    fn sync(&self) -> BoxedFuture<Result<(), SyncError>> {
         Box::new(Self::sync(self))
     }
     fn flush(&self) {
@@ -116,7 +116,7 @@ pub(crate) struct Kernel {
     number: u64,
     pub(crate) machine: Box<dyn DynNode>,
     pub(crate) sleeps: RefCell<Slab<BoxedFuture<()>>>,
-    pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), DiskFailed>>>>,
+    pub(crate) syncs: RefCell<Slab<BoxedFuture<Result<(), SyncError>>>>,
     pub(crate) driver: NetworkDriver,
     /// The simulated streams on which `TcpStream::into_std` was called, keyed by the file descriptor of the placeholder
     /// socket that the call returned.
@@ -135,20 +135,20 @@ pub(crate) struct Kernel {
     pub(crate) task: Cell<Option<Id>>,
     /// The seed for random choices that the kernel makes itself, such as the polling order of `select!`. These choices
     /// do not use the simulation engine's random number generator.
-    key: Key,
+    key: RngKey,
     drawn: Cell<u64>,
 }
 
 impl Kernel {
     fn boot<A>(node: &Node<A>, hosts: &[&str]) -> Rc<Self>
     where
-        A: Program<Message = Packet, Record = Call>,
+        A: Program<Message = Packet, Record = FileOperation>,
     {
         let number = BOOTED.get() + 1;
         BOOTED.set(number);
         let salt = node.choose(u64::MAX);
         let nodes = 1 + node.peers().len() as u32;
-        let disk: Vec<Call> = node.recover().records().collect();
+        let disk: Vec<FileOperation> = node.recover().records().collect();
         let libc_state = LibcState::new(content(&(salt, "answers")), (node.now(), node.wall()));
         let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
         let escape_monitor =
@@ -158,7 +158,7 @@ impl Kernel {
         Rc::new(Self {
             escape_monitor,
             delays: DelayInjector::new(
-                Key::new(content(&(salt, "delays"))),
+                RngKey::new(content(&(salt, "delays"))),
                 node.now(),
                 has_delays,
             ),
@@ -174,7 +174,7 @@ impl Kernel {
             spawned: Cell::new(0),
             alive: Cell::new(0),
             task: Cell::new(None),
-            key: Key::new(salt),
+            key: RngKey::new(salt),
             drawn: Cell::new(0),
         })
     }

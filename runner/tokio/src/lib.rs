@@ -5,10 +5,10 @@
 //! schedules, shrinking and traces all work as they do for any other protocol.
 //!
 //! ```
-//! use sim_core::files::Call;
+//! use sim_core::files::FileOperation;
 //! use sim_core::process::{Node, Process, Program};
 //! use sim_core::protocol::{StorageFormat, Never};
-//! use sim_core::{Cluster, NodeId, MachineId, Setup, Simulation, Time, world::World};
+//! use sim_core::{Cluster, NodeId, MachineId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
 //! use sim_tokio::Packet;
 //! use sim_tokio as tokio; // in a service of your own `[patch.crates-io]` does this
 //! use tokio::io::{AsyncReadExt, AsyncWriteExt, copy, split};
@@ -32,9 +32,9 @@
 //!     type Message = Packet;
 //!     type Request = Never;
 //!     type Reply = Never;
-//!     type Record = Call;
+//!     type Record = FileOperation;
 //!     type State = String;
-//!     const DISK: StorageFormat<Call> = StorageFormat::FILES;
+//!     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 //!
 //!     async fn run(node: Node<Self>) {
 //!         let program = async {
@@ -52,8 +52,8 @@
 //!     }
 //! }
 //!
-//! let calm = World::calm(2, Time::from_nanos(1_000_000_000));
-//! let mut run = Simulation::<Process<Echo>>::new(Setup::new(1, calm, Cluster::new(vec![(); 2])));
+//! let calm = EnvironmentSettings::calm(2, Time::from_nanos(1_000_000_000));
+//! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, calm, Cluster::new(vec![(); 2])));
 //! run.run();
 //! assert_eq!(*run.process(MachineId(1)).expect("the node is running").state(), "hello");
 //! ```

@@ -18,7 +18,7 @@ pub mod unix;
 /// use sim_core::process::{Node, Program};
 /// use sim_core::protocol::{MessageKindId, StorageFormat};
 /// use sim_tokio::Packet;
-/// # use sim_core::files::Call;
+/// # use sim_core::files::FileOperation;
 /// # use sim_core::protocol::Never;
 ///
 /// struct Shop;
@@ -29,9 +29,9 @@ pub mod unix;
 /// #   type Config = ();
 /// #   type Request = Never;
 /// #   type Reply = Never;
-/// #   type Record = Call;
+/// #   type Record = FileOperation;
 /// #   type State = ();
-/// #   const DISK: StorageFormat<Call> = StorageFormat::FILES;
+/// #   const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 /// #   async fn run(node: Node<Self>) {}
 ///
 ///     // For `Subject::MESSAGES = Packet::KINDS`: fault triggers and counters can then refer to these kinds.

@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 
 use sim_core::Time;
 use sim_core::process::give_threads;
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_tokio_system::{Clock, Escape, FatalCall, System, answer_with, on_new_thread};
 
 use crate::kernel::{is_in_node, try_with};
@@ -99,7 +99,7 @@ impl LibcState {
         let drawn = self.drawn.get();
         self.drawn.set(drawn + 1);
         let moment = self.now.get().0.as_nanos();
-        Key::new(self.salt).about_both(moment, drawn).draw().word().to_le_bytes()
+        RngKey::new(self.salt).about_both(moment, drawn).draw().word().to_le_bytes()
     }
 }
 

@@ -9,13 +9,13 @@ use std::io::ErrorKind;
 use std::pin::Pin;
 
 use recorded::assert_recorded;
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::fault::{Fault, FaultKind};
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Never, StorageFormat};
-use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, Duration, MachineId, Setup, Simulation, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::{Cluster, Duration, MachineId, Simulation, SimulationSetup, Time};
 use sim_tokio as tokio;
 use sim_tokio::Packet;
 use tokio::fs;
@@ -43,9 +43,9 @@ impl Program for TestProgram {
     type Message = Packet;
     type Request = Never;
     type Reply = Never;
-    type Record = Call;
+    type Record = FileOperation;
     type State = Log;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async { node.config().0(node.clone()).await };
@@ -68,19 +68,19 @@ fn at(length: u64) -> Time {
 }
 
 /// Returns an environment with two nodes and up to 5 ms of network latency. The run ends after `end` milliseconds.
-fn world(end: u64) -> World {
-    let mut world = World::calm(2, at(end));
+fn world(end: u64) -> EnvironmentSettings {
+    let mut world = EnvironmentSettings::calm(2, at(end));
     world.network.link.latency = (ms(1)..=ms(5)).into();
     world
 }
 
 fn simulate(
     seed: u64,
-    world: World,
+    world: EnvironmentSettings,
     server: fn(Node<TestProgram>) -> BoxedFuture,
     client: fn(Node<TestProgram>) -> BoxedFuture,
 ) -> Run {
-    let mut run = Simulation::new(Setup::new(
+    let mut run = Simulation::new(SimulationSetup::new(
         seed,
         world,
         Cluster::new(vec![NodeFn(server), NodeFn(client)]),
@@ -155,9 +155,9 @@ fn a_stream_keeps_every_byte_in_order_under_loss_and_partitions() {
     let mut fingerprints = std::collections::BTreeSet::new();
     for seed in 0..20 {
         let mut world = world(600_000);
-        world.network.link.loss = Chance::from_percent(5);
-        world.network.link.duplicate = Chance::from_percent(5);
-        world.network.link.reorder = Chance::from_percent(20);
+        world.network.link.loss = Probability::from_percent(5);
+        world.network.link.duplicate = Probability::from_percent(5);
+        world.network.link.reorder = Probability::from_percent(20);
         let groups = [0, 1].map(|seat| vec![Endpoint::Seat(MachineId(seat))]).into();
         world.faults.push(Fault {
             at: at(100),
@@ -434,7 +434,7 @@ fn a_crash_keeps_the_files_that_were_synced() {
         })
     };
     let mut world = world(1_000);
-    world.disk.lose_unsynced = Chance::from_percent(100);
+    world.disk.lose_unsynced = Probability::from_percent(100);
     let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults.push(Fault { at: at(500), until: Some(at(600)), kind: crash });
     let run = simulate(1, world, program, idle);

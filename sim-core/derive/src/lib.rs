@@ -80,7 +80,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `name` | The name in scenarios. | the type's name in `snake_case` |
 /// | `workload` | A module of `sim_workloads`, which supplies the clients' operations. | no operations |
 /// | `guarantees` | A list of that module's properties, such as `[linearizable]`. Required with `workload`. | |
-/// | `operations` | Your own `Operations`, instead of a workload. | |
+/// | `operations` | Your own `OperationTable`, instead of a workload. | |
 /// | `invariants`, `liveness` | Lists of types that implement `Described` and `Invariant` or `LivenessChecker`. | none |
 /// | `properties` | A list of further `Property` values. | none |
 /// | `messages`, `timers` | An enum that derives `Named`. For `messages`, also implement `Protocol::kind`. | unnamed |

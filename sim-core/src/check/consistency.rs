@@ -1,7 +1,7 @@
 //! Checks a history of transactions against a consistency model, and names the anomalies that it finds.
 //!
-//! The checker handles long histories over registers and lists. [`Transactions`] represents objects and values as
-//! integers. [`ListAppend`] converts a simulated run to that form, and formats the counterexample. The check has these
+//! The checker handles long histories over registers and lists. [`TransactionHistory`] represents objects and values as
+//! integers. [`ListAppendChecker`] converts a simulated run to that form, and formats the counterexample. The check has these
 //! stages:
 //!
 //! * `reads` matches each read to the transaction that wrote the value. A read is already an anomaly if its value was
@@ -47,7 +47,7 @@ use self::choices::WriterAssignment;
 pub use self::cycle::Anomaly;
 use self::graph::DependencyGraph;
 pub use self::graph::{Dependency, DependencyKind, Kind};
-pub use self::list_append::{ListAppend, OperationConverter, ReadingOf};
+pub use self::list_append::{ListAppend, ListAppendChecker, OperationConverter, ReadingOf};
 use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 
 /// The former name of [`RequiredOrder`], kept for backward compatibility.
@@ -61,10 +61,10 @@ pub use RequiredOrder as Keeps;
 /// equivalent to sequential consistency.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Write skew: each of two doctors sees that the other is on duty, so they both go off duty.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// for (session, seen, left) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
 ///         [Access::Read { object: seen, value: None }, Access::Write { object: left, value: 7 }];
@@ -108,10 +108,10 @@ pub use self::ConsistencyModel as Level;
 /// An ordering constraint that the transactions must satisfy in addition to the [`ConsistencyModel`].
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // A client reads the old value after the write of another client has returned.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 0, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: None }]);
 /// let holds = |required_order| history.judge_keeping(ConsistencyModel::Serializable, required_order, 1_000) == Verdict::Holds;
@@ -133,10 +133,10 @@ pub enum RequiredOrder {
 /// How a transaction ended.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// let is_sound = |writer: CommitStatus| {
-///     let mut history = Transactions::default();
+///     let mut history = TransactionHistory::default();
 ///     history.add(0, writer, 0..1, &[Access::Write { object: 0, value: 7 }]);
 ///     history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: Some(7) }]);
 ///     history.judge(ConsistencyModel::ReadCommitted, 1_000) == Verdict::Holds
@@ -162,10 +162,10 @@ pub use self::CommitStatus as Fate;
 /// A read or write within a transaction.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // A read of a list shows the order of all appends before it, so two reads can contradict each other.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 1 }]);
 /// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 2 }]);
 /// history.add(2, CommitStatus::Committed, 0..9, &[Access::ReadList { object: 0, values: &[1, 2] }]);
@@ -209,12 +209,12 @@ pub enum Access<'a> {
 /// A history of transactions.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // A transfer writes to two accounts. Another transaction sees only one of the writes.
 /// let write = |object, value| Access::Write { object, value };
 /// let read = |object, value| Access::Read { object, value };
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..9, &[write(0, 90), write(1, 10)]);
 /// history.add(1, CommitStatus::Committed, 0..9, &[read(0, Some(90)), read(1, None)]);
 /// assert_eq!(history.judge(ConsistencyModel::ReadCommitted, 1_000), Verdict::Holds);
@@ -222,10 +222,13 @@ pub enum Access<'a> {
 /// assert_eq!(found.anomaly, Anomaly::ReadSkew);
 /// ```
 #[derive(Default)]
-pub struct Transactions {
+pub struct TransactionHistory {
     transactions: Vec<Transaction>,
     reads: AccessLog,
 }
+
+/// The former name of [`TransactionHistory`], kept for backward compatibility.
+pub use self::TransactionHistory as Transactions;
 
 /// A transaction, without its accesses.
 #[derive(Clone, Copy, Debug)]
@@ -240,10 +243,10 @@ struct Transaction {
 /// The verdict on a history.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Two transactions append the same value, so a read of it is ambiguous.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 0..9, &[Access::Append { object: 0, value: 7 }]);
 /// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
@@ -266,10 +269,10 @@ pub enum Verdict {
 /// added.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, Finding, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, Finding, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Transaction 1 reads a write of transaction 0, which aborted. No cycle is involved.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Undone, 0..1, &[Access::Write { object: 5, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: Some(7) }]);
 /// let (anomaly, cycle, among) = (Anomaly::AbortedRead, vec![], vec![0, 1]);
@@ -290,7 +293,7 @@ pub struct Finding {
     pub value: Option<u32>,
 }
 
-impl Transactions {
+impl TransactionHistory {
     /// Adds a transaction. `open` is the interval from its invocation to its return. A session's transactions must be
     /// added in order.
     pub fn add(
@@ -329,10 +332,10 @@ impl Transactions {
     /// value that is read but never written is assumed to be the initial value.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
+    /// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
     ///
     /// // The read returns 7, but no transaction wrote that value.
-    /// let mut history = Transactions::default();
+    /// let mut history = TransactionHistory::default();
     /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Read { object: 0, value: Some(7) }]);
     /// assert_eq!(history.judge(ConsistencyModel::Serializable, 1_000), Verdict::Holds);
     /// history.begins(0, Some(0));
@@ -521,7 +524,7 @@ impl Transactions {
     }
 }
 
-impl fmt::Debug for Transactions {
+impl fmt::Debug for TransactionHistory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Transactions").field("len", &self.len()).finish_non_exhaustive()
     }

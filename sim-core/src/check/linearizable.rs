@@ -45,12 +45,13 @@ use std::hash::Hash;
 
 use self::counterexample::explain;
 pub use self::counterexample::{
-    ConflictingState, Counterexample, Entry, LinearizedOperation, Misfit, Placed,
+    ConflictingState, Counterexample, Entry, FormattedOperation, LinearizedOperation, Misfit,
+    Placed,
 };
 use self::partition::EventsByKey;
-use self::plan::{Requirement, SearchPlan};
+use self::plan::{InclusionRequirement, SearchPlan};
 use self::search::{ContinueCallback, STALL_LIMIT, Search, SearchOutcome};
-use self::trial::{SearchBuffers, WindowTester};
+use self::trial::{SearchBuffers, SubhistoryChecker};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
 
@@ -248,7 +249,7 @@ impl<M: Model> Checker<M> {
         should_continue: ContinueCallback<'_>,
     ) -> SearchOutcome {
         let (key, events) = self.partition.get(index);
-        self.plan.build::<M>(events, operations, Requirement::of);
+        self.plan.build::<M>(events, operations, InclusionRequirement::of);
         let (plan, trials) = (&mut self.plan, &mut self.trials);
         self.search.order::<M>(
             plan,
@@ -258,8 +259,14 @@ impl<M: Model> Checker<M> {
             should_continue,
             |plan, stuck, steps| {
                 let due = plan.returns()[stuck.event].operation;
-                let trial =
-                    WindowTester::<M>::new(key, events, operations, due, trials, should_continue);
+                let trial = SubhistoryChecker::<M>::new(
+                    key,
+                    events,
+                    operations,
+                    due,
+                    trials,
+                    should_continue,
+                );
                 shrink::is_proven(trial, steps)
             },
         )
@@ -275,8 +282,14 @@ impl<M: Model> Checker<M> {
         let (key, events) = self.partition.get(index);
         let stuck = self.search.stuck().clone();
         let due = self.plan.returns()[stuck.event].operation;
-        let trial =
-            WindowTester::<M>::new(key, events, operations, due, &mut self.trials, should_continue);
+        let trial = SubhistoryChecker::<M>::new(
+            key,
+            events,
+            operations,
+            due,
+            &mut self.trials,
+            should_continue,
+        );
         let window = shrink::window(trial);
         explain::<M>(key, operations, &window, due, &stuck)
     }
@@ -288,9 +301,9 @@ impl<M: Model> Checker<M> {
 /// ```
 /// use sim_core::check::linearizable;
 /// use sim_core::subject::Property;
-/// # use sim_core::example::{HighestNumber, MaxRegister};
+/// # use sim_core::example::{MaxGossipSubject, MaxRegister};
 ///
-/// const LINEARIZABLE: Property<HighestNumber> = Property::of_the_history(
+/// const LINEARIZABLE: Property<MaxGossipSubject> = Property::of_the_history(
 ///     "linearizable",
 ///     "every operation takes effect at one instant while it runs",
 ///     linearizable::judge::<MaxRegister>,

@@ -5,7 +5,7 @@
 pub mod isolation {
     use std::fmt;
 
-    use crate::check::consistency::{self, ListAppend, RequiredOrder};
+    use crate::check::consistency::{self, ListAppendChecker, RequiredOrder};
     pub use crate::check::consistency::{OperationConverter, ReadingOf};
     use crate::check::{HistoryChecker, HistoryVerdict};
     use crate::observe::history::History;
@@ -26,11 +26,14 @@ pub mod isolation {
     /// The former name of [`IsolationLevel`], kept for backward compatibility.
     pub use self::IsolationLevel as Level;
 
-    /// Checks histories of transactions. This is a wrapper around [`ListAppend`].
+    /// Checks histories of transactions. This is a wrapper around [`ListAppendChecker`].
     #[derive(Clone, Copy, Debug)]
-    pub struct Isolation<O, R>(ListAppend<O, R>);
+    pub struct IsolationChecker<O, R>(ListAppendChecker<O, R>);
 
-    impl<O, R> Isolation<O, R> {
+    /// The former name of [`IsolationChecker`], kept for backward compatibility.
+    pub use self::IsolationChecker as Isolation;
+
+    impl<O, R> IsolationChecker<O, R> {
         /// Creates a checker for the given level. `reading` extracts the reads and appends from an operation.
         #[must_use]
         pub const fn new(level: IsolationLevel, reading: OperationConverter<O, R>) -> Self {
@@ -48,11 +51,11 @@ pub mod isolation {
                     (consistency::ConsistencyModel::Serializable, RequiredOrder::Time)
                 }
             };
-            Self(ListAppend::new(level, required_order, reading))
+            Self(ListAppendChecker::new(level, required_order, reading))
         }
     }
 
-    impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for Isolation<O, R> {
+    impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for IsolationChecker<O, R> {
         fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
             self.0.judge(history)
         }

@@ -9,14 +9,14 @@ use crate::values::id::RequestId;
 pub(super) const COLUMNS: usize = 76;
 
 /// A table row that describes one operation in four columns.
-pub(super) struct Row {
+pub(super) struct OperationRow {
     id: String,
     interval: String,
     asked: String,
     end: String,
 }
 
-impl Row {
+impl OperationRow {
     pub(super) fn new(
         id: RequestId,
         invoked: HistoryTimestamp,
@@ -35,15 +35,15 @@ impl Row {
 }
 
 /// The widths of the first three columns. The last column takes the remaining space.
-pub(super) struct Columns {
+pub(super) struct ColumnWidths {
     id: usize,
     interval: usize,
     asked: usize,
 }
 
-impl Columns {
-    pub(super) fn of<'a>(rows: impl Iterator<Item = &'a Row> + Clone) -> Self {
-        let widest = |of: fn(&Row) -> &String| {
+impl ColumnWidths {
+    pub(super) fn of<'a>(rows: impl Iterator<Item = &'a OperationRow> + Clone) -> Self {
+        let widest = |of: fn(&OperationRow) -> &String| {
             rows.clone().map(|row| of(row).chars().count()).max().unwrap_or(0)
         };
         let (id, interval) = (widest(|row| &row.id), widest(|row| &row.interval));
@@ -52,7 +52,7 @@ impl Columns {
         Self { id, interval, asked: widest(|row| &row.asked).min(left - end) }
     }
 
-    pub(super) fn line(&self, f: &mut impl fmt::Write, row: &Row) -> fmt::Result {
+    pub(super) fn line(&self, f: &mut impl fmt::Write, row: &OperationRow) -> fmt::Result {
         let Self { id, interval, asked } = *self;
         let end = fit(&row.end, COLUMNS.saturating_sub(id + interval + asked + 8));
         let text = fit(&row.asked, asked);

@@ -6,10 +6,10 @@
 //! money does not change.
 //!
 //! * [`GrowOnlySetChecker`]: a grow-only set, or broadcast messages.
-//! * [`Queue`]: everything that is enqueued is eventually dequeued.
-//! * [`Log`]: messages in partitions with offsets, as in Apache Kafka.
-//! * [`Counter`]: additions, and reads of the sum.
-//! * [`Bank`]: transfers between accounts, and reads of all balances.
+//! * [`QueueChecker`]: everything that is enqueued is eventually dequeued.
+//! * [`KafkaLogChecker`]: messages in partitions with offsets, as in Apache Kafka.
+//! * [`CounterChecker`]: additions, and reads of the sum.
+//! * [`BankChecker`]: transfers between accounts, and reads of all balances.
 //! * [`LongForkChecker`]: all reads of multiple registers agree on the order of the writes.
 //! * [`UniqueIdChecker`]: unique ID generation.
 //! * [`EchoReplyChecker`]: each reply contains the same value as its request.
@@ -30,14 +30,14 @@ mod queue;
 #[cfg(test)]
 mod tests;
 
-pub use self::bank::Bank;
-pub use self::counter::Counter;
+pub use self::bank::{Bank, BankChecker};
+pub use self::counter::{Counter, CounterChecker};
 pub use self::echoes::{EchoReplyChecker, Echoes};
 pub use self::elements::{Elements, GrowOnlySetChecker};
 pub use self::forks::{Forks, LongForkChecker};
 pub use self::ids::{Ids, UniqueIdChecker};
-pub use self::log::{Log, Message};
-pub use self::queue::Queue;
+pub use self::log::{KafkaLogChecker, Log, Message};
+pub use self::queue::{Queue, QueueChecker};
 
 /// The result of a checker.
 ///

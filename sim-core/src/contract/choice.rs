@@ -3,17 +3,17 @@
 use std::fmt;
 
 use crate::contract::decide::SharedDecider;
-use crate::values::chance::Chance;
+use crate::values::chance::Probability;
 use crate::values::id::MachineId;
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::Duration;
 
 /// A random choice made by a handler.
 ///
 /// ```
 /// use sim_core::choice::Choice;
-/// # use sim_core::{Context, NodeId, example::Highest};
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
 /// cx.script(vec![2]);
 /// cx.choose(3);
@@ -33,7 +33,7 @@ pub struct Choice {
 /// machine's restart count and the position in the stream. Between steps, the stream is kept in the machine's state.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ChoiceStream {
-    key: Key,
+    key: RngKey,
     ordinal: u64,
 }
 
@@ -50,19 +50,19 @@ pub(crate) struct ChoiceGenerator {
 enum ChoiceSource {
     /// Choices are random.
     Drawn,
-    /// Choices are random, but the run's `Decider` may override them, for example to replay a schedule.
+    /// Choices are random, but the run's `DecisionHook` may override them, for example to replay a schedule.
     Decided { seat: MachineId, decider: SharedDecider },
     /// Choices are taken from `picks` in order. Once the list is exhausted, every choice returns zero.
     Scripted { picks: Vec<u64>, next: usize },
 }
 
 impl ChoiceStream {
-    pub(crate) const fn new(key: Key) -> Self {
+    pub(crate) const fn new(key: RngKey) -> Self {
         Self { key, ordinal: 0 }
     }
 
     /// Switches to a new key, keeping the current position in the stream.
-    pub(crate) const fn draw_from(&mut self, key: Key) {
+    pub(crate) const fn draw_from(&mut self, key: RngKey) {
         self.key = key;
     }
 
@@ -76,7 +76,7 @@ impl ChoiceStream {
 impl ChoiceGenerator {
     pub(crate) const fn drawn() -> Self {
         Self {
-            stream: ChoiceStream::new(Key::new(0)),
+            stream: ChoiceStream::new(RngKey::new(0)),
             source: ChoiceSource::Drawn,
             made: Vec::new(),
         }
@@ -99,7 +99,7 @@ impl ChoiceGenerator {
         self.stream
     }
 
-    /// Sets or clears the `Decider` that may override subsequent choices. `seat` tells the decider which machine is
+    /// Sets or clears the `DecisionHook` that may override subsequent choices. `seat` tells the decider which machine is
     /// making the choices.
     #[inline]
     pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: MachineId) {
@@ -151,7 +151,7 @@ impl ChoiceGenerator {
     }
 
     /// Returns `true` with the given probability. An exhaustive search ignores the probability and tries both outcomes.
-    pub(crate) fn chance(&mut self, chance: Chance) -> bool {
+    pub(crate) fn chance(&mut self, chance: Probability) -> bool {
         let happens = match &mut self.source {
             ChoiceSource::Drawn => self.stream.next().chance(chance),
             ChoiceSource::Decided { seat, decider } => {
@@ -179,7 +179,7 @@ impl ChoiceGenerator {
         fires
     }
 
-    /// Gives the run's `Decider` a chance to override `drawn`, a duration that the process chose at random. The decider
+    /// Gives the run's `DecisionHook` a chance to override `drawn`, a duration that the process chose at random. The decider
     /// sees it as the duration of a timer named `timer`.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
         let ChoiceSource::Decided { seat, decider } = &self.source else { return drawn };

@@ -21,10 +21,10 @@ use crate::values::time::{Duration, Time};
 /// One client of a protocol, as a pure state machine.
 ///
 /// ```
-/// use sim_core::client::{Answer, Client, ClientContext, ClientSetup, ScriptedTask};
+/// use sim_core::client::{NodeResponse, Client, ClientContext, ClientSetup, ScriptedTask};
 /// use sim_core::history::Outcome;
 /// use sim_core::id::{NodeId, RequestId};
-/// # use sim_core::{Cluster, Duration, Setup, Simulation, Time, example::Highest, world::World};
+/// # use sim_core::{Cluster, Duration, SimulationSetup, Simulation, Time, example::MaxGossipNode, world::EnvironmentSettings};
 ///
 /// /// Sends each request to every node, and returns the highest reply of a majority.
 /// struct MajorityClient {
@@ -33,7 +33,7 @@ use crate::values::time::{Duration, Time};
 ///     answers: Vec<u64>,
 /// }
 ///
-/// impl Client<Highest> for MajorityClient {
+/// impl Client<MaxGossipNode> for MajorityClient {
 ///     type Task = u64;
 ///     type Asked = u64;
 ///     type Told = u64;
@@ -42,7 +42,7 @@ use crate::values::time::{Duration, Time};
 ///         Self { majority: setup.nodes / 2 + 1, operations: 0, answers: Vec::new() }
 ///     }
 ///
-///     fn next(&mut self, cx: &mut ClientContext<Highest, Self>, number: u64) {
+///     fn next(&mut self, cx: &mut ClientContext<MaxGossipNode, Self>, number: u64) {
 ///         self.operations += 1;
 ///         self.answers.clear();
 ///         let id = RequestId { client: cx.setup().me, number: self.operations };
@@ -53,12 +53,12 @@ use crate::values::time::{Duration, Time};
 ///
 ///     fn on_answer(
 ///         &mut self,
-///         cx: &mut ClientContext<Highest, Self>,
+///         cx: &mut ClientContext<MaxGossipNode, Self>,
 ///         _: NodeId,
 ///         id: RequestId,
-///         answer: Answer<u64>,
+///         answer: NodeResponse<u64>,
 ///     ) {
-///         let Answer::Reply(number) = answer else { return };
+///         let NodeResponse::Reply(number) = answer else { return };
 ///         if id.number == self.operations && self.answers.len() < self.majority as usize {
 ///             self.answers.push(number);
 ///             if self.answers.len() == self.majority as usize {
@@ -68,7 +68,7 @@ use crate::values::time::{Duration, Time};
 ///         }
 ///     }
 ///
-///     fn on_timer(&mut self, cx: &mut ClientContext<Highest, Self>) {
+///     fn on_timer(&mut self, cx: &mut ClientContext<MaxGossipNode, Self>) {
 ///         self.operations += 1; // ignore late replies to the abandoned operation
 ///         cx.complete(Outcome::Unknown);
 ///     }
@@ -76,9 +76,9 @@ use crate::values::time::{Duration, Time};
 ///
 /// # let end = Time::ZERO + Duration::from_millis(100);
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// # let mut setup = Setup::new(1, World::calm(3, end), cluster);
+/// # let mut setup = SimulationSetup::new(1, EnvironmentSettings::calm(3, end), cluster);
 /// # setup.script = vec![ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
-/// let mut run = Simulation::<Highest, MajorityClient>::new(setup);
+/// let mut run = Simulation::<MaxGossipNode, MajorityClient>::new(setup);
 /// run.run();
 /// assert_eq!(run.history().operations()[0].outcome, Outcome::Ok(7));
 /// ```
@@ -110,7 +110,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
         cx: &mut ClientContext<P, Self>,
         from: NodeId,
         request: RequestId,
-        answer: Answer<P::Reply>,
+        answer: NodeResponse<P::Reply>,
     );
 
     /// Called when the client's timer fires.
@@ -122,7 +122,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
 /// ```
 /// use sim_core::client::{Client, ClientSetup, SingleReplyClient};
 /// use sim_core::{Duration, NodeId, id::ClientId};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// let setup = ClientSetup {
 ///     me: ClientId(4),
@@ -131,7 +131,7 @@ pub trait Client<P: Protocol>: Sized + 'static {
 ///     timeout: Duration::from_secs(1),
 ///     retry: Duration::from_millis(250),
 /// };
-/// let client: SingleReplyClient<Highest> = Client::new(&setup);
+/// let client: SingleReplyClient<MaxGossipNode> = Client::new(&setup);
 /// // Clients are assigned to nodes round-robin, so client 4 starts with n1.
 /// assert!(format!("{client:?}").contains("target: n1"));
 /// ```
@@ -152,22 +152,22 @@ pub struct ClientSetup {
 /// A node's response to a client request: either a reply or a redirect.
 ///
 /// ```
-/// use sim_core::client::Answer;
+/// use sim_core::client::NodeResponse;
 /// use sim_core::NodeId;
 ///
 /// /// The node to ask next, if there was no reply yet.
-/// fn next(answer: &Answer<u64>, asked: NodeId, nodes: u32) -> Option<NodeId> {
+/// fn next(answer: &NodeResponse<u64>, asked: NodeId, nodes: u32) -> Option<NodeId> {
 ///     match answer {
-///         Answer::Reply(_) => None,
-///         Answer::Redirect(Some(leader)) => Some(*leader),
-///         Answer::Redirect(None) => Some(NodeId((asked.0 + 1) % nodes)),
+///         NodeResponse::Reply(_) => None,
+///         NodeResponse::Redirect(Some(leader)) => Some(*leader),
+///         NodeResponse::Redirect(None) => Some(NodeId((asked.0 + 1) % nodes)),
 ///     }
 /// }
-/// assert_eq!(next(&Answer::Redirect(None), NodeId(2), 3), Some(NodeId(0)));
-/// assert_eq!(next(&Answer::Reply(7), NodeId(2), 3), None);
+/// assert_eq!(next(&NodeResponse::Redirect(None), NodeId(2), 3), Some(NodeId(0)));
+/// assert_eq!(next(&NodeResponse::Reply(7), NodeId(2), 3), None);
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Answer<R> {
+pub enum NodeResponse<R> {
     /// The node executed the request and returned this result.
     Reply(R),
     /// The node has not executed the request and never will. The value, if present, is the node that the client should
@@ -175,16 +175,19 @@ pub enum Answer<R> {
     Redirect(Option<NodeId>),
 }
 
+/// The former name of [`NodeResponse`], kept for backward compatibility.
+pub use self::NodeResponse as Answer;
+
 /// The interface through which a client's handlers read the time, send requests and record operations.
 ///
 /// ```
-/// # use sim_core::client::{Answer, Client, ClientContext, ClientSetup, ScriptedTask};
+/// # use sim_core::client::{NodeResponse, Client, ClientContext, ClientSetup, ScriptedTask};
 /// # use sim_core::fault::{Fault, FaultKind};
 /// # use sim_core::history::Outcome;
-/// # use sim_core::{Cluster, Duration, NodeId, RequestId, MachineId, Setup, Simulation, Time};
-/// # use sim_core::{example::Highest, world::World};
+/// # use sim_core::{Cluster, Duration, NodeId, RequestId, MachineId, SimulationSetup, Simulation, Time};
+/// # use sim_core::{example::MaxGossipNode, world::EnvironmentSettings};
 /// # struct Impatient;
-/// impl Client<Highest> for Impatient {
+/// impl Client<MaxGossipNode> for Impatient {
 /// #     type Task = u64;
 /// #     type Asked = u64;
 /// #     type Told = u64;
@@ -192,7 +195,7 @@ pub enum Answer<R> {
 /// #         Self
 /// #     }
 ///     // …
-///     fn next(&mut self, cx: &mut ClientContext<Highest, Self>, number: u64) {
+///     fn next(&mut self, cx: &mut ClientContext<MaxGossipNode, Self>, number: u64) {
 ///         let id = RequestId { client: cx.setup().me, number: 1 };
 ///         cx.invoke(id, number);
 ///         let node = cx.any_node();
@@ -200,27 +203,27 @@ pub enum Answer<R> {
 ///         cx.set_timer(Duration::from_millis(5));
 ///     }
 ///
-///     fn on_timer(&mut self, cx: &mut ClientContext<Highest, Self>) {
+///     fn on_timer(&mut self, cx: &mut ClientContext<MaxGossipNode, Self>) {
 ///         cx.complete(Outcome::Unknown);
 ///     }
 /// #     fn on_answer(
 /// #         &mut self,
-/// #         _: &mut ClientContext<Highest, Self>,
+/// #         _: &mut ClientContext<MaxGossipNode, Self>,
 /// #         _: NodeId,
 /// #         _: RequestId,
-/// #         _: Answer<u64>,
+/// #         _: NodeResponse<u64>,
 /// #     ) {
 /// #     }
 /// }
 ///
 /// # let end = Time::ZERO + Duration::from_millis(100);
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// # let mut setup = Setup::new(1, World::calm(3, end), cluster);
+/// # let mut setup = SimulationSetup::new(1, EnvironmentSettings::calm(3, end), cluster);
 /// # setup.script = vec![ScriptedTask { at: Time::ZERO, through: NodeId(0), task: 7, expect: None }];
 /// # let kind = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1), MachineId(2)], mid_step: false };
 /// # setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// // All nodes are down:
-/// let mut run = Simulation::<Highest, Impatient>::new(setup);
+/// let mut run = Simulation::<MaxGossipNode, Impatient>::new(setup);
 /// run.run();
 /// let operation = &run.history().operations()[0];
 /// assert_eq!(operation.outcome, Outcome::Unknown);
@@ -235,6 +238,7 @@ pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) lines: Option<Vec<SourceLocation>>,
 }
 
+/// An action that a client's handler has requested.
 pub(crate) enum ClientAction<P: Protocol, C: Client<P>> {
     Invoke { id: RequestId, asked: C::Asked },
     Complete { outcome: Outcome<C::Told> },
@@ -330,11 +334,11 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for ClientContext<P, C> {
 /// ```
 /// use sim_core::client::SingleReplyClient;
 /// use sim_core::history::Outcome;
-/// use sim_core::{Setup, Simulation};
-/// # use sim_core::example::{Highest, asking};
+/// use sim_core::{SimulationSetup, Simulation};
+/// # use sim_core::example::{MaxGossipNode, asking};
 /// # let setup = asking(&[7]);
 ///
-/// let setup: Setup<Highest, SingleReplyClient<Highest>> = setup;
+/// let setup: SimulationSetup<MaxGossipNode, SingleReplyClient<MaxGossipNode>> = setup;
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let operation = &run.history().operations()[0];
@@ -394,13 +398,13 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for SingleReplyClient<P> {
         cx: &mut ClientContext<P, Self>,
         from: NodeId,
         request: RequestId,
-        answer: Answer<P::Reply>,
+        answer: NodeResponse<P::Reply>,
     ) {
         let Some(waiting) = self.waiting.as_mut().filter(|waiting| waiting.id == request) else {
             return;
         };
         match answer {
-            Answer::Reply(reply) => {
+            NodeResponse::Reply(reply) => {
                 self.target = from;
                 self.waiting = None;
                 cx.cancel_timer();
@@ -408,10 +412,10 @@ impl<P: Protocol<Reply: PartialEq>> Client<P> for SingleReplyClient<P> {
             }
             // This redirect answers an earlier attempt that timed out. That attempt had no effect, so stop counting it
             // as unanswered.
-            Answer::Redirect(_) if from != self.target || waiting.pausing => {
+            NodeResponse::Redirect(_) if from != self.target || waiting.pausing => {
                 waiting.unanswered = waiting.unanswered.saturating_sub(1);
             }
-            Answer::Redirect(to) => {
+            NodeResponse::Redirect(to) => {
                 waiting.unanswered = waiting.unanswered.saturating_sub(1);
                 waiting.hops += 1;
                 match to {
@@ -465,12 +469,12 @@ impl<P: Protocol<Reply: PartialEq>> SingleReplyClient<P> {
 ///
 /// ```
 /// use sim_core::client::NoClient;
-/// use sim_core::{Cluster, Duration, Setup, Simulation, Time, world::World};
-/// # use sim_core::example::Highest;
+/// use sim_core::{Cluster, Duration, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let world = World::calm(3, Time::ZERO + Duration::from_millis(15));
+/// let world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_millis(15));
 /// let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// let mut run = Simulation::<Highest, NoClient>::new(Setup::new(1, world, cluster));
+/// let mut run = Simulation::<MaxGossipNode, NoClient>::new(SimulationSetup::new(1, world, cluster));
 /// run.run();
 /// assert!(run.history().operations().is_empty());
 /// assert_eq!(run.counters().sent, 6, "each node tells both others, once");
@@ -496,7 +500,7 @@ impl<P: Protocol> Client<P> for NoClient {
         _: &mut ClientContext<P, Self>,
         _: NodeId,
         _: RequestId,
-        _: Answer<P::Reply>,
+        _: NodeResponse<P::Reply>,
     ) {
     }
 

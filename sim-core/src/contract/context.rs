@@ -19,10 +19,10 @@ pub use self::lift::{EffectAdapter, Lift};
 use crate::contract::choice::{Choice, ChoiceGenerator};
 use crate::contract::protocol::{Protocol, Tag};
 use crate::contract::signed::Signed;
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::hash::content;
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::Time;
 
 /// The only way for a handler to interact with its environment. It provides clocks and random choices, and records the
@@ -30,9 +30,9 @@ use crate::values::time::Time;
 ///
 /// ```
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, id::ClientId};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let mut node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10); 3]));
+/// let mut node = MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10); 3]));
 /// let mut cx = Context::bare(NodeId(0), 3);
 /// let id = RequestId { client: ClientId(0), number: 1 };
 /// node.on_request(&mut cx, id, 7);
@@ -73,8 +73,8 @@ impl<P: Protocol> Context<P> {
     /// Returns the IDs of all nodes except this one.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(1), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(1), 3);
     /// for peer in cx.peers() {
     ///     cx.send(peer, u64::from(peer.0));
     /// }
@@ -105,8 +105,8 @@ impl<P: Protocol> Context<P> {
     /// Returns a uniformly random number in `0..of`.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.script(vec![2]);
     /// let colour = ["red", "green", "blue"][cx.choose(3) as usize];
     /// assert_eq!(colour, "blue");
@@ -122,23 +122,23 @@ impl<P: Protocol> Context<P> {
     /// Returns `true` with the given probability.
     ///
     /// ```
-    /// use sim_core::chance::Chance;
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// use sim_core::chance::Probability;
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     ///
     /// cx.script(vec![1, 0]);
-    /// let coin = Chance::from_percent(50);
+    /// let coin = Probability::from_percent(50);
     /// assert_eq!([cx.chance(coin), cx.chance(coin)], [true, false]);
     /// ```
-    pub fn chance(&mut self, chance: Chance) -> bool {
+    pub fn chance(&mut self, chance: Probability) -> bool {
         self.choices.chance(chance)
     }
 
     /// Picks `count` distinct peers uniformly at random, or all peers if there are fewer.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 100);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 100);
     /// let gossip_to = cx.sample(3);
     /// assert_eq!(gossip_to.len(), 3);
     /// assert!(!gossip_to.contains(cx.me()));
@@ -164,8 +164,8 @@ impl<P: Protocol> Context<P> {
     ///
     /// ```
     /// use rand_core::Rng;
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     ///
     /// let mut foreign = cx.entropy();
     /// let (one, other) = (foreign.next_u64(), foreign.next_u64());
@@ -203,8 +203,8 @@ impl<P: Protocol> Context<P> {
     ///
     /// ```
     /// use sim_core::Duration;
-    /// # use sim_core::{Context, NodeId, example::{Highest, Tell}};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::{MaxGossipNode, Tell}};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     ///
     /// cx.set_timer(Tell, Duration::from_millis(50));
     /// cx.set_timer(Tell, Duration::from_millis(150)..=Duration::from_millis(300));
@@ -212,7 +212,7 @@ impl<P: Protocol> Context<P> {
     /// ```
     #[inline]
     #[track_caller]
-    pub fn set_timer(&mut self, timer: P::Timer, delay: impl Into<Delay>) {
+    pub fn set_timer(&mut self, timer: P::Timer, delay: impl Into<DelayDistribution>) {
         self.record(|| Effect::SetTimer { timer, delay: delay.into() });
     }
 
@@ -235,8 +235,8 @@ impl<P: Protocol> Context<P> {
     /// are durable.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.persist(3);
     /// cx.persist(7);
     /// // Only the highest number matters: after this flush the disk holds a single record.
@@ -254,8 +254,8 @@ impl<P: Protocol> Context<P> {
     ///
     /// ```
     /// use sim_core::protocol::Tag;
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     ///
     /// cx.write(7);
     /// cx.write(8);
@@ -272,8 +272,8 @@ impl<P: Protocol> Context<P> {
     /// and the node handles no new input. If the disk fails, the process crashes (rule 3 in the crate docs).
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.write(7);
     /// cx.write(8);
     /// cx.flush();
@@ -305,8 +305,8 @@ impl<P: Protocol> Context<P> {
     /// node must ensure that this attempt has no effect.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, RequestId, example::Highest, id::ClientId};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, RequestId, example::MaxGossipNode, id::ClientId};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// # let request = RequestId { client: ClientId(0), number: 7 };
     /// let leader = Some(NodeId(2));
     /// cx.redirect(request, leader);
@@ -321,8 +321,8 @@ impl<P: Protocol> Context<P> {
     /// Signs a value with this node's identity (rule 9 in the crate docs).
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let cx = Context::<Highest>::bare(NodeId(1), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let cx = Context::<MaxGossipNode>::bare(NodeId(1), 3);
     /// let vote = cx.sign(("view", 4));
     /// assert_eq!((vote.by(), vote.1), (NodeId(1), 4));
     /// ```
@@ -334,8 +334,8 @@ impl<P: Protocol> Context<P> {
     /// never reached.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.reached("overtaken");
     /// assert_eq!(cx.effects(), ["reached overtaken"]);
     /// ```
@@ -352,8 +352,8 @@ impl<P: Protocol> Context<P> {
     /// case it returns `true` 25% of the time (Zhou et al. 2021, "FoundationDB", §4).
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// fn batch(cx: &mut Context<Highest>) -> usize {
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// fn batch(cx: &mut Context<MaxGossipNode>) -> usize {
     ///     if cx.buggify("one_at_a_time") { 1 } else { 64 }
     /// }
     ///
@@ -375,7 +375,7 @@ impl<P: Protocol> Context<P> {
         }
         // Derive the random key from the site and the current time rather than from a counter, so that enabling a site
         // does not change the results of other random choices.
-        let step = Key::new(content(site)).about(self.now.as_nanos());
+        let step = RngKey::new(content(site)).about(self.now.as_nanos());
         self.choices.buggify(step.about(self.effects.len() as u64).word())
     }
 
@@ -383,8 +383,8 @@ impl<P: Protocol> Context<P> {
     /// schedule restarts it. Use this when a process cannot continue without breaking a guarantee.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.reached("disk_corrupt");
     /// cx.halt();
     /// assert_eq!(cx.effects(), ["reached disk_corrupt", "halt"]);
@@ -442,9 +442,9 @@ impl<P: Protocol> Context<P> {
     /// Returns the random choices that have been made during the current step.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
     /// /// Broadcasts one of three colours.
-    /// fn handler(cx: &mut Context<Highest>) {
+    /// fn handler(cx: &mut Context<MaxGossipNode>) {
     ///     let colour = cx.choose(3);
     ///     cx.broadcast(colour);
     /// }
@@ -469,8 +469,8 @@ impl<P: Protocol> Context<P> {
     /// Enables a [`buggify`](Self::buggify) site.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.arm("impatient");
     /// let fired = (0..100).filter(|_| {
     ///     cx.broadcast(0);
@@ -544,8 +544,8 @@ impl<P: Protocol> Context<P> {
     ///
     /// ```
     /// use sim_core::context::Effect;
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     ///
     /// cx.persist(7);
     /// cx.broadcast(7);
@@ -588,8 +588,8 @@ impl<P: Protocol> Context<P> {
     /// zero.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.script(vec![4, 1]);
     /// assert_eq!([cx.choose(5), cx.choose(5), cx.choose(5)], [4, 1, 0]);
     /// ```
@@ -600,8 +600,8 @@ impl<P: Protocol> Context<P> {
     /// Removes and returns the recorded effects.
     ///
     /// ```
-    /// # use sim_core::{Context, NodeId, example::Highest};
-    /// let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+    /// let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// cx.broadcast(7);
     /// assert_eq!(cx.take_effects(), ["-> * 7"]);
     /// assert!(cx.effects().is_empty(), "ready for the next handler");
@@ -614,9 +614,9 @@ impl<P: Protocol> Context<P> {
     ///
     /// ```
     /// use sim_core::{Duration, Time};
-    /// # use sim_core::{Context, NodeId, example::Highest};
+    /// # use sim_core::{Context, NodeId, example::MaxGossipNode};
     ///
-    /// let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+    /// let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
     /// let after = |secs| Time::ZERO + Duration::from_secs(secs);
     /// cx.set_clocks(after(2), after(9));
     /// assert_eq!((cx.now(), cx.wall()), (after(2), after(9)));

@@ -1,6 +1,6 @@
 //! The random decisions of a run, and an interface to override them.
 //!
-//! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`Decider`], which
+//! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`DecisionHook`], which
 //! can record or override it. If there is no decider, the overhead is one branch per decision. The decider is not
 //! consulted about clock errors, which can be given fixed values in the settings, or about the order of simultaneous
 //! events (rule 7 in the crate docs).
@@ -13,7 +13,7 @@ use crate::contract::protocol::MessageKindId;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, MachineId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::Duration;
 
 /// A decider that is shared between a simulation and its caller.
@@ -23,16 +23,16 @@ use crate::values::time::Duration;
 /// use std::rc::Rc;
 ///
 /// use sim_core::Simulation;
-/// use sim_core::schedule::Schedule;
+/// use sim_core::schedule::DecisionSchedule;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// let schedule = Rc::new(RefCell::new(Schedule::new(&[])));
+/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[])));
 /// setup.decider = Some(schedule.clone());
 /// Simulation::new(setup).run();
 /// // The caller keeps its own reference, so it can inspect the decider after the run.
 /// assert!(schedule.borrow().taken().is_empty());
 /// ```
-pub type SharedDecider = Rc<RefCell<dyn Decider>>;
+pub type SharedDecider = Rc<RefCell<dyn DecisionHook>>;
 
 /// Overrides random decisions. Each method receives the randomly chosen value as `drawn`, and returns the value that
 /// the simulation should use.
@@ -41,7 +41,7 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, TrafficKind, TrafficHeader};
+/// use sim_core::decide::{DecisionHook, PacketKind, PacketHeader};
 /// use sim_core::world::Endpoint;
 /// use sim_core::{DeliveryOutcome, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -49,10 +49,10 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// /// Drops all messages that other nodes send to one machine.
 /// struct MessageDropper(MachineId);
 ///
-/// impl Decider for MessageDropper {
-///     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+/// impl DecisionHook for MessageDropper {
+///     fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
 ///         match sent.what {
-///             TrafficKind::Message(_) if sent.to == Endpoint::Seat(self.0) => DeliveryOutcome::Lost,
+///             PacketKind::Message(_) if sent.to == Endpoint::Seat(self.0) => DeliveryOutcome::Lost,
 ///             _ => drawn,
 ///         }
 ///     }
@@ -64,10 +64,10 @@ pub type SharedDecider = Rc<RefCell<dyn Decider>>;
 /// let seen = |seat| run.process(MachineId(seat)).map(|node| node.seen);
 /// assert_eq!((seen(1), seen(2)), (Some(7), Some(0)));
 /// ```
-pub trait Decider {
+pub trait DecisionHook {
     /// Decides whether and when a message, request or reply arrives. A decider cannot force delivery over a link that
     /// has been cut.
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let _ = sent;
         drawn
     }
@@ -111,7 +111,7 @@ pub trait Decider {
 
     /// Decides the random key (the seed) for a trap, which is an event-triggered fault. The key determines whether the
     /// trap fires and what it does.
-    fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
         let _ = trap;
         drawn
     }
@@ -137,11 +137,14 @@ pub trait Decider {
     }
 
     /// Decides the random key (the seed) that a client uses to generate a task or to choose which nodes to contact.
-    fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
+    fn stream(&mut self, client: ClientId, drawn: RngKey) -> RngKey {
         let _ = client;
         drawn
     }
 }
+
+/// The former name of [`DecisionHook`], kept for backward compatibility.
+pub use self::DecisionHook as Decider;
 
 /// The sender, receiver and kind of a message, request or reply on the network.
 ///
@@ -149,7 +152,7 @@ pub trait Decider {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, TrafficKind, TrafficHeader};
+/// use sim_core::decide::{DecisionHook, PacketKind, PacketHeader};
 /// use sim_core::protocol::MessageKindId;
 /// use sim_core::world::Endpoint;
 /// use sim_core::{DeliveryOutcome, MachineId, Simulation};
@@ -157,10 +160,10 @@ pub trait Decider {
 ///
 /// /// Records every message.
 /// #[derive(Default)]
-/// struct MessageRecorder(Vec<TrafficHeader>);
+/// struct MessageRecorder(Vec<PacketHeader>);
 ///
-/// impl Decider for MessageRecorder {
-///     fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+/// impl DecisionHook for MessageRecorder {
+///     fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
 ///         self.0.push(*sent);
 ///         drawn
 ///     }
@@ -170,37 +173,37 @@ pub trait Decider {
 /// setup.decider = Some(notes.clone());
 /// Simulation::new(setup).run();
 /// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
-/// assert_eq!(notes.borrow().0[0], TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) });
+/// assert_eq!(notes.borrow().0[0], PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) });
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct TrafficHeader {
+pub struct PacketHeader {
     /// The sender.
     pub from: Endpoint,
     /// The receiver.
     pub to: Endpoint,
     /// Whether this is a message between nodes, a request or a reply.
-    pub what: TrafficKind,
+    pub what: PacketKind,
 }
 
-/// The former name of [`TrafficHeader`], kept for backward compatibility.
-pub use self::TrafficHeader as Sent;
+/// The former name of [`PacketHeader`], kept for backward compatibility.
+pub use self::PacketHeader as Sent;
 
 /// Distinguishes messages between nodes from client requests and replies.
 ///
 /// ```
-/// use sim_core::decide::TrafficKind;
+/// use sim_core::decide::PacketKind;
 /// use sim_core::protocol::MessageKindId;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
 /// let word = |what| match what {
-///     TrafficKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(kind)],
-///     TrafficKind::Request => "request",
-///     TrafficKind::Reply => "reply",
+///     PacketKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(kind)],
+///     PacketKind::Request => "request",
+///     PacketKind::Reply => "reply",
 /// };
-/// assert_eq!(word(TrafficKind::Message(MessageKindId(0))), "Number");
+/// assert_eq!(word(PacketKind::Message(MessageKindId(0))), "Number");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum TrafficKind {
+pub enum PacketKind {
     /// A message of this kind between nodes.
     Message(MessageKindId),
     /// A request from a client.
@@ -209,8 +212,8 @@ pub enum TrafficKind {
     Reply,
 }
 
-/// The former name of [`TrafficKind`], kept for backward compatibility.
-pub use self::TrafficKind as Parcel;
+/// The former name of [`PacketKind`], kept for backward compatibility.
+pub use self::PacketKind as Parcel;
 
 /// A step whose handler has returned, but whose effects have not been applied yet.
 ///
@@ -218,14 +221,14 @@ pub use self::TrafficKind as Parcel;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, MidStepCrash, PendingStep, StepCause};
+/// use sim_core::decide::{DecisionHook, MidStepCrash, PendingStep, StepCause};
 /// use sim_core::{Duration, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Crashes a node that answers a request, just before the reply leaves.
 /// struct CrashBeforeReply;
 ///
-/// impl Decider for CrashBeforeReply {
+/// impl DecisionHook for CrashBeforeReply {
 ///     fn crash(
 ///         &mut self,
 ///         step: &PendingStep<'_>,
@@ -286,15 +289,15 @@ pub enum StepCause<'a> {
 /// ```
 /// use sim_core::Duration;
 /// use sim_core::decide::MidStepCrash;
-/// use sim_core::schedule::{Chosen, StepName};
+/// use sim_core::schedule::{Chosen, StepKind};
 /// # use sim_core::MachineId;
 ///
 /// // Crash after the first effect (the write), before the flush.
 /// let crash = MidStepCrash { after: 1, lasting: Some(Duration::from_millis(5)) };
-/// let chosen = Chosen::Crash { seat: MachineId(0), step: StepName::Request, nth: 1, crash };
-/// # use {sim_core::{Simulation, schedule::Schedule, fault::FaultCategory}, std::{cell::RefCell, rc::Rc}};
+/// let chosen = Chosen::Crash { seat: MachineId(0), step: StepKind::Request, nth: 1, crash };
+/// # use {sim_core::{Simulation, schedule::DecisionSchedule, fault::FaultCategory}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
-/// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
+/// # setup.decider = Some(Rc::new(RefCell::new(DecisionSchedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
 /// # run.run();
 /// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
@@ -316,7 +319,7 @@ pub struct MidStepCrash {
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::decide::{Decider, SurvivingWrites};
+/// use sim_core::decide::{DecisionHook, SurvivingWrites};
 /// use sim_core::{MachineId, Simulation};
 /// # use sim_core::fault::{Fault, FaultKind};
 /// # use sim_core::{Duration, Time};
@@ -331,7 +334,7 @@ pub struct MidStepCrash {
 /// /// Makes every write survive a crash, even if it was not synced.
 /// struct LosslessDisks;
 ///
-/// impl Decider for LosslessDisks {
+/// impl DecisionHook for LosslessDisks {
 ///     fn left(&mut self, _: MachineId, _: SurvivingWrites) -> SurvivingWrites {
 ///         SurvivingWrites::ALL
 ///     }
@@ -366,7 +369,7 @@ impl SurvivingWrites {
 pub(crate) fn ask<T>(
     decider: Option<&SharedDecider>,
     drawn: T,
-    decide: impl FnOnce(&mut dyn Decider, T) -> T,
+    decide: impl FnOnce(&mut dyn DecisionHook, T) -> T,
 ) -> T {
     match decider {
         None => drawn,
@@ -377,6 +380,6 @@ pub(crate) fn ask<T>(
 // This function is kept out of line so that the `RefCell` borrow check is not duplicated for every protocol and every
 // kind of decision.
 #[inline(never)]
-fn borrowed(decider: &SharedDecider) -> RefMut<'_, dyn Decider> {
+fn borrowed(decider: &SharedDecider) -> RefMut<'_, dyn DecisionHook> {
     decider.borrow_mut()
 }

@@ -2,9 +2,9 @@
 //! syncs.
 //!
 //! To use this interface, set the protocol's [`DISK`](crate::Protocol::DISK) to
-//! [`FILES`](crate::protocol::StorageFormat::FILES). The protocol then writes [`Call`]s as its disk records, and
-//! recovers its [`Files`] when it restarts. It waits for durability in the same way as any other protocol: a
-//! [`Sync`](Call::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
+//! [`FILES`](crate::protocol::StorageFormat::FILES). The protocol then writes [`FileOperation`]s as its disk records, and
+//! recovers its [`RecoveredFiles`] when it restarts. It waits for durability in the same way as any other protocol: a
+//! [`Sync`](FileOperation::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
 //! [`sync`](crate::Context::sync) has completed.
 //!
 //! The effects of a crash are modelled on real file systems (Pillai et al. 2014, "All File Systems Are Not Created
@@ -16,7 +16,7 @@ mod contents;
 use std::collections::BTreeMap;
 use std::fmt;
 
-pub use self::contents::Contents;
+pub use self::contents::SparseFileContents;
 use crate::contract::protocol::RecoveredRecords;
 
 /// The size of a sector in bytes. Writes to different sectors survive a crash independently.
@@ -25,20 +25,20 @@ pub const SECTOR: usize = 512;
 /// A file system call. There are no file handles, so a name refers to whichever file currently has that name.
 ///
 /// ```
-/// use sim_core::files::Call;
+/// use sim_core::files::FileOperation;
 ///
 /// // To replace a file atomically, write a new file, make it durable, and then rename it.
 /// let (new, old) = ("state.new".to_owned(), "state".to_owned());
 /// let replace = [
-///     Call::Write { file: new.clone(), at: 0, bytes: vec![7; 100] },
-///     Call::Sync { file: new.clone() },
-///     Call::Rename { from: new, to: old },
-///     Call::SyncDirectory,
+///     FileOperation::Write { file: new.clone(), at: 0, bytes: vec![7; 100] },
+///     FileOperation::Sync { file: new.clone() },
+///     FileOperation::Rename { from: new, to: old },
+///     FileOperation::SyncDirectory,
 /// ];
 /// assert_eq!(format!("{:?}", replace[0]), "state.new at 0: 100 bytes");
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub enum Call {
+pub enum FileOperation {
     /// Writes bytes at an offset. Creates the file if it does not exist; a gap is filled with
     /// zeros.
     Write {
@@ -79,24 +79,30 @@ pub enum Call {
     SyncDirectory,
 }
 
+/// The former name of [`FileOperation`], kept for backward compatibility.
+pub use self::FileOperation as Call;
+
 /// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros. To
-/// keep the files sparse, apply the recovered calls to [`Contents`] instead.
+/// keep the files sparse, apply the recovered calls to [`SparseFileContents`] instead.
 ///
 /// ```
-/// use sim_core::files::{Call, Files};
+/// use sim_core::files::{FileOperation, RecoveredFiles};
 /// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 ///
-/// let write = Call::Write { file: "log".into(), at: 2, bytes: vec![7, 8] };
-/// let files = Files::from(RecoveredRecords::new(vec![RecoveredEntry::Record(write)]));
+/// let write = FileOperation::Write { file: "log".into(), at: 2, bytes: vec![7, 8] };
+/// let files = RecoveredFiles::from(RecoveredRecords::new(vec![RecoveredEntry::Record(write)]));
 /// assert_eq!(files.read("log"), Some(&[0, 0, 7, 8][..]));
 /// assert_eq!(files.read("lag"), None);
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Files {
+pub struct RecoveredFiles {
     contents: BTreeMap<String, Vec<u8>>,
 }
 
-impl Files {
+/// The former name of [`RecoveredFiles`], kept for backward compatibility.
+pub use self::RecoveredFiles as Files;
+
+impl RecoveredFiles {
     /// The contents of a file, if it exists.
     #[must_use]
     pub fn read(&self, name: &str) -> Option<&[u8]> {
@@ -109,29 +115,29 @@ impl Files {
     }
 
     /// Applies a call immediately. Tests can use this to inspect the files that a handler wrote.
-    pub fn apply(&mut self, call: &Call) {
+    pub fn apply(&mut self, call: &FileOperation) {
         match call {
-            Call::Write { file, at, bytes } => {
+            FileOperation::Write { file, at, bytes } => {
                 put(self.contents.entry(file.clone()).or_default(), *at, bytes);
             }
-            Call::Truncate { file, length } => {
+            FileOperation::Truncate { file, length } => {
                 if let Some(contents) = self.contents.get_mut(file) {
                     contents.resize(*length, 0);
                 }
             }
-            Call::Rename { from, to } => {
+            FileOperation::Rename { from, to } => {
                 if let Some(contents) = self.contents.remove(from) {
                     self.contents.insert(to.clone(), contents);
                 }
             }
-            Call::Remove { file } => drop(self.contents.remove(file)),
-            Call::Sync { .. } | Call::SyncDirectory => {}
+            FileOperation::Remove { file } => drop(self.contents.remove(file)),
+            FileOperation::Sync { .. } | FileOperation::SyncDirectory => {}
         }
     }
 }
 
-impl From<RecoveredRecords<Call>> for Files {
-    fn from(found: RecoveredRecords<Call>) -> Self {
+impl From<RecoveredRecords<FileOperation>> for RecoveredFiles {
+    fn from(found: RecoveredRecords<FileOperation>) -> Self {
         let mut files = Self::default();
         found.records().for_each(|call| files.apply(&call));
         files
@@ -148,7 +154,7 @@ fn put(contents: &mut Vec<u8>, at: usize, bytes: &[u8]) {
 }
 
 /// The alternate format, `{:#?}`, prints the data of a write instead of its length.
-impl fmt::Debug for Call {
+impl fmt::Debug for FileOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Write { file, at, bytes } if f.alternate() => {

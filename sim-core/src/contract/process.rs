@@ -36,14 +36,14 @@
 //!     }
 //! }
 //! #
-//! # use sim_core::chance::Chance;
-//! # use sim_core::{Cluster, MachineId, Setup, Simulation, Time, world::World};
+//! # use sim_core::chance::Probability;
+//! # use sim_core::{Cluster, MachineId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
 //!
 //! // Half of the messages are lost.
-//! let mut world = World::calm(2, Time::ZERO + Duration::from_secs(10));
+//! let mut world = EnvironmentSettings::calm(2, Time::ZERO + Duration::from_secs(10));
 //! world.network.link.latency = Duration::from_millis(10).into();
-//! world.network.link.loss = Chance::from_percent(50);
-//! let mut run = Simulation::<Process<Echo>>::new(Setup::new(1, world, Cluster::new(vec![(); 2])));
+//! world.network.link.loss = Probability::from_percent(50);
+//! let mut run = Simulation::<Process<Echo>>::new(SimulationSetup::new(1, world, Cluster::new(vec![(); 2])));
 //! run.run();
 //! assert!(*run.process(MachineId(1)).expect("no node crashed").state() > 50);
 //! ```
@@ -96,7 +96,7 @@ pub use self::channel::{Receiver, Sender, channel};
 pub use self::node::Node;
 pub use self::race::{Either, race};
 use self::shared::SharedState;
-pub use self::syncs::DiskFailed;
+pub use self::syncs::{DiskFailed, SyncError};
 use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};

@@ -4,7 +4,7 @@ use std::fmt;
 use std::hash::Hash;
 
 use crate::contract::context::Context;
-use crate::contract::files::Call;
+use crate::contract::files::FileOperation;
 use crate::values::id::{NodeId, Peers, RequestId};
 
 /// The former name of [`RecoveredEntry`], kept for backward compatibility.
@@ -18,13 +18,13 @@ pub use RecoveredEntry as Found;
 /// A value of this type lives until its node crashes (rule 4 in the crate docs). Handlers *record* effects in order,
 /// and the simulator applies them afterwards (rule 2 in the crate docs).
 ///
-/// This is `Highest`, the protocol used throughout this crate's examples:
+/// This is `MaxGossipNode`, the protocol used throughout this crate's examples:
 ///
 /// ```
 #[doc = include_str!("../example/highest.rs")]
 ///
 /// let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// let mut node = Highest::new(NodeId(0), &cluster);
+/// let mut node = MaxGossipNode::new(NodeId(0), &cluster);
 /// let mut cx = Context::bare(NodeId(0), 3);
 /// node.on_message(&mut cx, NodeId(1), 7);
 /// node.on_timer(&mut cx, Tell);
@@ -209,8 +209,8 @@ pub use self::MessageKindId as Kind;
 ///
 /// ```
 /// use sim_core::protocol::Tag;
-/// # use sim_core::{Context, NodeId, example::Highest};
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
 /// // Tag the sync with the log length that will be durable when it completes.
 /// let length = 12;
@@ -247,7 +247,7 @@ pub use self::SyncOutcome as DiskDone;
 /// How a disk stores records: as a log or as files.
 ///
 /// ```
-/// use sim_core::files::{Call, Files};
+/// use sim_core::files::{FileOperation, RecoveredFiles};
 /// use sim_core::protocol::{StorageFormat, RecoveredRecords};
 /// # use sim_core::protocol::Never;
 /// # use sim_core::{Cluster, Context, NodeId, Protocol, RequestId};
@@ -262,8 +262,8 @@ pub use self::SyncOutcome as DiskDone;
 /// #     type Timer = Never;
 /// #     type Request = u8;
 /// #     type Reply = u8;
-///     type Record = Call;
-///     const DISK: StorageFormat<Call> = StorageFormat::FILES;
+///     type Record = FileOperation;
+///     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 /// #     fn new(_: NodeId, _: &Cluster<()>) -> Self {
 /// #         Self(None)
 /// #     }
@@ -271,14 +271,14 @@ pub use self::SyncOutcome as DiskDone;
 /// #         match message {}
 /// #     }
 ///     // …
-///     fn restore(&mut self, found: RecoveredRecords<Call>) {
-///         self.0 = Files::from(found).read("byte").and_then(|bytes| bytes.first().copied());
+///     fn restore(&mut self, found: RecoveredRecords<FileOperation>) {
+///         self.0 = RecoveredFiles::from(found).read("byte").and_then(|bytes| bytes.first().copied());
 ///     }
 ///
 ///     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, byte: u8) {
-///         cx.write(Call::Write { file: "byte".into(), at: 0, bytes: vec![byte] });
-///         cx.write(Call::SyncDirectory); // makes the name durable
-///         cx.persist(Call::Sync { file: "byte".into() }); // makes the contents durable
+///         cx.write(FileOperation::Write { file: "byte".into(), at: 0, bytes: vec![byte] });
+///         cx.write(FileOperation::SyncDirectory); // makes the name durable
+///         cx.persist(FileOperation::Sync { file: "byte".into() }); // makes the contents durable
 ///         cx.reply(id, byte);
 ///     }
 /// }
@@ -296,10 +296,11 @@ pub struct StorageFormat<R: 'static> {
 /// The former name of [`StorageFormat`], kept for backward compatibility.
 pub use self::StorageFormat as Medium;
 
+/// Converts between a protocol's disk records and file operations.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FileCodec<R: 'static> {
-    pub(crate) call: fn(&R) -> &Call,
-    pub(crate) record: fn(Call) -> R,
+    pub(crate) call: fn(&R) -> &FileOperation,
+    pub(crate) record: fn(FileOperation) -> R,
 }
 
 impl<R> StorageFormat<R> {
@@ -307,7 +308,7 @@ impl<R> StorageFormat<R> {
     pub const LOG: Self = Self { files: None };
 }
 
-impl StorageFormat<Call> {
+impl StorageFormat<FileOperation> {
     /// A directory of [files](crate::files). In a crash, each sector and directory entry is kept or lost independently.
     pub const FILES: Self =
         Self { files: Some(FileCodec { call: |call| call, record: |call| call }) };
@@ -318,9 +319,9 @@ impl StorageFormat<Call> {
 /// ```
 /// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 /// use sim_core::{Cluster, Duration, NodeId, Protocol};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let mut node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
+/// let mut node = MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::from_millis(10)]));
 /// node.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(3), RecoveredEntry::Record(7), RecoveredEntry::Torn]));
 /// assert_eq!(node.seen, 7);
 /// ```

@@ -11,13 +11,13 @@ use crate::values::id::NodeId;
 /// ```
 /// use sim_core::signed::Signed;
 /// use sim_core::{Context, NodeId};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// /// A vote counts for its signer, whichever node forwards it.
 /// fn voter(vote: &Signed<u64>, view: u64) -> Option<NodeId> {
 ///     (**vote == view).then(|| vote.by())
 /// }
-/// # let cx = Context::<Highest>::bare(NodeId(2), 4);
+/// # let cx = Context::<MaxGossipNode>::bare(NodeId(2), 4);
 /// let vote = cx.sign(5);
 /// assert_eq!(voter(&vote, 5), Some(NodeId(2)));
 /// assert_eq!(voter(&vote, 6), None);

@@ -2,7 +2,7 @@
 //!
 //! `sim shrink` writes the requests of a run into a script. Reading them back normally requires the protocol's parser
 //! to accept their `Debug` output, but the parser will not accept the output of a derived `Debug`. In that case, the
-//! script line records the arguments that were passed to [`Operations::draw`](crate::subject::Operations::draw), so
+//! script line records the arguments that were passed to [`OperationTable::draw`](crate::subject::OperationTable::draw), so
 //! that the same request can be generated again:
 //!
 //! ```text
@@ -11,24 +11,24 @@
 
 use std::fmt::{self, Debug};
 
-use crate::subject::{OperationBounds, Operations};
+use crate::subject::{OperationBounds, OperationTable};
 use crate::values::id::{ClientId, RequestId};
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 
 /// The separator between a printed request and the generator arguments that reproduce it.
 const MARK: &str = " [drawn ";
 
 /// The arguments from which a request was generated.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct GeneratorArgs {
-    /// The kind of operation, as an index into `Operations::names`.
+pub(super) struct RequestGeneratorArgs {
+    /// The kind of operation, as an index into `OperationTable::names`.
     kind: usize,
     id: RequestId,
     scope: OperationBounds,
-    random: Key,
+    random: RngKey,
 }
 
-impl GeneratorArgs {
+impl RequestGeneratorArgs {
     pub(super) const fn new(
         kind: usize,
         scope: OperationBounds,
@@ -46,7 +46,7 @@ impl GeneratorArgs {
     /// Regenerates the request from a script line. Returns `None` if the line has no `[drawn …]` suffix.
     pub(super) fn repeat<Task: Debug, Asked, Told>(
         line: &str,
-        operations: &Operations<Task, Asked, Told>,
+        operations: &OperationTable<Task, Asked, Told>,
     ) -> Option<Result<Task, String>> {
         let (printed, arguments) = line.strip_suffix(']')?.rsplit_once(MARK)?;
         let Self { kind, id, scope, random } = Self::parse(arguments)?;
@@ -68,12 +68,12 @@ impl GeneratorArgs {
             kind: kind.parse().ok()?,
             id: RequestId { client: ClientId(client.parse().ok()?), number: number.parse().ok()? },
             scope: OperationBounds { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
-            random: Key::new(u64::from_str_radix(random, 16).ok()?),
+            random: RngKey::new(u64::from_str_radix(random, 16).ok()?),
         })
     }
 }
 
-impl fmt::Display for GeneratorArgs {
+impl fmt::Display for RequestGeneratorArgs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             kind,
@@ -89,18 +89,18 @@ impl fmt::Display for GeneratorArgs {
 mod tests {
     use super::*;
 
-    const OPERATIONS: Operations<(u32, u64), (), ()> = Operations {
+    const OPERATIONS: OperationTable<(u32, u64), (), ()> = OperationTable {
         names: &["write"],
         draw: |_, scope, id, draw| (id.number, draw.below(u64::from(scope.keys))),
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
 
     fn line() -> ((u32, u64), String) {
         let id = RequestId { client: ClientId(2), number: 7 };
         let scope = OperationBounds { keys: 1_000_000, nodes: 3 };
-        let mut draw = Key::new(5).draw();
+        let mut draw = RngKey::new(5).draw();
         draw.below(10);
-        let drawn = GeneratorArgs::new(0, scope, id, &draw);
+        let drawn = RequestGeneratorArgs::new(0, scope, id, &draw);
         let task = (OPERATIONS.draw)(0, scope, id, &mut draw);
         (task, drawn.line(&task))
     }
@@ -108,8 +108,8 @@ mod tests {
     #[test]
     fn a_line_generates_the_same_request() {
         let (task, line) = line();
-        assert_eq!(GeneratorArgs::repeat(&line, &OPERATIONS), Some(Ok(task)));
-        assert_eq!(GeneratorArgs::repeat("write [drawn by hand]", &OPERATIONS), None);
+        assert_eq!(RequestGeneratorArgs::repeat(&line, &OPERATIONS), Some(Ok(task)));
+        assert_eq!(RequestGeneratorArgs::repeat("write [drawn by hand]", &OPERATIONS), None);
     }
 
     #[test]
@@ -118,7 +118,7 @@ mod tests {
         for (from, to) in [("(7,", "(8,"), ("drawn 0-", "drawn 1-"), ("-1000000-", "-0-")] {
             let edited = line.replace(from, to);
             assert!(
-                matches!(GeneratorArgs::repeat(&edited, &OPERATIONS), Some(Err(_))),
+                matches!(RequestGeneratorArgs::repeat(&edited, &OPERATIONS), Some(Err(_))),
                 "{edited}"
             );
         }

@@ -2,17 +2,19 @@
 
 use std::any::Any;
 
-use super::Tracer;
+use super::TraceCodec;
 use crate::contract::protocol::Protocol;
-use crate::subject::{Check, FaultModel, Flaw, Gauge, Highlights, Point, Subject};
+use crate::subject::{
+    CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, StateSummaryWriter, Subject,
+};
 
 /// Static metadata about a protocol, including all names that a scenario can use.
 ///
 /// ```
 /// use sim_core::engine::ProtocolMetadata;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let facts = ProtocolMetadata::of::<HighestNumber>();
+/// let facts = ProtocolMetadata::of::<MaxGossipSubject>();
 /// assert_eq!((facts.name, facts.roles), ("highest", &["node"][..]));
 /// ```
 #[non_exhaustive]
@@ -37,9 +39,9 @@ pub struct ProtocolMetadata {
     /// the first `usual_operations` entries of `operations`.
     pub usual_operations: usize,
     /// The protocol's coverage points.
-    pub points: &'static [Point],
+    pub points: &'static [CoveragePoint],
     /// The protocol's [`buggify`](crate::Context::buggify) sites.
-    pub sites: &'static [Point],
+    pub sites: &'static [CoveragePoint],
     /// Whether the protocol supports exhaustively exploring every possible run of a small cluster.
     pub is_explorable: bool,
     /// The conditions under which the protocol keeps its guarantees.
@@ -47,19 +49,19 @@ pub struct ProtocolMetadata {
     /// The known bugs that can be switched on.
     pub flaws: &'static [Flaw],
     /// The request kinds whose replies cannot be checked by any property, each with an explanation of why not.
-    pub unjudged: &'static [Point],
+    pub unjudged: &'static [CoveragePoint],
     /// The properties that can be checked.
     pub properties: Vec<PropertyMetadata>,
     /// The protocol-specific quantities that can be measured.
-    pub quantities: Vec<QuantityMetadata>,
+    pub quantities: Vec<MetricMetadata>,
     /// The name and description of each way to forge a message.
     pub forgeries: Vec<[&'static str; 2]>,
     /// The name and description of each adversarial scheduler.
     pub schedulers: Vec<[&'static str; 2]>,
     /// Creates a checker for the traces of other implementations, if the protocol supports that.
-    pub tracer: Option<fn() -> Box<dyn Tracer>>,
+    pub tracer: Option<fn() -> Box<dyn TraceCodec>>,
     /// Calls [`Subject::highlight`] on the state of a process.
-    pub highlight: fn(&dyn Any, &mut dyn Highlights),
+    pub highlight: fn(&dyn Any, &mut dyn StateSummaryWriter),
 }
 
 /// The former name of [`ProtocolMetadata`], kept for backward compatibility.
@@ -69,9 +71,9 @@ pub use self::ProtocolMetadata as Facts;
 ///
 /// ```
 /// use sim_core::engine::{ProtocolMetadata, PropertyKind};
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let properties = ProtocolMetadata::of::<HighestNumber>().properties;
+/// let properties = ProtocolMetadata::of::<MaxGossipSubject>().properties;
 /// assert!(properties.iter().all(|property| property.tense != PropertyKind::Eventually));
 /// ```
 #[non_exhaustive]
@@ -113,45 +115,48 @@ pub enum PropertyKind {
 ///
 /// ```
 /// use sim_core::engine::ProtocolMetadata;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// assert!(ProtocolMetadata::of::<HighestNumber>().quantities.is_empty());
+/// assert!(ProtocolMetadata::of::<MaxGossipSubject>().quantities.is_empty());
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
-pub struct QuantityMetadata {
+pub struct MetricMetadata {
     /// The quantity's name in scenarios.
     pub name: &'static str,
     /// A one-line description.
     pub about: &'static str,
     /// Whether the quantity is a ratio or a set of durations.
-    pub unit: Unit,
+    pub unit: MetricUnit,
     /// Whether the quantity is a plain number that is only stored as a duration or a ratio. In that case, the number 1
     /// is stored as one second or as 100%. See [`Subject::NUMBERS`].
     pub is_number: bool,
 }
 
-/// The former name of [`QuantityMetadata`], kept for backward compatibility.
-pub use self::QuantityMetadata as QuantityFacts;
+/// The former name of [`MetricMetadata`], kept for backward compatibility.
+pub use self::MetricMetadata as QuantityFacts;
 
 /// The unit of a quantity.
 ///
 /// ```
-/// use sim_core::engine::{QuantityValue, Unit};
+/// use sim_core::engine::{MetricValue, MetricUnit};
 ///
-/// let unit = |amount: &QuantityValue| match amount {
-///     QuantityValue::Share(..) => Unit::Share,
-///     QuantityValue::Lengths(_) => Unit::Lengths,
+/// let unit = |amount: &MetricValue| match amount {
+///     MetricValue::Share(..) => MetricUnit::Share,
+///     MetricValue::Lengths(_) => MetricUnit::Lengths,
 /// };
-/// assert_eq!(unit(&QuantityValue::Share(1, 3)), Unit::Share);
+/// assert_eq!(unit(&MetricValue::Share(1, 3)), MetricUnit::Share);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Unit {
+pub enum MetricUnit {
     /// A ratio.
     Share,
     /// A set of durations.
     Lengths,
 }
+
+/// The former name of [`MetricUnit`], kept for backward compatibility.
+pub use self::MetricUnit as Unit;
 
 impl ProtocolMetadata {
     /// Collects the metadata that the protocol `S` declares.
@@ -160,21 +165,21 @@ impl ProtocolMetadata {
         let mut properties = Vec::new();
         for property in S::PROPERTIES {
             let tense = match property.check {
-                Check::Invariant(_) => PropertyKind::EachStep,
-                Check::Goal(_) => PropertyKind::Eventually,
-                Check::History(_) => PropertyKind::History,
+                CheckerFactory::Invariant(_) => PropertyKind::EachStep,
+                CheckerFactory::Goal(_) => PropertyKind::Eventually,
+                CheckerFactory::History(_) => PropertyKind::History,
             };
             properties.push(PropertyMetadata { name: property.name, about: property.about, tense });
         }
         let mut quantities = Vec::new();
         for quantity in S::QUANTITIES {
             let unit = match quantity.gauge {
-                Gauge::Share(_) => Unit::Share,
-                Gauge::Lengths(_) => Unit::Lengths,
+                MeasurementFn::Share(_) => MetricUnit::Share,
+                MeasurementFn::Lengths(_) => MetricUnit::Lengths,
             };
             let (name, about) = (quantity.name, quantity.about);
             let is_number = S::NUMBERS.contains(&name);
-            quantities.push(QuantityMetadata { name, about, unit, is_number });
+            quantities.push(MetricMetadata { name, about, unit, is_number });
         }
         let mut embedded_messages = Vec::new();
         for (outer, names) in S::Protocol::EMBEDDED_MESSAGES {

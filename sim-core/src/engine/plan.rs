@@ -6,8 +6,8 @@ use std::rc::Rc;
 use crate::contract::client::ScriptedTask;
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
-use crate::environment::world::{TrafficLimits, World};
-use crate::run::sim::Reseed;
+use crate::environment::world::{EnvironmentSettings, TrafficLimits};
+use crate::run::sim::SeedChange;
 use crate::values::id::RequestId;
 use crate::values::time::Duration;
 
@@ -15,9 +15,9 @@ use crate::values::time::Duration;
 ///
 /// ```
 /// use sim_core::engine;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// // Each stored config gets a new ID.
 /// assert_ne!(terms.usual_config(), terms.usual_config());
 /// ```
@@ -28,9 +28,9 @@ pub struct ConfigId(pub(super) usize);
 ///
 /// ```
 /// use sim_core::engine;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// assert_ne!(terms.task("offer 7", &|_| None), terms.task("offer 8", &|_| None));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,9 +40,9 @@ pub struct TaskId(pub(super) usize);
 ///
 /// ```
 /// use sim_core::engine;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// assert!(terms.result("7").is_err(), "the example does not say how results are written");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -51,25 +51,25 @@ pub struct ResultId(pub(super) usize);
 /// Describes one run. Protocol-specific values are given as IDs into a [`ValueStore`](super::ValueStore).
 ///
 /// ```
-/// use sim_core::engine::{self, Plan};
-/// use sim_core::{Cluster, Duration, Time, world::World};
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::engine::{self, RunPlan};
+/// use sim_core::{Cluster, Duration, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
 /// let mut run = terms.simulator();
-/// run.begin(Plan::new(1, World::calm(3, Time::ZERO + Duration::from_secs(1)), cluster));
+/// run.begin(RunPlan::new(1, EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(1)), cluster));
 /// run.run();
 /// assert_eq!(run.violation(), None);
 /// ```
 #[non_exhaustive]
-pub struct Plan {
+pub struct RunPlan {
     /// The seed from which all randomness is derived.
     pub seed: u64,
     /// The environment, including the fault schedule.
-    pub world: World,
+    pub world: EnvironmentSettings,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// The config of each node.
@@ -98,16 +98,19 @@ pub struct Plan {
     /// A hook that can override random decisions.
     pub decider: Option<SharedDecider>,
     /// The points at which the run switches to a different seed.
-    pub reseeds: Vec<Reseed>,
+    pub reseeds: Vec<SeedChange>,
 }
+
+/// The former name of [`RunPlan`], kept for backward compatibility.
+pub use self::RunPlan as Plan;
 
 /// Where the workload clients get their tasks from.
 ///
 /// ```
 /// use sim_core::engine::{self, TaskSource};
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// let seven = terms.task("offer 7", &|_| None)?;
 /// let twice = TaskSource::Listed([vec![seven, seven]].into());
 /// assert_eq!(format!("{twice:?}"), "Listed([[TaskId(0), TaskId(0)]])");
@@ -174,10 +177,10 @@ pub struct RequiredProperty {
     pub within: Option<Duration>,
 }
 
-impl Plan {
+impl RunPlan {
     /// Creates a plan that checks only the built-in properties.
     #[must_use]
-    pub fn new(seed: u64, world: World, cluster: Cluster<ConfigId>) -> Self {
+    pub fn new(seed: u64, world: EnvironmentSettings, cluster: Cluster<ConfigId>) -> Self {
         Self {
             seed,
             world,
@@ -198,7 +201,7 @@ impl Plan {
     }
 }
 
-impl Debug for Plan {
+impl Debug for RunPlan {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Plan")
             .field("seed", &self.seed)

@@ -3,18 +3,20 @@
 use std::fmt::Debug;
 use std::rc::Rc;
 
-use super::drawn::GeneratorArgs;
-use super::plan::{Plan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
-use super::value_store::ValueStoreOf;
+use super::drawn::RequestGeneratorArgs;
+use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
+use super::value_store::TypedValueStore;
 use crate::check::{HistoryVerdict, Violation};
 use crate::contract::protocol::Protocol;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::events::{Observer, ObserverAdapter};
 use crate::observe::history::{GenericOperation, HistoryTimestamp, Outcome};
-use crate::run::counters::Counters;
-use crate::run::node::Status;
-use crate::run::sim::{Setup, Simulation, Workload};
-use crate::subject::{Check, Gauge, HistoryCheckerOf, OperationBounds, Subject, TaskOf};
+use crate::run::counters::RunCounters;
+use crate::run::node::ProcessStatus;
+use crate::run::sim::{Simulation, SimulationSetup, Workload};
+use crate::subject::{
+    CheckerFactory, HistoryCheckerOf, MeasurementFn, OperationBounds, Subject, TaskOf,
+};
 use crate::values::id::{MachineId, RequestId};
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -23,17 +25,17 @@ use crate::values::time::{Duration, Time};
 /// between them.
 ///
 /// ```
-/// use sim_core::engine::{self, Plan};
-/// use sim_core::{Cluster, Duration, MachineId, Time, world::World};
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::engine::{self, RunPlan};
+/// use sim_core::{Cluster, Duration, MachineId, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
-/// let world = World::calm(3, Time::ZERO + Duration::from_secs(1));
+/// let world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(1));
 /// let mut run = terms.simulator();
-/// run.begin(Plan::new(1, world, cluster));
+/// run.begin(RunPlan::new(1, world, cluster));
 /// run.run();
 /// assert_eq!((run.now(), run.role(MachineId(2))), (run.world().end, Some("node")));
 /// ```
@@ -43,7 +45,7 @@ pub trait Simulator {
         false
     }
     /// Starts a new run, discarding the previous one.
-    fn begin(&mut self, plan: Plan);
+    fn begin(&mut self, plan: RunPlan);
     /// Attaches an observer to the current run.
     fn follow(&mut self, observer: Box<dyn Observer>);
     /// Runs to the end, or to the first violation.
@@ -57,7 +59,7 @@ pub trait Simulator {
     }
 
     /// Returns the environment of the run.
-    fn world(&self) -> &World;
+    fn world(&self) -> &EnvironmentSettings;
     /// Returns the current simulated time. This is the time of the most recent event, or the run's end time if that has
     /// been reached.
     fn now(&self) -> Time;
@@ -77,22 +79,22 @@ pub trait Simulator {
     /// Returns a hash of all events so far.
     fn fingerprint(&self) -> u64;
     /// Counters of events, messages and faults.
-    fn counters(&self) -> &Counters;
-    /// Returns the time at which each coverage point was first reached, in the same order as in [`Counters`].
+    fn counters(&self) -> &RunCounters;
+    /// Returns the time at which each coverage point was first reached, in the same order as in [`RunCounters`].
     fn first_reached(&self) -> &[Time];
     /// Returns the status of a machine, such as up, paused or down.
-    fn status(&self, seat: MachineId) -> Status;
+    fn status(&self, seat: MachineId) -> ProcessStatus;
     /// Returns the role of the process on a machine, or `None` if no process is running there.
     fn role(&self, seat: MachineId) -> Option<&'static str>;
 
     /// Calls `show` with each client operation, in invocation order.
-    fn operations(&self, show: &mut dyn FnMut(&Operation<'_>));
+    fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>));
     /// Returns the arrival time of each request that has not been sent yet because its client is busy with an earlier
     /// request.
     fn waiting(&self) -> Vec<Time> {
         Vec::new()
     }
-    /// If [`Plan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
+    /// If [`RunPlan::swaps_a_reply`] is set and a reply was replaced, returns the kind of request that it answered.
     fn swapped(&self) -> Option<&str> {
         None
     }
@@ -104,28 +106,28 @@ pub trait Simulator {
     /// If the protocol has no such property.
     fn judge(&mut self, property: &str) -> HistoryVerdict;
     /// Returns this run's value for the protocol-defined quantity called `name`.
-    fn quantity(&self, name: &str) -> Option<QuantityValue>;
+    fn quantity(&self, name: &str) -> Option<MetricValue>;
 }
 
 /// A type-erased view of one client operation in the history.
 ///
 /// ```
-/// use sim_core::engine::{self, Plan, Simulator};
-/// use sim_core::{Cluster, Time, world::World};
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::engine::{self, RunPlan, Simulator};
+/// use sim_core::{Cluster, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// # let text = serde::de::value::StrDeserializer::<serde::de::value::Error>::new("10ms");
 /// # let config = terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(text)).unwrap();
 /// let cluster = Cluster::new(vec![config; 3]);
 /// let mut run = terms.simulator();
-/// run.begin(Plan::new(1, World::calm(3, Time::ZERO), cluster));
+/// run.begin(RunPlan::new(1, EnvironmentSettings::calm(3, Time::ZERO), cluster));
 /// run.run();
 /// run.operations(&mut |operation| panic!("unexpected operation {:?}", operation.asked));
 /// ```
 #[non_exhaustive]
 #[derive(Debug)]
-pub struct Operation<'a> {
+pub struct OperationView<'a> {
     /// The request ID.
     pub id: RequestId,
     /// The operation that the client invoked.
@@ -141,16 +143,19 @@ pub struct Operation<'a> {
     pub outcome: Outcome<&'a dyn Debug>,
 }
 
+/// The former name of [`OperationView`], kept for backward compatibility.
+pub use self::OperationView as Operation;
+
 /// The value of a quantity in one run.
 ///
 /// ```
-/// use sim_core::engine::QuantityValue;
+/// use sim_core::engine::MetricValue;
 ///
-/// let stale = QuantityValue::Share(3, 12);
-/// assert_eq!(stale, QuantityValue::Share(3, 12));
+/// let stale = MetricValue::Share(3, 12);
+/// assert_eq!(stale, MetricValue::Share(3, 12));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum QuantityValue {
+pub enum MetricValue {
     /// A ratio, as numerator and denominator.
     Share(u64, u64),
     /// A list of measured durations, which may be empty.
@@ -158,14 +163,14 @@ pub enum QuantityValue {
 }
 
 /// The implementation of [`Simulator`] for the protocol `S`.
-pub(super) struct SimulatorOf<'a, S: Subject> {
-    terms: &'a ValueStoreOf<S>,
+pub(super) struct TypedSimulator<'a, S: Subject> {
+    terms: &'a TypedValueStore<S>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
 }
 
-impl<'a, S: Subject> SimulatorOf<'a, S> {
-    pub(super) const fn new(terms: &'a ValueStoreOf<S>) -> Self {
+impl<'a, S: Subject> TypedSimulator<'a, S> {
+    pub(super) const fn new(terms: &'a TypedValueStore<S>) -> Self {
         Self { terms, simulation: None, checkers: Vec::new() }
     }
 
@@ -173,11 +178,11 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
         self.simulation.as_ref().expect("`begin` must be called first")
     }
 
-    fn setup(&self, plan: Plan) -> Setup<S::Protocol, S::Client> {
+    fn setup(&self, plan: RunPlan) -> SimulationSetup<S::Protocol, S::Client> {
         let safety_only = plan.world.safety_only;
         let cluster = self.terms.cluster(&plan.cluster);
         let workload = self.workload(plan.load, plan.on_task, plan.on_draw, &plan.world);
-        let mut setup = Setup::new(plan.seed, plan.world, cluster);
+        let mut setup = SimulationSetup::new(plan.seed, plan.world, cluster);
         setup.workload = workload;
         for config in &plan.upgrades {
             setup.upgrades.push(self.terms.config_of(*config).clone());
@@ -195,10 +200,10 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
             let named = |property: &&crate::subject::Property<S>| property.name == demand.property;
             let property = S::PROPERTIES.iter().find(named);
             match (property.map(|property| &property.check), demand.within) {
-                (Some(Check::Invariant(make)), _) => {
+                (Some(CheckerFactory::Invariant(make)), _) => {
                     setup.invariants.push((demand.property, make(&setup.cluster)));
                 }
-                (Some(Check::Goal(make)), Some(within)) if !safety_only => {
+                (Some(CheckerFactory::Goal(make)), Some(within)) if !safety_only => {
                     setup.goals.push((demand.property, within, make(&setup.cluster)));
                 }
                 _ => {}
@@ -215,7 +220,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
         load: TaskSource,
         on_task: Option<TaskCallback>,
         on_draw: Option<ScriptLineCallback>,
-        world: &World,
+        world: &EnvironmentSettings,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
         let next: Rc<Workload<TaskOf<S>>> = match load {
             TaskSource::Listed(tasks) => {
@@ -230,7 +235,7 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
                 let scope = OperationBounds { keys: world.clients.keys, nodes: world.nodes };
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
-                    let drawn = GeneratorArgs::new(kind, scope, id, draw);
+                    let drawn = RequestGeneratorArgs::new(kind, scope, id, draw);
                     let task = (S::OPERATIONS.draw)(kind, scope, id, draw);
                     if let Some(on_draw) = &on_draw {
                         on_draw(drawn.line(&task));
@@ -250,12 +255,12 @@ impl<'a, S: Subject> SimulatorOf<'a, S> {
     }
 }
 
-impl<S: Subject> Simulator for SimulatorOf<'_, S> {
+impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     fn is_service(&self) -> bool {
         S::Protocol::IS_SERVICE
     }
 
-    fn begin(&mut self, mut plan: Plan) {
+    fn begin(&mut self, mut plan: RunPlan) {
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
         let setup = self.setup(plan);
@@ -288,7 +293,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation.as_mut().expect("`begin` must be called first").run_some(events)
     }
 
-    fn world(&self) -> &World {
+    fn world(&self) -> &EnvironmentSettings {
         self.simulation().world()
     }
 
@@ -316,7 +321,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation().fingerprint()
     }
 
-    fn counters(&self) -> &Counters {
+    fn counters(&self) -> &RunCounters {
         self.simulation().counters()
     }
 
@@ -324,7 +329,7 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation().first_reached()
     }
 
-    fn status(&self, seat: MachineId) -> Status {
+    fn status(&self, seat: MachineId) -> ProcessStatus {
         self.simulation().status(seat)
     }
 
@@ -332,9 +337,9 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         self.simulation().process(seat).map(Protocol::role)
     }
 
-    fn operations(&self, show: &mut dyn FnMut(&Operation<'_>)) {
+    fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>)) {
         for (place, operation) in self.simulation().history().operations().iter().enumerate() {
-            show(&Operation {
+            show(&OperationView {
                 id: operation.id,
                 asked: &operation.asked,
                 arrived: self.simulation().arrived(place),
@@ -374,14 +379,14 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
         judgement
     }
 
-    fn quantity(&self, name: &str) -> Option<QuantityValue> {
+    fn quantity(&self, name: &str) -> Option<MetricValue> {
         let quantity = S::QUANTITIES.iter().find(|quantity| quantity.name == name)?;
         Some(match quantity.gauge {
-            Gauge::Share(share) => {
+            MeasurementFn::Share(share) => {
                 let (part, whole) = share(self.simulation());
-                QuantityValue::Share(part, whole)
+                MetricValue::Share(part, whole)
             }
-            Gauge::Lengths(lengths) => QuantityValue::Lengths(lengths(self.simulation())),
+            MeasurementFn::Lengths(lengths) => MetricValue::Lengths(lengths(self.simulation())),
         })
     }
 }
@@ -389,8 +394,8 @@ impl<S: Subject> Simulator for SimulatorOf<'_, S> {
 fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, HistoryCheckerOf<S>)> {
     let property = S::PROPERTIES.iter().find(|known| known.name == property)?;
     match property.check {
-        Check::History(make) => Some((property.name, make())),
-        Check::Invariant(_) | Check::Goal(_) => None,
+        CheckerFactory::History(make) => Some((property.name, make())),
+        CheckerFactory::Invariant(_) | CheckerFactory::Goal(_) => None,
     }
 }
 

@@ -12,9 +12,9 @@ use serde::de::DeserializeOwned;
 use super::RunnableSubject;
 use crate::check::Step;
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::observe::events::Process;
-use crate::observe::tracer::Tracer;
-use crate::subject::{Check, ConfigOf, InvariantOf, Subject};
+use crate::observe::events::ProcessView;
+use crate::observe::tracer::TraceCodec;
+use crate::subject::{CheckerFactory, ConfigOf, InvariantOf, Subject};
 use crate::values::id::{MachineId, NodeId};
 use crate::values::time::Time;
 
@@ -23,15 +23,15 @@ use crate::values::time::Time;
 /// ```
 /// use std::collections::BTreeMap;
 ///
-/// use sim_core::engine::TracedNodes;
+/// use sim_core::engine::StateReconstructor;
 /// use sim_core::{Cluster, Duration, NodeId, Protocol};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// /// Nodes that log `{"heard": 7}` when they receive a number.
 /// #[derive(Default)]
-/// struct LoggedNodes(BTreeMap<NodeId, Highest>);
+/// struct LoggedNodes(BTreeMap<NodeId, MaxGossipNode>);
 ///
-/// impl TracedNodes<Highest> for LoggedNodes {
+/// impl StateReconstructor<MaxGossipNode> for LoggedNodes {
 ///     type Event = BTreeMap<String, u64>;
 ///     const JUDGES: &'static [[&'static str; 2]] = &[["never_falls", "heard"]];
 ///
@@ -40,8 +40,8 @@ use crate::values::time::Time;
 ///         node: NodeId,
 ///         event: Self::Event,
 ///         _: &mut dyn FnMut(&str) -> NodeId,
-///     ) -> Result<(&Highest, u32), String> {
-///         let new = || Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO]));
+///     ) -> Result<(&MaxGossipNode, u32), String> {
+///         let new = || MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::ZERO]));
 ///         let state = self.0.entry(node).or_insert_with(new);
 ///         state.seen = *event.get("heard").ok_or("write `heard`")?;
 ///         Ok((state, 0))
@@ -50,7 +50,7 @@ use crate::values::time::Time;
 ///     fn tell(
 ///         &mut self,
 ///         _: NodeId,
-///         state: &Highest,
+///         state: &MaxGossipNode,
 ///         _: bool,
 ///         _: &dyn Fn(NodeId) -> String,
 ///     ) -> Vec<Self::Event> {
@@ -64,7 +64,7 @@ use crate::values::time::Time;
 /// assert_eq!(state.seen, 7);
 /// # Ok::<(), String>(())
 /// ```
-pub trait TracedNodes<P: Protocol>: Default + 'static {
+pub trait StateReconstructor<P: Protocol>: Default + 'static {
     /// An event that a node logs.
     type Event: Serialize + DeserializeOwned;
 
@@ -95,18 +95,21 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
     ) -> Vec<Self::Event>;
 }
 
+/// The former name of [`StateReconstructor`], kept for backward compatibility.
+pub use self::StateReconstructor as TracedNodes;
+
 /// Creates a checker for the event logs of other implementations of `S`. Use this as the value of [`Subject::TRACER`].
 ///
 /// ```
 /// # use std::collections::BTreeMap;
-/// # use sim_core::engine::TracedNodes;
-/// # use sim_core::example::{Highest, HighestNumber};
+/// # use sim_core::engine::StateReconstructor;
+/// # use sim_core::example::{MaxGossipNode, MaxGossipSubject};
 /// # use sim_core::{Cluster, Duration, Protocol};
 /// use serde::de::value::{Error, MapDeserializer};
 /// use sim_core::{NodeId, engine};
 /// # #[derive(Default)]
-/// # struct LoggedNodes(BTreeMap<NodeId, Highest>);
-/// # impl TracedNodes<Highest> for LoggedNodes {
+/// # struct LoggedNodes(BTreeMap<NodeId, MaxGossipNode>);
+/// # impl StateReconstructor<MaxGossipNode> for LoggedNodes {
 /// #     type Event = BTreeMap<String, u64>;
 /// #     const JUDGES: &'static [[&'static str; 2]] = &[];
 /// #     fn apply(
@@ -114,8 +117,8 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// #         node: NodeId,
 /// #         event: Self::Event,
 /// #         _: &mut dyn FnMut(&str) -> NodeId,
-/// #     ) -> Result<(&Highest, u32), String> {
-/// #         let new = || Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO]));
+/// #     ) -> Result<(&MaxGossipNode, u32), String> {
+/// #         let new = || MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::ZERO]));
 /// #         let state = self.0.entry(node).or_insert_with(new);
 /// #         state.seen = *event.get("heard").ok_or("write `heard`")?;
 /// #         Ok((state, 0))
@@ -123,7 +126,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// #     fn tell(
 /// #         &mut self,
 /// #         _: NodeId,
-/// #         _: &Highest,
+/// #         _: &MaxGossipNode,
 /// #         _: bool,
 /// #         _: &dyn Fn(NodeId) -> String,
 /// #     ) -> Vec<Self::Event> {
@@ -131,7 +134,7 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 /// #     }
 /// # }
 ///
-/// let mut tracer = engine::tracer::<HighestNumber, LoggedNodes>();
+/// let mut tracer = engine::tracer::<MaxGossipSubject, LoggedNodes>();
 /// let mut read = |event: [(&'static str, u64); 1]| {
 ///     let event = MapDeserializer::<_, Error>::new(event.into_iter());
 ///     let event = &mut <dyn erased_serde::Deserializer<'_>>::erase(event);
@@ -143,28 +146,29 @@ pub trait TracedNodes<P: Protocol>: Default + 'static {
 ///
 /// # Panics
 ///
-/// Panics if an invariant named in [`TracedNodes::JUDGES`] is not one of the protocol's invariants.
+/// Panics if an invariant named in [`StateReconstructor::JUDGES`] is not one of the protocol's invariants.
 #[must_use]
-pub fn tracer<S: RunnableSubject, T: TracedNodes<S::Protocol>>() -> Box<dyn Tracer> {
+pub fn tracer<S: RunnableSubject, T: StateReconstructor<S::Protocol>>() -> Box<dyn TraceCodec> {
     let cluster = Cluster::new(vec![ConfigOf::<S>::default()]);
     let mut invariants = Vec::new();
     for [name, _] in T::JUDGES {
         let property = S::PROPERTIES.iter().find(|property| property.name == *name);
         match property.map(|property| &property.check) {
-            Some(Check::Invariant(make)) => invariants.push((*name, make(&cluster))),
+            Some(CheckerFactory::Invariant(make)) => invariants.push((*name, make(&cluster))),
             _ => panic!("{} has no invariant named `{name}`", S::NAME),
         }
     }
-    Box::new(TracerOf::<S, T> { nodes: T::default(), invariants })
+    Box::new(TypedTraceCodec::<S, T> { nodes: T::default(), invariants })
 }
 
-struct TracerOf<S: Subject, T> {
+/// The implementation of [`TraceCodec`] for the protocol `S`.
+struct TypedTraceCodec<S: Subject, T> {
     nodes: T,
     /// The invariants that have not been violated so far.
     invariants: Vec<(&'static str, InvariantOf<S>)>,
 }
 
-impl<S: Subject, T: TracedNodes<S::Protocol>> Tracer for TracerOf<S, T> {
+impl<S: Subject, T: StateReconstructor<S::Protocol>> TraceCodec for TypedTraceCodec<S, T> {
     fn judges(&self) -> &'static [[&'static str; 2]] {
         T::JUDGES
     }
@@ -193,7 +197,7 @@ impl<S: Subject, T: TracedNodes<S::Protocol>> Tracer for TracerOf<S, T> {
     fn write(
         &mut self,
         node: NodeId,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
         has_restarted: bool,
         name: &dyn Fn(NodeId) -> String,
         out: &mut dyn FnMut(&dyn Writable),

@@ -3,16 +3,17 @@
 use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
-use super::drawn::GeneratorArgs;
+use super::drawn::RequestGeneratorArgs;
 use super::plan::{ConfigId, ResultId, TaskId};
-use super::simulator::{Simulator, SimulatorOf};
+use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
 use crate::contract::client::{ExpectedOutcome, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
-use crate::environment::world::World;
-use crate::explore::{Budget, Exploration, Model};
+use crate::environment::world::EnvironmentSettings;
+use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
 use crate::subject::{
-    Check, ConfigDiagnostic, ConfigOf, NodeByName, ResultOf, Review, Subject, TaskOf,
+    CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, NodeByName, ResultOf, Subject,
+    TaskOf,
 };
 use crate::values::id::NodeId;
 
@@ -21,9 +22,9 @@ use crate::values::id::NodeId;
 ///
 /// ```
 /// use sim_core::engine;
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = engine::of::<HighestNumber>().terms();
+/// let mut terms = engine::of::<MaxGossipSubject>().terms();
 /// assert!(terms.task("offer 7", &|_| None).is_ok());
 /// assert_eq!(terms.task("offer it", &|_| None).unwrap_err(), "write `offer 7`");
 /// ```
@@ -77,7 +78,7 @@ pub trait ValueStore {
     fn law(
         &self,
         of: &str,
-        world: &World,
+        world: &EnvironmentSettings,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)>;
     /// Prepares an exhaustive search that checks the named properties, which can be invariants, history properties or
@@ -87,7 +88,7 @@ pub trait ValueStore {
         cluster: &Cluster<ConfigId>,
         script: &[ScriptedTask<TaskId, ResultId>],
         properties: &[&'static str],
-        budget: &Budget,
+        budget: &StateSpaceBounds,
     ) -> Option<Exploration>;
     /// Creates a simulator that uses this store to look up the config, task and result IDs in each run's `Plan`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
@@ -96,15 +97,15 @@ pub trait ValueStore {
 /// The implementation of [`ValueStore`] for the protocol `S`.
 ///
 /// ```
-/// use sim_core::engine::{ValueStore, ValueStoreOf};
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::engine::{ValueStore, TypedValueStore};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let mut terms = ValueStoreOf::<HighestNumber>::default();
+/// let mut terms = TypedValueStore::<MaxGossipSubject>::default();
 /// let seven = terms.task("offer 7", &|_| None)?;
 /// assert_eq!(terms.task_of(seven), &7);
 /// # Ok::<(), String>(())
 /// ```
-pub struct ValueStoreOf<S: Subject> {
+pub struct TypedValueStore<S: Subject> {
     configs: Vec<ConfigOf<S>>,
     /// The flaws from [`Subject::MUTANTS`] that are enabled, each with the config that it applies to.
     mutants: Vec<(ConfigId, &'static str)>,
@@ -112,15 +113,15 @@ pub struct ValueStoreOf<S: Subject> {
     results: Vec<ResultOf<S>>,
 }
 
-impl<S: Subject> Default for ValueStoreOf<S> {
+impl<S: Subject> Default for TypedValueStore<S> {
     fn default() -> Self {
         Self { configs: Vec::new(), mutants: Vec::new(), tasks: Vec::new(), results: Vec::new() }
     }
 }
 
-impl<S: Subject> std::fmt::Debug for ValueStoreOf<S> {
+impl<S: Subject> std::fmt::Debug for TypedValueStore<S> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("ValueStoreOf")
+        f.debug_struct("TypedValueStore")
             .field("configs", &self.configs)
             .field("tasks", &self.tasks)
             .field("results", &self.results)
@@ -128,7 +129,7 @@ impl<S: Subject> std::fmt::Debug for ValueStoreOf<S> {
     }
 }
 
-impl<S: Subject> ValueStoreOf<S> {
+impl<S: Subject> TypedValueStore<S> {
     /// Looks up a config by ID.
     ///
     /// # Panics
@@ -184,7 +185,7 @@ impl<S: Subject> ValueStoreOf<S> {
     }
 }
 
-impl<S: Subject> ValueStore for ValueStoreOf<S>
+impl<S: Subject> ValueStore for TypedValueStore<S>
 where
     ConfigOf<S>: DeserializeOwned + Default,
 {
@@ -213,7 +214,7 @@ where
     }
 
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String> {
-        let task = GeneratorArgs::repeat(text, &S::OPERATIONS)
+        let task = RequestGeneratorArgs::repeat(text, &S::OPERATIONS)
             .unwrap_or_else(|| (S::OPERATIONS.parse)(text, node))?;
         Ok(keep(&mut self.tasks, task, TaskId))
     }
@@ -230,7 +231,7 @@ where
 
     fn review(&self, cluster: &Cluster<ConfigId>) -> Vec<ConfigDiagnostic> {
         let cluster = self.cluster(cluster);
-        let mut review = Review::new(&cluster);
+        let mut review = ConfigDiagnostics::new(&cluster);
         S::review(&mut review);
         review.remarks()
     }
@@ -246,7 +247,7 @@ where
     fn law(
         &self,
         of: &str,
-        world: &World,
+        world: &EnvironmentSettings,
         cluster: &Cluster<ConfigId>,
     ) -> Option<(f64, &'static str)> {
         // If several predictions have this name, use only the last. Do not fall back to an earlier prediction if the
@@ -260,28 +261,28 @@ where
         cluster: &Cluster<ConfigId>,
         script: &[ScriptedTask<TaskId, ResultId>],
         properties: &[&'static str],
-        budget: &Budget,
+        budget: &StateSpaceBounds,
     ) -> Option<Exploration> {
         let begin = S::EXPLORE?;
-        let mut model = Model::new(self.cluster(cluster));
+        let mut model = ExplorationModel::new(self.cluster(cluster));
         model.script = script.iter().map(|line| self.scripted(line)).collect();
         model.budget = budget.clone();
         model.alike = S::alike;
         let mut checkers = Vec::new();
         for property in S::PROPERTIES.iter().filter(|it| properties.contains(&it.name)) {
             match property.check {
-                Check::Invariant(make) => {
+                CheckerFactory::Invariant(make) => {
                     model.invariants.push((property.name, make(&model.cluster)));
                 }
-                Check::History(make) => checkers.push((property.name, make())),
-                Check::Goal(_) => {}
+                CheckerFactory::History(make) => checkers.push((property.name, make())),
+                CheckerFactory::Goal(_) => {}
             }
         }
         Some(begin(model).checking_clients(checkers, properties.contains(&builtin::SCRIPT)))
     }
 
     fn simulator(&self) -> Box<dyn Simulator + '_> {
-        Box::new(SimulatorOf::new(self))
+        Box::new(TypedSimulator::new(self))
     }
 }
 

@@ -12,13 +12,13 @@ use std::fmt;
 use crate::contract::choice::ChoiceGenerator;
 use crate::contract::context::{Context, Destination, Effect};
 use crate::contract::protocol::Protocol;
-use crate::values::chance::Chance;
+use crate::values::chance::Probability;
 use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
-/// The former name of [`Attack`], kept for backward compatibility.
+/// The former name of [`ByzantineAttack`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use Attack as Lie;
+pub use ByzantineAttack as Lie;
 /// The former name of [`ByzantineBehaviour`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use ByzantineBehaviour as How;
@@ -33,13 +33,13 @@ pub use ByzantineBehaviour as How;
 /// use sim_core::adversary::Adversary;
 /// use sim_core::context::{Context, Effect};
 /// use sim_core::{MachineId, Simulation};
-/// # use sim_core::example::{Highest, asking};
+/// # use sim_core::example::{MaxGossipNode, asking};
 ///
 /// /// Sends a number that no client requested.
 /// struct InflatingAdversary;
 ///
-/// impl Adversary<Highest> for InflatingAdversary {
-///     fn rewrite(&mut self, cx: &mut Context<Highest>) {
+/// impl Adversary<MaxGossipNode> for InflatingAdversary {
+///     fn rewrite(&mut self, cx: &mut Context<MaxGossipNode>) {
 ///         for effect in cx.effects_mut() {
 ///             if let Effect::Send { message, .. } = effect {
 ///                 *message = 1_000;
@@ -75,13 +75,13 @@ pub use self::ForgeFn as Forge;
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
 ///
 /// ```
-/// use sim_core::adversary::{ByzantineBehaviour, Attack};
+/// use sim_core::adversary::{ByzantineBehaviour, ByzantineAttack};
 /// use sim_core::fault::{Fault, FaultKind};
 /// use sim_core::{NodeId, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // `n0` receives the request and forwards it to `n1`, but not to `n2`.
-/// let lie = Attack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
+/// let lie = ByzantineAttack { how: ByzantineBehaviour::Mute, towards: Some([NodeId(2)].into_iter().collect()) };
 /// let kind = FaultKind::Corrupt { seats: vec![MachineId(0)], lie };
 /// setup.world.faults.push(Fault { at: Time::ZERO, until: None, kind });
 /// let mut run = Simulation::new(setup);
@@ -91,7 +91,7 @@ pub use self::ForgeFn as Forge;
 /// assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(0));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Attack {
+pub struct ByzantineAttack {
     /// How the node misbehaves.
     pub how: ByzantineBehaviour,
     /// The nodes to attack, or `None` for all of them. [`ByzantineBehaviour::Twins`] and
@@ -188,7 +188,7 @@ impl ByzantineBehaviour {
 
 /// An adversary that works with any protocol. Its only protocol-specific part is an optional forgery function.
 pub(crate) struct GenericAdversary<P: Protocol> {
-    attack: Attack,
+    attack: ByzantineAttack,
     forge: Option<ForgeFn<P>>,
     /// Recently sent or received messages.
     remembered: VecDeque<P::Message>,
@@ -200,9 +200,9 @@ pub(crate) struct GenericAdversary<P: Protocol> {
 const MEMORY: usize = 32;
 
 /// The probability of attacking at each opportunity.
-const HALF: Chance = Chance::from_percent(50);
+const HALF: Probability = Probability::from_percent(50);
 
-impl Attack {
+impl ByzantineAttack {
     /// Splits the receivers of a message into two sets: the targets of the attack and all other receivers.
     fn divide(
         &self,
@@ -231,7 +231,7 @@ impl Attack {
 }
 
 impl<P: Protocol> GenericAdversary<P> {
-    pub(crate) const fn new(attack: Attack, forge: Option<ForgeFn<P>>) -> Self {
+    pub(crate) const fn new(attack: ByzantineAttack, forge: Option<ForgeFn<P>>) -> Self {
         Self { attack, forge, remembered: VecDeque::new(), honest: Vec::new() }
     }
 

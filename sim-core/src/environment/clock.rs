@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::values::id::MachineId;
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 const MILLION: i128 = 1_000_000;
@@ -23,7 +23,7 @@ pub(crate) struct Clock {
 
 impl Clock {
     /// Creates a clock with the given offset and drift.
-    pub(crate) const fn off_by(error: ClockError) -> Self {
+    pub(crate) const fn off_by(error: ClockDeviation) -> Self {
         Self {
             drift_ppm: error.drift_ppm,
             offset_nanos: error.offset_nanos,
@@ -34,7 +34,7 @@ impl Clock {
     }
 
     /// Creates a clock with a random error within the configured ranges.
-    pub(crate) fn drawn(settings: &ClockSettings, key: Key) -> Self {
+    pub(crate) fn drawn(settings: &ClockSettings, key: RngKey) -> Self {
         let signed = |what: u64, from: u64, to: u64| {
             if to == 0 {
                 return 0;
@@ -48,15 +48,15 @@ impl Clock {
         let (skew_from, skew_to) = settings.skew;
         let (drift_from, drift_to) = settings.drift_ppm;
         let drift = signed(2, u64::from(drift_from), u64::from(drift_to));
-        Self::off_by(ClockError {
+        Self::off_by(ClockDeviation {
             drift_ppm: i32::try_from(drift).expect("the scenario limits the drift"),
             offset_nanos: signed(1, skew_from.as_nanos(), skew_to.as_nanos()),
         })
     }
 
     /// The clock's current error, including any jumps.
-    pub(crate) const fn error(self) -> ClockError {
-        ClockError { offset_nanos: self.offset_nanos, drift_ppm: self.drift_ppm }
+    pub(crate) const fn error(self) -> ClockDeviation {
+        ClockDeviation { offset_nanos: self.offset_nanos, drift_ppm: self.drift_ppm }
     }
 
     /// Returns what the monotonic clock and the wall clock show at the simulated time `time`.
@@ -159,30 +159,33 @@ pub struct ClockSettings {
     /// amount in this range.
     pub drift_ppm: (u32, u32),
     /// The machines whose offset and drift are set explicitly instead of at random.
-    pub fixed: BTreeMap<MachineId, ClockError>,
+    pub fixed: BTreeMap<MachineId, ClockDeviation>,
 }
 
 /// How a machine's clock deviates from the true time: its initial offset and its drift.
 ///
 /// ```
-/// use sim_core::world::ClockError;
+/// use sim_core::world::ClockDeviation;
 /// use sim_core::{MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The clock of `n0` runs twice as fast.
-/// let fast = ClockError { offset_nanos: 0, drift_ppm: 1_000_000 };
+/// let fast = ClockDeviation { offset_nanos: 0, drift_ppm: 1_000_000 };
 /// setup.world.clocks.fixed.insert(MachineId(0), fast);
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.counters().timers, 20 + 10 + 10);
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-pub struct ClockError {
+pub struct ClockDeviation {
     /// How far the wall clock is ahead at the start, in nanoseconds; negative if it is behind.
     pub offset_nanos: i64,
     /// How much faster the clock runs, in parts per million; negative if it is slower. Must be above −1,000,000.
     pub drift_ppm: i32,
 }
+
+/// The former name of [`ClockDeviation`], kept for backward compatibility.
+pub use self::ClockDeviation as ClockError;
 
 #[cfg(test)]
 mod tests {
@@ -191,7 +194,7 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     fn clock(drift_ppm: i32, offset_nanos: i64) -> Clock {
-        Clock::off_by(ClockError { offset_nanos, drift_ppm })
+        Clock::off_by(ClockDeviation { offset_nanos, drift_ppm })
     }
 
     #[test]
@@ -252,7 +255,7 @@ mod tests {
         };
         let mut signs = [0; 2];
         for seat in 0..200 {
-            let clock = Clock::drawn(&settings, Key::new(seat));
+            let clock = Clock::drawn(&settings, RngKey::new(seat));
             assert!((1_000_000..=5_000_000).contains(&clock.offset_nanos.abs()));
             assert!((10..=200).contains(&clock.drift_ppm.abs()));
             signs[usize::from(clock.offset_nanos < 0)] += 1;

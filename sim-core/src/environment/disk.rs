@@ -13,7 +13,7 @@ use self::volume::{SurvivorSelector, Volume};
 use crate::contract::decide::SurvivingWrites;
 use crate::contract::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
 use crate::environment::fault::DiskFault;
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::NodeId;
 use crate::values::rng::KeyedRng;
 
@@ -149,12 +149,12 @@ impl<P: Protocol> Disk<P> {
 
     /// Returns the fsync latency, which is `usual` unless a fault is slowing down the disk.
     #[inline]
-    pub(crate) fn fsync(&self, usual: Delay) -> Delay {
+    pub(crate) fn fsync(&self, usual: DelayDistribution) -> DelayDistribution {
         if self.faults.is_empty() { usual } else { self.slowed(usual) }
     }
 
     #[cold]
-    fn slowed(&self, usual: Delay) -> Delay {
+    fn slowed(&self, usual: DelayDistribution) -> DelayDistribution {
         let slow = self.faults.iter().rev().find_map(|(_, kind)| match kind {
             DiskFault::Slow { fsync } => Some(*fsync),
             _ => None,
@@ -199,9 +199,9 @@ impl<P: Protocol> Disk<P> {
 
     /// Simulates bit rot. In a log, this makes one record fail its checksum. On a disk with files, it corrupts the
     /// bytes of one sector. Returns whether previously intact data was damaged.
-    fn rot(&mut self, place: Chance) -> bool {
+    fn rot(&mut self, place: Probability) -> bool {
         let Some(last) = self.size().checked_sub(1) else { return false };
-        let position = last as u64 * u64::from(place.ppm()) / u64::from(Chance::ALWAYS.ppm());
+        let position = last as u64 * u64::from(place.ppm()) / u64::from(Probability::ALWAYS.ppm());
         let position = usize::try_from(position).expect("an index into the disk fits in a usize");
         match P::DISK.files {
             None => self.log.rot(position),
@@ -355,21 +355,21 @@ impl<P: Protocol> Disk<P> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::example::Highest;
-    use crate::values::rng::Key;
+    use crate::example::MaxGossipNode;
+    use crate::values::rng::RngKey;
 
-    fn records(disk: &Disk<Highest>) -> Vec<u64> {
+    fn records(disk: &Disk<MaxGossipNode>) -> Vec<u64> {
         disk.read().records().collect()
     }
 
-    fn crash(disk: &mut Disk<Highest>, settings: DiskSettings, seed: u64) {
-        let mut draw = Key::new(seed).draw();
+    fn crash(disk: &mut Disk<MaxGossipNode>, settings: DiskSettings, seed: u64) {
+        let mut draw = RngKey::new(seed).draw();
         disk.crash(|lost| lost.left(&settings, &mut draw), None);
     }
 
     #[test]
     fn a_crash_loses_writes_that_no_sync_covered() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         disk.write(1);
         disk.write(2);
         let covered = disk.written();
@@ -381,7 +381,7 @@ mod tests {
 
     #[test]
     fn a_kill_makes_the_records_of_a_log_durable_unless_the_disk_fails() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         disk.write(1);
         disk.kill(&mut |_| SurvivingWrites::NOTHING, None);
         disk.write(2);
@@ -393,10 +393,11 @@ mod tests {
 
     #[test]
     fn where_the_tail_may_survive_a_crash_keeps_any_prefix_of_it() {
-        let settings = DiskSettings { lose_unsynced: Chance::NEVER, ..DiskSettings::default() };
+        let settings =
+            DiskSettings { lose_unsynced: Probability::NEVER, ..DiskSettings::default() };
         let mut seen = [false; 4];
         for seed in 0..100 {
-            let mut disk = Disk::<Highest>::new();
+            let mut disk = Disk::<MaxGossipNode>::new();
             (0..3).for_each(|record| disk.write(record));
             crash(&mut disk, settings, seed);
             let left = records(&disk);
@@ -408,8 +409,8 @@ mod tests {
 
     #[test]
     fn a_torn_record_replaces_the_first_lost_one() {
-        let settings = DiskSettings { torn_write: Chance::ALWAYS, ..DiskSettings::default() };
-        let mut disk = Disk::<Highest>::new();
+        let settings = DiskSettings { torn_write: Probability::ALWAYS, ..DiskSettings::default() };
+        let mut disk = Disk::<MaxGossipNode>::new();
         disk.write(1);
         disk.settle(disk.written());
         disk.write(2);
@@ -420,7 +421,7 @@ mod tests {
 
     #[test]
     fn a_checkpoint_takes_the_place_of_all_before_it_once_it_is_durable() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         disk.write(1);
         disk.settle(disk.written());
         disk.checkpoint(vec![7]);
@@ -432,7 +433,7 @@ mod tests {
 
     #[test]
     fn a_failed_sync_loses_the_writes_it_covered_for_ever() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         disk.write(1);
         let covered = disk.written();
         disk.write(2);
@@ -448,12 +449,13 @@ mod tests {
 
     #[test]
     fn some_writes_of_a_failed_sync_may_be_durable() {
-        let settings = DiskSettings { lose_unsynced: Chance::NEVER, ..DiskSettings::default() };
+        let settings =
+            DiskSettings { lose_unsynced: Probability::NEVER, ..DiskSettings::default() };
         let mut seen = [false; 3];
         for seed in 0..100 {
-            let mut disk = Disk::<Highest>::new();
+            let mut disk = Disk::<MaxGossipNode>::new();
             (0..3).for_each(|record| disk.write(record));
-            let mut draw = Key::new(seed).draw();
+            let mut draw = RngKey::new(seed).draw();
             assert!(disk.fail(2, |lost| lost.left(&settings, &mut draw), None));
             disk.settle(3);
             let found = records(&disk);
@@ -465,7 +467,7 @@ mod tests {
 
     #[test]
     fn the_next_write_overwrites_a_torn_record() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         let torn = SurvivingWrites { kept: 0, torn: true };
         disk.write(1);
         disk.crash(|_| torn, None);
@@ -483,7 +485,7 @@ mod tests {
 
     #[test]
     fn a_full_disk_accepts_a_smaller_checkpoint() {
-        let mut disk = Disk::<Highest>::new();
+        let mut disk = Disk::<MaxGossipNode>::new();
         (0..3).for_each(|record| disk.write(record));
         disk.settle(disk.written());
         disk.add_fault(0, DiskFault::Full);
@@ -499,10 +501,10 @@ mod tests {
     #[test]
     fn the_record_that_rots_is_the_one_at_that_place() {
         let rotten = |percent| {
-            let mut disk = Disk::<Highest>::new();
+            let mut disk = Disk::<MaxGossipNode>::new();
             (0..5).for_each(|record| disk.write(record));
             disk.settle(disk.written());
-            let rots = DiskFault::Rots { place: Chance::from_percent(percent) };
+            let rots = DiskFault::Rots { place: Probability::from_percent(percent) };
             assert!(disk.add_fault(0, rots));
             assert!(!disk.add_fault(0, rots), "it is corrupt already");
             disk.read().into_iter().position(|found| found == RecoveredEntry::Corrupt)

@@ -1,6 +1,6 @@
 //! The faults that can be injected into a run.
 
-use crate::environment::adversary::{Attack, ByzantineBehaviour};
+use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
 use crate::environment::network::LinkSettings;
 use crate::values::id::Endpoint;
 use crate::values::id::MachineId;
@@ -18,7 +18,7 @@ pub use DiskFault as Ailment;
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{Duration, MachineId, Simulation, Status, Time};
+/// use sim_core::{Duration, MachineId, Simulation, ProcessStatus, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let at = |millis| Time::ZERO + Duration::from_millis(millis);
@@ -29,7 +29,7 @@ pub use DiskFault as Ailment;
 /// ];
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!((run.status(MachineId(0)), run.status(MachineId(1))), (Status::Up, Status::Down));
+/// assert_eq!((run.status(MachineId(0)), run.status(MachineId(1))), (ProcessStatus::Up, ProcessStatus::Down));
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Fault {
@@ -110,7 +110,7 @@ pub enum FaultKind {
     Upgrade {
         /// The process to upgrade.
         seat: MachineId,
-        /// The new config, as an index into the upgrades of [`Setup`](crate::Setup).
+        /// The new config, as an index into the upgrades of [`SimulationSetup`](crate::SimulationSetup).
         to: u32,
     },
     /// Processes pause, and their inputs are queued. They resume when the fault ends.
@@ -164,7 +164,7 @@ pub enum FaultKind {
         /// The nodes that become Byzantine, each identified by its primary machine.
         seats: Vec<MachineId>,
         /// How the nodes misbehave, and towards whom.
-        lie: Attack,
+        lie: ByzantineAttack,
     },
     /// Ends all `Partition`, `Cut`, `Clog` and `Link` faults.
     Heal,
@@ -253,11 +253,11 @@ impl FaultKind {
 
     /// Returns the nodes, links or code site that the fault affects.
     #[must_use]
-    pub fn targets(&self) -> Targets<'_> {
+    pub fn targets(&self) -> FaultTargets<'_> {
         match self {
-            Self::Partition { groups } => Targets::Sides(groups),
+            Self::Partition { groups } => FaultTargets::Sides(groups),
             Self::Cut { from, to } | Self::Clog { from, to } | Self::Link { from, to, .. } => {
-                Targets::Link { from, to }
+                FaultTargets::Link { from, to }
             }
             Self::Crash { seats, .. }
             | Self::Restart { seats }
@@ -268,17 +268,17 @@ impl FaultKind {
             | Self::Jump { seats, .. }
             | Self::ClockStops { seats }
             | Self::Disk { seats, .. }
-            | Self::Corrupt { seats, .. } => Targets::Nodes(seats),
-            Self::Upgrade { seat, .. } => Targets::Nodes(std::slice::from_ref(seat)),
-            Self::Buggify { site } => Targets::Site(site),
-            Self::Heal => Targets::All,
+            | Self::Corrupt { seats, .. } => FaultTargets::Nodes(seats),
+            Self::Upgrade { seat, .. } => FaultTargets::Nodes(std::slice::from_ref(seat)),
+            Self::Buggify { site } => FaultTargets::Site(site),
+            Self::Heal => FaultTargets::All,
         }
     }
 
     /// Returns the affected nodes, or an empty slice if the fault targets the network or a `buggify` site.
     #[must_use]
     pub fn seats(&self) -> &[MachineId] {
-        if let Targets::Nodes(seats) = self.targets() { seats } else { &[] }
+        if let FaultTargets::Nodes(seats) = self.targets() { seats } else { &[] }
     }
 
     /// Replaces each machine that this fault targets with the machines that `by` returns for it. There are two
@@ -322,13 +322,13 @@ impl FaultKind {
 ///
 /// ```
 /// use sim_core::MachineId;
-/// use sim_core::fault::{FaultKind, Targets};
+/// use sim_core::fault::{FaultKind, FaultTargets};
 ///
 /// let upgrade = FaultKind::Upgrade { seat: MachineId(2), to: 0 };
-/// assert_eq!(upgrade.targets(), Targets::Nodes(&[MachineId(2)]));
+/// assert_eq!(upgrade.targets(), FaultTargets::Nodes(&[MachineId(2)]));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Targets<'a> {
+pub enum FaultTargets<'a> {
     /// The links between the sides of a partition.
     Sides(&'a [Vec<Endpoint>]),
     /// The links in one direction.
@@ -345,6 +345,9 @@ pub enum Targets<'a> {
     /// The whole network.
     All,
 }
+
+/// The former name of [`FaultTargets`], kept for backward compatibility.
+pub use self::FaultTargets as Targets;
 
 /// Whether the affected processes stop or resume running when a fault starts. The opposite happens when the fault ends.
 ///
@@ -467,7 +470,7 @@ impl FaultCategory {
     /// Returns whether faults in this category last for a period of time, rather than being instantaneous.
     #[must_use]
     pub const fn has_an_end(self) -> bool {
-        matches!(self.row().1, FaultDuration::Lasts)
+        matches!(self.row().1, FaultDurationKind::Lasts)
     }
 
     /// Returns whether faults in this category can be started by a [trigger](crate::trap::Trigger), as well as at a
@@ -487,9 +490,9 @@ impl FaultCategory {
 
     const fn row(
         self,
-    ) -> (&'static str, FaultDuration, StartCondition, Option<AvailabilityChange>) {
+    ) -> (&'static str, FaultDurationKind, StartCondition, Option<AvailabilityChange>) {
         use AvailabilityChange::{Begins, Ends};
-        use FaultDuration::{Instant, Lasts};
+        use FaultDurationKind::{Instant, Lasts};
         use StartCondition::{Any, Timed};
         match self {
             Self::Partition => ("partition", Lasts, Any, None),
@@ -521,7 +524,7 @@ impl FaultCategory {
 }
 
 /// Whether a fault has a duration or is instantaneous.
-enum FaultDuration {
+enum FaultDurationKind {
     Lasts,
     Instant,
 }

@@ -11,19 +11,19 @@ mod traffic;
 use std::hash::Hash;
 
 pub(crate) use self::positions::{LinkCounters, position};
-pub use self::settings::{LinkSettings, NetworkSettings, Regions};
+pub use self::settings::{LinkSettings, NetworkSettings, RegionTopology, Regions};
 use self::traffic::TrafficQueues;
 pub use self::traffic::{Traffic, TrafficLimits};
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::size;
 use crate::values::id::Endpoint;
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 /// The index of an endpoint. Nodes are numbered first, and then clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Port(pub(crate) u32);
+pub(crate) struct EndpointIndex(pub(crate) u32);
 
 /// Whether a link delivers, drops or holds back its messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -35,8 +35,8 @@ pub(crate) enum LinkState {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Link {
-    pub(crate) from: Port,
-    pub(crate) to: Port,
+    pub(crate) from: EndpointIndex,
+    pub(crate) to: EndpointIndex,
 }
 
 /// Each of these constants selects a separate random stream, so that the decisions about a message (loss, duplication
@@ -51,7 +51,7 @@ const REORDER: u64 = 4;
 const TABLED_PORTS: u32 = u32::BITS;
 
 pub(crate) struct Network {
-    key: Key,
+    key: RngKey,
     seats: u32,
     settings: NetworkSettings,
     /// Whether all links have the default settings.
@@ -95,7 +95,7 @@ const FROM: u16 = 1;
 const TO: u16 = 2;
 
 impl Network {
-    pub(crate) fn new(key: Key, seats: u32, settings: &NetworkSettings) -> Self {
+    pub(crate) fn new(key: RngKey, seats: u32, settings: &NetworkSettings) -> Self {
         let uniform = settings.overrides.is_empty() && settings.regions.latency.is_empty();
         let settings = settings.clone();
         let mut network = Self {
@@ -115,7 +115,7 @@ impl Network {
     }
 
     /// Replaces the random key, so that all future random decisions are derived from `key`.
-    pub(crate) const fn draw_from(&mut self, key: Key) {
+    pub(crate) const fn draw_from(&mut self, key: RngKey) {
         self.key = key;
     }
 
@@ -137,7 +137,7 @@ impl Network {
         self.fast_path = self.plain
             && !self.inspected
             && self.faults.is_empty()
-            && chances.into_iter().all(Chance::is_never);
+            && chances.into_iter().all(Probability::is_never);
     }
 
     /// Sets whether a component outside the network needs to inspect every message. If so, the fast path is disabled.
@@ -172,17 +172,22 @@ impl Network {
     /// Adds a message to a node's processing queue, and returns the time at which the node will finish processing it.
     /// `content` is the message's hash. Returns `None` if processing takes no time.
     #[inline]
-    pub(crate) fn enqueue_at_node(&mut self, node: Port, content: u64, now: Time) -> Option<Time> {
+    pub(crate) fn enqueue_at_node(
+        &mut self,
+        node: EndpointIndex,
+        content: u64,
+        now: Time,
+    ) -> Option<Time> {
         let queues = self.queues.as_mut().filter(|queues| queues.processes())?;
         let message = self.key.about_both(content, now.as_nanos()).about(node.0.into());
         Some(queues.enqueue_at_node(node, message, now))
     }
 
     #[inline]
-    pub(crate) fn port(&self, endpoint: Endpoint) -> Port {
+    pub(crate) fn port(&self, endpoint: Endpoint) -> EndpointIndex {
         match endpoint {
-            Endpoint::Seat(seat) => Port(seat.0),
-            Endpoint::Client(client) => Port(self.seats + client.0),
+            Endpoint::Seat(seat) => EndpointIndex(seat.0),
+            Endpoint::Client(client) => EndpointIndex(self.seats + client.0),
         }
     }
 
@@ -228,7 +233,7 @@ impl Network {
         &mut self,
         link: Link,
         now: Time,
-        message: Key,
+        message: RngKey,
         size: u64,
     ) -> DeliveryOutcome {
         let settings = self.settings_of(link);
@@ -259,7 +264,7 @@ impl Network {
     /// so cutting a link also drops the messages that are already in flight.
     #[inline(always)]
     pub(crate) fn link_state(&self, link: Link) -> LinkState {
-        let (Port(from), Port(to)) = (link.from, link.to);
+        let (EndpointIndex(from), EndpointIndex(to)) = (link.from, link.to);
         let is_open = self.faults.is_empty()
             || (from < TABLED_PORTS
                 && to < TABLED_PORTS
@@ -369,15 +374,15 @@ impl Network {
         LinkSettings { latency: self.latency_between(link), ..self.settings.link }
     }
 
-    fn latency_between(&self, link: Link) -> Delay {
+    fn latency_between(&self, link: Link) -> DelayDistribution {
         let regions = &self.settings.regions;
-        let region = |port: Port| regions.of.get(port.0 as usize).copied().flatten();
+        let region = |port: EndpointIndex| regions.of.get(port.0 as usize).copied().flatten();
         let between = region(link.from).zip(region(link.to));
         let latency = between.and_then(|ends| regions.latency.get(&ends));
         latency.copied().unwrap_or(self.settings.link.latency)
     }
 
-    const fn endpoint(&self, port: Port) -> Endpoint {
+    const fn endpoint(&self, port: EndpointIndex) -> Endpoint {
         match port.0.checked_sub(self.seats) {
             None => Endpoint::Seat(crate::values::id::MachineId(port.0)),
             Some(client) => Endpoint::Client(crate::values::id::ClientId(client)),
@@ -391,7 +396,8 @@ impl NetworkFault {
         let mut active = Self { fault, kind, member, blocked: [0; TABLED_PORTS as usize] };
         for from in ports.clone() {
             let is_blocked = |to: &u32| {
-                active.link_state(Link { from: Port(from), to: Port(*to) }) != LinkState::Open
+                active.link_state(Link { from: EndpointIndex(from), to: EndpointIndex(*to) })
+                    != LinkState::Open
             };
             active.blocked[from as usize] =
                 ports.clone().filter(is_blocked).fold(0, |row, to| row | 1 << to);
@@ -409,7 +415,7 @@ impl NetworkFault {
         }
     }
 
-    fn member(&self, port: Port) -> u16 {
+    fn member(&self, port: EndpointIndex) -> u16 {
         self.member.get(port.0 as usize).copied().unwrap_or(0)
     }
 
@@ -425,13 +431,13 @@ impl NetworkFault {
 
 /// Returns the random key for decisions that apply to a whole link. It is computed like the key of a message at
 /// position zero. Real messages are numbered from one, so the keys cannot collide.
-const fn key_of(network: Key, link: Link) -> Key {
+const fn key_of(network: RngKey, link: Link) -> RngKey {
     network.about(positions::message_id(link.from, link.to, 0))
 }
 
 /// Samples the latency, reordering and duplication of a message that is not lost.
 #[inline(always)]
-fn sample_delivery(settings: &LinkSettings, message: Key) -> DeliveryOutcome {
+fn sample_delivery(settings: &LinkSettings, message: RngKey) -> DeliveryOutcome {
     let mut after = settings.latency.sample(message);
     if happens(message, REORDER, settings.reorder) {
         after = Duration::from_nanos(after.as_nanos().saturating_mul(10));
@@ -441,7 +447,7 @@ fn sample_delivery(settings: &LinkSettings, message: Key) -> DeliveryOutcome {
     DeliveryOutcome::Arrives { after, copy }
 }
 
-fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
+fn mark(member: &mut Vec<u16>, port: EndpointIndex, with: u16) {
     let port = port.0 as usize;
     if member.len() <= port {
         member.resize(port + 1, 0);
@@ -452,7 +458,7 @@ fn mark(member: &mut Vec<u16>, port: Port, with: u16) {
 /// Returns `true` with the given probability. If the probability is zero, no random number is generated (rule 6 in the
 /// crate docs).
 #[inline(always)]
-fn happens(message: Key, what: u64, chance: Chance) -> bool {
+fn happens(message: RngKey, what: u64, chance: Probability) -> bool {
     !chance.is_never() && message.about(what).draw().chance(chance)
 }
 
@@ -464,8 +470,8 @@ mod tests {
     #[test]
     fn the_table_of_blocked_links_agrees_with_the_faults() {
         let seats = TABLED_PORTS + 8;
-        let mut network = Network::new(Key::new(0), seats, &NetworkSettings::default());
-        let mut draw = Key::new(1).draw();
+        let mut network = Network::new(RngKey::new(0), seats, &NetworkSettings::default());
+        let mut draw = RngKey::new(1).draw();
         for fault in 3..60 {
             let (from, to): (Vec<_>, Vec<_>) = (0..seats)
                 .step_by(fault % 4 + 1)
@@ -477,8 +483,8 @@ mod tests {
                 _ => network.clog(fault, &from, &to),
             }
             network.end(fault - 3);
-            for link in
-                (0..seats * seats).map(|n| Link { from: Port(n / seats), to: Port(n % seats) })
+            for link in (0..seats * seats)
+                .map(|n| Link { from: EndpointIndex(n / seats), to: EndpointIndex(n % seats) })
             {
                 assert_eq!(
                     network.link_state(link),

@@ -2,13 +2,13 @@
 //!
 //! Each override applies to the nth occurrence of some event, such as `A -> B AppendEntries #3`. All other decisions
 //! stay random, and are unaffected (rule 6 in the crate docs). An override is not applied if its event never occurs, or
-//! if the event turns out not to involve a decision. [`Schedule::taken`] reports which overrides were applied.
+//! if the event turns out not to involve a decision. [`DecisionSchedule::taken`] reports which overrides were applied.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::contract::decide::{
-    Decider, MidStepCrash, PendingStep, StepCause, SurvivingWrites, TrafficHeader,
+    DecisionHook, MidStepCrash, PacketHeader, PendingStep, StepCause, SurvivingWrites,
 };
 use crate::contract::process::host::TASK_DELAY;
 use crate::contract::protocol::MessageKindId;
@@ -30,14 +30,14 @@ pub use ScheduledDelivery as ChosenFate;
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::schedule::{ScheduledDecision, Schedule};
+/// use sim_core::schedule::{ScheduledDecision, DecisionSchedule};
 /// use sim_core::{Duration, MachineId, Simulation};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first timer that `n0` sets takes almost as long as the run.
 /// let (timer, is) = ("Tell".to_owned(), Duration::from_millis(98));
 /// let chosen = ScheduledDecision::Timer { seat: MachineId(0), timer, nth: 1, is };
-/// let schedule = Rc::new(RefCell::new(Schedule::new(&[chosen])));
+/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[chosen])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -49,7 +49,7 @@ pub enum ScheduledDecision {
     /// Decides whether and when a message, request or reply arrives.
     Message {
         /// The sender, the receiver and the kind of content.
-        sent: TrafficHeader,
+        sent: PacketHeader,
         /// Which of the matching messages to override.
         nth: u64,
         /// What happens to the message.
@@ -99,7 +99,7 @@ pub enum ScheduledDecision {
         /// The machine whose process crashes.
         seat: MachineId,
         /// The kind of step.
-        step: StepName,
+        step: StepKind,
         /// Which step of this kind to interrupt.
         nth: u64,
         /// Where in the step the process crashes, and how long it stays down.
@@ -121,20 +121,20 @@ pub enum ScheduledDecision {
 /// over a link that a fault has cut.
 ///
 /// ```
-/// use sim_core::decide::{TrafficKind, TrafficHeader};
+/// use sim_core::decide::{PacketKind, PacketHeader};
 /// use sim_core::protocol::MessageKindId;
 /// use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 /// use sim_core::world::Endpoint;
 /// use sim_core::{Duration, MachineId};
-/// # use {sim_core::{Simulation, schedule::Schedule}, std::{cell::RefCell, rc::Rc}};
+/// # use {sim_core::{Simulation, schedule::DecisionSchedule}, std::{cell::RefCell, rc::Rc}};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The second message from n0 to n1 keeps its usual latency, and a duplicate arrives after 5 ms.
 /// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
-/// let sent = TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) };
+/// let sent = PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) };
 /// let fate = ScheduledDelivery::Arrives { after: None, copy: Some(Duration::from_millis(5)) };
 /// let chosen = ScheduledDecision::Message { sent, nth: 2, fate };
-/// # setup.decider = Some(Rc::new(RefCell::new(Schedule::new(&[chosen]))));
+/// # setup.decider = Some(Rc::new(RefCell::new(DecisionSchedule::new(&[chosen]))));
 /// # let mut run = Simulation::new(setup);
 /// # run.run();
 /// assert_eq!(run.counters().duplicated, 1);
@@ -157,21 +157,21 @@ pub enum ScheduledDelivery {
 ///
 /// ```
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::schedule::StepName;
+/// use sim_core::schedule::StepKind;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
-/// let word = |step: &StepName| match step {
-///     StepName::Start => "start".to_owned(),
-///     StepName::Message(MessageKindId(kind)) => MESSAGES[usize::from(*kind)].to_owned(),
-///     StepName::Timer(timer) => timer.clone(),
-///     StepName::Request => "request".to_owned(),
-///     StepName::Disk => "disk".to_owned(),
+/// let word = |step: &StepKind| match step {
+///     StepKind::Start => "start".to_owned(),
+///     StepKind::Message(MessageKindId(kind)) => MESSAGES[usize::from(*kind)].to_owned(),
+///     StepKind::Timer(timer) => timer.clone(),
+///     StepKind::Request => "request".to_owned(),
+///     StepKind::Disk => "disk".to_owned(),
 /// };
-/// assert_eq!(word(&StepName::Timer("Tell".into())), "Tell");
-/// assert_eq!(word(&StepName::Message(MessageKindId(0))), "Number");
+/// assert_eq!(word(&StepKind::Timer("Tell".into())), "Tell");
+/// assert_eq!(word(&StepKind::Message(MessageKindId(0))), "Number");
 /// ```
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum StepName {
+pub enum StepKind {
     /// The process starts.
     Start,
     /// A message of this kind arrives.
@@ -184,19 +184,22 @@ pub enum StepName {
     Disk,
 }
 
+/// The former name of [`StepKind`], kept for backward compatibility.
+pub use self::StepKind as StepName;
+
 /// A set of decision overrides, and a record of which have been applied.
 ///
 /// ```
 /// use std::cell::RefCell;
 /// use std::rc::Rc;
 ///
-/// use sim_core::schedule::{ScheduledDecision, Schedule, StepName};
+/// use sim_core::schedule::{ScheduledDecision, DecisionSchedule, StepKind};
 /// use sim_core::{MachineId, Simulation, decide::MidStepCrash};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// let crash = MidStepCrash { after: 1, lasting: None };
-/// let crashed = |nth| ScheduledDecision::Crash { seat: MachineId(0), step: StepName::Request, nth, crash };
-/// let schedule = Rc::new(RefCell::new(Schedule::new(&[crashed(1), crashed(9)])));
+/// let crashed = |nth| ScheduledDecision::Crash { seat: MachineId(0), step: StepKind::Request, nth, crash };
+/// let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&[crashed(1), crashed(9)])));
 /// setup.decider = Some(schedule.clone());
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -204,13 +207,13 @@ pub enum StepName {
 /// assert_eq!(schedule.borrow().taken(), [true, false], "no ninth request came");
 /// ```
 #[derive(Clone, Debug, Default)]
-pub struct Schedule {
-    messages: BTreeMap<TrafficHeader, Overrides<ScheduledDelivery>>,
+pub struct DecisionSchedule {
+    messages: BTreeMap<PacketHeader, Overrides<ScheduledDelivery>>,
     timers: SmallMap<MachineId, SmallMap<String, Overrides<Duration>>>,
     choices: SmallMap<MachineId, Overrides<u64>>,
     syncs: SmallMap<MachineId, Overrides<Duration>>,
     surviving_writes: SmallMap<MachineId, Overrides<SurvivingWrites>>,
-    crashes: SmallMap<MachineId, SmallMap<StepName, Overrides<MidStepCrash>>>,
+    crashes: SmallMap<MachineId, SmallMap<StepKind, Overrides<MidStepCrash>>>,
     gaps: SmallMap<ClientId, Overrides<Duration>>,
     /// For each decision, whether it was applied.
     taken: Vec<bool>,
@@ -219,6 +222,9 @@ pub struct Schedule {
     /// Whether random delays of async tasks are disabled, so that only the delays listed in the schedule occur.
     fixes_task_delays: bool,
 }
+
+/// The former name of [`DecisionSchedule`], kept for backward compatibility.
+pub use self::DecisionSchedule as Schedule;
 
 /// The overrides for one kind of event, and a count of how often it has occurred.
 #[derive(Clone, Debug)]
@@ -248,7 +254,7 @@ fn choose<K: Ord, T>(lanes: &mut SmallMap<K, Overrides<T>>, lane: K, nth: u64, c
     lanes.get_or_default(lane).chosen.insert(nth, chosen);
 }
 
-impl Schedule {
+impl DecisionSchedule {
     /// Creates a schedule. If two decisions apply to the same occurrence, the later one wins.
     #[must_use]
     pub fn new(decisions: &[ScheduledDecision]) -> Self {
@@ -303,8 +309,8 @@ impl Schedule {
     }
 }
 
-impl Decider for Schedule {
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for DecisionSchedule {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let Some(chosen) = self.messages.get_mut(sent).and_then(Overrides::next) else {
             return drawn;
         };
@@ -365,14 +371,14 @@ impl Decider for Schedule {
     ) -> Option<MidStepCrash> {
         let Some(crashes) = self.crashes.get_mut(&step.seat) else { return drawn };
         let name = match step.cause {
-            StepCause::Start => StepName::Start,
-            StepCause::Message(kind) => StepName::Message(kind),
+            StepCause::Start => StepKind::Start,
+            StepCause::Message(kind) => StepKind::Message(kind),
             StepCause::Timer(timer) => {
                 print(&mut self.name, timer);
-                StepName::Timer(self.name.clone())
+                StepKind::Timer(self.name.clone())
             }
-            StepCause::Request => StepName::Request,
-            StepCause::Disk => StepName::Disk,
+            StepCause::Request => StepKind::Request,
+            StepCause::Disk => StepKind::Disk,
         };
         match crashes.get_mut(&name).and_then(Overrides::next) {
             Some(chosen) if chosen.1.after <= step.effects => Some(self.take(chosen)),

@@ -13,27 +13,27 @@ mod priorities;
 mod shapes;
 mod traps;
 
-pub use self::byzantine::ByzantineNodes;
+pub use self::byzantine::ByzantineSettings;
 pub use self::clogs::{Clogs, LinkStallSettings};
-pub use self::disks::{DataLoss, DiskFaultSettings, Disks};
-pub use self::outages::{AtMost, NodeLimit, OutageSettings, OutageTarget, Outages};
-pub use self::priorities::{Priorities, PrioritySettings};
+pub use self::disks::{DataLossSettings, DiskFaultSettings, Disks};
+pub use self::outages::{AffectedNodeLimit, AtMost, OutageSettings, OutageTarget, Outages};
+pub use self::priorities::{MessagePrioritySettings, Priorities};
 pub use self::shapes::{PartitionSettings, PartitionShape, Partitions, Shape};
 pub use self::traps::{Traps, TriggeredFaultSettings};
 use crate::environment::fault::{Fault, FaultCategory, FaultKind};
-use crate::environment::world::{Endpoint, LinkSettings, RequestPacing, World};
-use crate::values::chance::{Chance, Delay};
+use crate::environment::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::hash::content;
 use crate::values::id::{ClientId, MachineId};
-use crate::values::rng::{Key, KeyedRng, RootKeys};
+use crate::values::rng::{KeyedRng, RngKey, RootRngKeys};
 use crate::values::time::{Duration, Time};
 
-/// The former name of [`ByzantineNodes`], kept for backward compatibility.
+/// The former name of [`ByzantineSettings`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use ByzantineNodes as Liars;
-/// The former name of [`DataLoss`], kept for backward compatibility.
+pub use ByzantineSettings as Liars;
+/// The former name of [`DataLossSettings`], kept for backward compatibility.
 #[doc(no_inline)]
-pub use DataLoss as Decay;
+pub use DataLossSettings as Decay;
 /// The former name of [`OutageTarget`], kept for backward compatibility.
 #[doc(no_inline)]
 pub use OutageTarget as Aim;
@@ -42,37 +42,37 @@ pub use OutageTarget as Aim;
 pub type Span<T> = (T, T);
 
 /// A function that adds one kind of fault to the environment.
-type FaultGenerator = fn(&Swarm, &mut World, &mut KeyedRng);
+type FaultGenerator = fn(&SwarmSettings, &mut EnvironmentSettings, &mut KeyedRng);
 
 /// Specifies which kinds of faults may be generated for a run, and the limits on each kind.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 /// use sim_core::fault::FaultCategory;
-/// use sim_core::rng::RootKeys;
-/// use sim_core::swarm::{OutageTarget, NodeLimit, OutageSettings, Swarm};
-/// use sim_core::world::World;
+/// use sim_core::rng::RootRngKeys;
+/// use sim_core::swarm::{OutageTarget, AffectedNodeLimit, OutageSettings, SwarmSettings};
+/// use sim_core::world::EnvironmentSettings;
 /// use sim_core::{Duration, Time};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
-/// let swarm = Swarm {
-///     keep_each: Chance::from_percent(50),
-///     loss: Some((Chance::NEVER, Chance::from_percent(10))),
+/// let swarm = SwarmSettings {
+///     keep_each: Probability::from_percent(50),
+///     loss: Some((Probability::NEVER, Probability::from_percent(10))),
 ///     crash: Some(OutageSettings {
 ///         every: (ms(500), secs(2)),
 ///         lasting: (ms(100), secs(1)),
-///         at_most: NodeLimit::Minority,
-///         mid_step: Chance::from_percent(50),
+///         at_most: AffectedNodeLimit::Minority,
+///         mid_step: Probability::from_percent(50),
 ///         aims: vec![OutageTarget::Any, OutageTarget::Rolling],
-///         for_ever: Chance::NEVER,
+///         for_ever: Probability::NEVER,
 ///     }),
 ///     chaos: Time::ZERO + secs(20),
 ///     // …
-/// #   ..Swarm::calm()
+/// #   ..SwarmSettings::calm()
 /// };
-/// let calm = World::calm(3, Time::ZERO + secs(30));
+/// let calm = EnvironmentSettings::calm(3, Time::ZERO + secs(30));
 /// let crashes = |seed: &u64| {
-///     let world = swarm.draw(&calm, &RootKeys::new(*seed));
+///     let world = swarm.draw(&calm, &RootRngKeys::new(*seed));
 ///     assert!(world.last_fault() <= swarm.chaos);
 ///     world.faults.iter().any(|fault| fault.kind.family() == FaultCategory::Crash)
 /// };
@@ -80,20 +80,20 @@ type FaultGenerator = fn(&Swarm, &mut World, &mut KeyedRng);
 /// assert!((25..75).contains(&seeds), "half of the seeds have crashes, not {seeds}%");
 /// ```
 #[derive(Clone, Debug)]
-pub struct Swarm {
+pub struct SwarmSettings {
     /// The probability that a given kind of fault is enabled in a run. This is decided independently for each kind.
-    pub keep_each: Chance,
+    pub keep_each: Probability,
     /// The possible cluster sizes. Each run picks a size uniformly at random. If the list is empty, the size from the
     /// scenario is used.
     pub node_count: Vec<u32>,
     /// The range from which a run's maximum latency is chosen. The minimum latency is the lower end of this range.
     pub latency: Option<Span<Duration>>,
     /// The probability that a message is lost.
-    pub loss: Option<Span<Chance>>,
+    pub loss: Option<Span<Probability>>,
     /// The probability that a message is duplicated.
-    pub duplicate: Option<Span<Chance>>,
+    pub duplicate: Option<Span<Probability>>,
     /// The probability that a message is reordered.
-    pub reorder: Option<Span<Chance>>,
+    pub reorder: Option<Span<Probability>>,
     /// The latency of an fsync.
     pub fsync: Option<Span<Duration>>,
     /// The maximum wall clock skew.
@@ -113,9 +113,9 @@ pub struct Swarm {
     /// Disk faults.
     pub disks: DiskFaultSettings,
     /// Byzantine nodes.
-    pub corrupt: Option<ByzantineNodes>,
+    pub corrupt: Option<ByzantineSettings>,
     /// Random message priorities, which produce unusual delivery orders.
-    pub priorities: Option<PrioritySettings>,
+    pub priorities: Option<MessagePrioritySettings>,
     /// Faults that are triggered by protocol events.
     pub traps: Option<TriggeredFaultSettings>,
     /// How long a closed-loop client waits between a reply and its next request.
@@ -131,17 +131,20 @@ pub struct Swarm {
     pub sites: Vec<&'static str>,
     /// The fraction of runs in which nodes fail permanently, leaving only a bare majority working after the fault
     /// phase.
-    pub remains: Chance,
+    pub remains: Probability,
     /// The fraction of runs in which more nodes may fail than the protocol tolerates. These runs only check safety.
-    pub excess: Chance,
+    pub excess: Probability,
     /// The time by which all faults have ended.
     pub chaos: Time,
 }
 
+/// The former name of [`SwarmSettings`], kept for backward compatibility.
+pub use self::SwarmSettings as Swarm;
+
 /// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's
 /// discriminant determines which random stream it uses.
 #[derive(Clone, Copy)]
-enum Feature {
+enum SwarmFeature {
     NodeCount,
     Latency,
     Loss,
@@ -175,12 +178,12 @@ enum Feature {
     IsolatedResume,
 }
 
-impl Swarm {
+impl SwarmSettings {
     /// Returns a swarm with everything disabled.
     #[must_use]
     pub const fn calm() -> Self {
         Self {
-            keep_each: Chance::ALWAYS,
+            keep_each: Probability::ALWAYS,
             node_count: Vec::new(),
             latency: None,
             loss: None,
@@ -202,8 +205,8 @@ impl Swarm {
             keys: Vec::new(),
             some_operations: false,
             sites: Vec::new(),
-            remains: Chance::NEVER,
-            excess: Chance::NEVER,
+            remains: Probability::NEVER,
+            excess: Probability::NEVER,
             chaos: Time::ZERO,
         }
     }
@@ -212,12 +215,12 @@ impl Swarm {
     ///
     /// ```
     /// use sim_core::fault::FaultCategory;
-    /// use sim_core::swarm::{NodeLimit, DataLoss, DiskFaultSettings, Swarm};
+    /// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings, DiskFaultSettings, SwarmSettings};
     /// # use sim_core::Duration;
     ///
     /// # let every = (Duration::from_secs(1), Duration::from_secs(2));
-    /// let rots = Some(DataLoss { every, at_most: NodeLimit::Minority });
-    /// let swarm = Swarm { disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() }, ..Swarm::calm() };
+    /// let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
+    /// let swarm = SwarmSettings { disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() }, ..SwarmSettings::calm() };
     /// assert_eq!(swarm.families(), [FaultCategory::DiskRots]);
     /// ```
     #[must_use]
@@ -247,32 +250,32 @@ impl Swarm {
     ///
     /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
-    pub fn draw(&self, base: &World, keys: &RootKeys) -> World {
+    pub fn draw(&self, base: &EnvironmentSettings, keys: &RootRngKeys) -> EnvironmentSettings {
         let mut world = base.clone();
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
-            let mut draw = keys.swarm.about(Feature::NodeCount as u64).draw();
+            let mut draw = keys.swarm.about(SwarmFeature::NodeCount as u64).draw();
             world.nodes = *pick(&self.node_count, &mut draw);
         }
-        if let Some(mut draw) = self.keeps(Feature::Corrupt, keys) {
+        if let Some(mut draw) = self.keeps(SwarmFeature::Corrupt, keys) {
             self.draw_byzantine(&mut world, &mut draw);
         }
         world.seat_twins();
         let link = self.draw_severities(&mut world, keys.swarm);
         self.draw_workload(&mut world, keys.swarm);
-        world.safety_only = happens(Feature::Excess, self.excess, keys.swarm);
-        if let Some(mut draw) = self.keeps(Feature::Priorities, keys) {
+        world.safety_only = happens(SwarmFeature::Excess, self.excess, keys.swarm);
+        if let Some(mut draw) = self.keeps(SwarmFeature::Priorities, keys) {
             self.draw_priorities(&mut world, link, &mut draw);
         }
-        let schedules: [(Feature, bool, FaultGenerator); 8] = [
-            (Feature::Partition, self.partition.is_some(), Self::draw_partitions),
-            (Feature::Crash, self.crash.is_some(), Self::draw_crashes),
-            (Feature::Pause, self.pause.is_some(), Self::draw_pauses),
-            (Feature::Clog, self.clog.is_some(), Self::draw_clogs),
-            (Feature::ClockStops, self.clock_stops.is_some(), Self::draw_clock_stops),
-            (Feature::Traps, self.traps.is_some(), Self::draw_traps),
-            (Feature::LateCopies, self.traps.is_some(), Self::draw_late_copies),
-            (Feature::IsolatedResume, self.pause.is_some(), Self::draw_isolated_resumes),
+        let schedules: [(SwarmFeature, bool, FaultGenerator); 8] = [
+            (SwarmFeature::Partition, self.partition.is_some(), Self::draw_partitions),
+            (SwarmFeature::Crash, self.crash.is_some(), Self::draw_crashes),
+            (SwarmFeature::Pause, self.pause.is_some(), Self::draw_pauses),
+            (SwarmFeature::Clog, self.clog.is_some(), Self::draw_clogs),
+            (SwarmFeature::ClockStops, self.clock_stops.is_some(), Self::draw_clock_stops),
+            (SwarmFeature::Traps, self.traps.is_some(), Self::draw_traps),
+            (SwarmFeature::LateCopies, self.traps.is_some(), Self::draw_late_copies),
+            (SwarmFeature::IsolatedResume, self.pause.is_some(), Self::draw_isolated_resumes),
         ];
         for (feature, is_configured, draw_faults) in schedules {
             if is_configured && let Some(mut draw) = self.keeps(feature, keys) {
@@ -280,11 +283,11 @@ impl Swarm {
             }
         }
         self.draw_disks(&mut world, keys);
-        self.draw_sites(&mut world, keys.swarm.about(Feature::Site as u64));
-        if happens(Feature::PermanentFailures, self.remains, keys.swarm) {
+        self.draw_sites(&mut world, keys.swarm.about(SwarmFeature::Site as u64));
+        if happens(SwarmFeature::PermanentFailures, self.remains, keys.swarm) {
             self.draw_permanent_failures(
                 &mut world,
-                &mut keys.nemesis.about(Feature::PermanentFailures as u64).draw(),
+                &mut keys.nemesis.about(SwarmFeature::PermanentFailures as u64).draw(),
             );
         }
         // `sort_by_cached_key` is stable like `sort_by_key`, but generates far less code when the element type is
@@ -294,48 +297,52 @@ impl Swarm {
     }
 
     /// Chooses the severity of network, disk and clock faults, and returns the resulting link settings.
-    fn draw_severities(&self, world: &mut World, key: Key) -> LinkSettings {
+    fn draw_severities(&self, world: &mut EnvironmentSettings, key: RngKey) -> LinkSettings {
         let mut link = world.network.link;
-        if let Some(longest) = self.severity(Feature::Latency, self.latency, key, KeyedRng::between)
+        if let Some(longest) =
+            self.severity(SwarmFeature::Latency, self.latency, key, KeyedRng::between)
         {
             let from = self.latency.map_or(Duration::ZERO, |span| span.0);
-            link.latency = Delay::Uniform { from, to: longest };
+            link.latency = DelayDistribution::Uniform { from, to: longest };
         }
-        let chance = |feature, span, usual: Chance| {
+        let chance = |feature, span, usual: Probability| {
             self.severity(feature, span, key, chance_between).unwrap_or(usual)
         };
-        link.loss = chance(Feature::Loss, self.loss, link.loss);
-        link.duplicate = chance(Feature::Duplicate, self.duplicate, link.duplicate);
-        link.reorder = chance(Feature::Reorder, self.reorder, link.reorder);
+        link.loss = chance(SwarmFeature::Loss, self.loss, link.loss);
+        link.duplicate = chance(SwarmFeature::Duplicate, self.duplicate, link.duplicate);
+        link.reorder = chance(SwarmFeature::Reorder, self.reorder, link.reorder);
         if link != world.network.link {
             self.draw_network(world, link);
         }
-        if let Some(fsync) = self.severity(Feature::Fsync, self.fsync, key, KeyedRng::between) {
-            world.disk.fsync = Delay::Fixed(fsync);
+        if let Some(fsync) = self.severity(SwarmFeature::Fsync, self.fsync, key, KeyedRng::between)
+        {
+            world.disk.fsync = DelayDistribution::Fixed(fsync);
         }
         let (spans, disk) = (&self.disks, &mut world.disk);
-        disk.torn_write = chance(Feature::TornWrite, spans.torn_write, disk.torn_write);
-        disk.lose_unsynced = chance(Feature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
-        if let Some(skew) = self.severity(Feature::Skew, self.skew, key, KeyedRng::between) {
+        disk.torn_write = chance(SwarmFeature::TornWrite, spans.torn_write, disk.torn_write);
+        disk.lose_unsynced =
+            chance(SwarmFeature::LoseUnsynced, spans.lose_unsynced, disk.lose_unsynced);
+        if let Some(skew) = self.severity(SwarmFeature::Skew, self.skew, key, KeyedRng::between) {
             world.clocks.skew = (Duration::ZERO, skew);
         }
-        if let Some(drift) = self.severity(Feature::Drift, self.drift_ppm, key, ppm_between) {
+        if let Some(drift) = self.severity(SwarmFeature::Drift, self.drift_ppm, key, ppm_between) {
             world.clocks.drift_ppm = (0, drift);
         }
         link
     }
 
-    fn draw_workload(&self, world: &mut World, key: Key) {
-        if let Some(drawn) = self.severity(Feature::Think, self.think, key, KeyedRng::between)
+    fn draw_workload(&self, world: &mut EnvironmentSettings, key: RngKey) {
+        if let Some(drawn) = self.severity(SwarmFeature::Think, self.think, key, KeyedRng::between)
             && let RequestPacing::Closed { think } = &mut world.clients.pace
         {
             *think = drawn.into();
         }
         if !self.keys.is_empty() {
-            world.clients.keys = *pick(&self.keys, &mut key.about(Feature::Keys as u64).draw());
+            world.clients.keys =
+                *pick(&self.keys, &mut key.about(SwarmFeature::Keys as u64).draw());
         }
         if self.some_operations {
-            let key = key.about(Feature::Operations as u64);
+            let key = key.about(SwarmFeature::Operations as u64);
             let is_kept = |operation| key.about(operation).draw().chance(self.keep_each);
             let mix = (0..).zip(&world.clients.mix);
             let kept = mix.map(|(operation, &weight)| if is_kept(operation) { weight } else { 0 });
@@ -347,7 +354,7 @@ impl Swarm {
     }
 
     /// Enables each `buggify` site with probability 1/4, for the whole fault phase.
-    fn draw_sites(&self, world: &mut World, key: Key) {
+    fn draw_sites(&self, world: &mut EnvironmentSettings, key: RngKey) {
         for &site in &self.sites {
             if key.about(content(site)).draw().below(4) == 0 {
                 let kind = FaultKind::Buggify { site };
@@ -358,7 +365,7 @@ impl Swarm {
 
     /// Adds a fault that applies the degraded link settings. Using a fault ensures that the links return to normal when
     /// the fault phase ends.
-    fn draw_network(&self, world: &mut World, link: LinkSettings) {
+    fn draw_network(&self, world: &mut EnvironmentSettings, link: LinkSettings) {
         let seats = (0..world.seats()).map(|seat| Endpoint::Seat(MachineId(seat)));
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let all: Vec<Endpoint> = seats.chain(clients).collect();
@@ -369,9 +376,9 @@ impl Swarm {
     /// Chooses the severity of a feature, or returns `None` if it is disabled in this run.
     fn severity<T: Copy>(
         &self,
-        feature: Feature,
+        feature: SwarmFeature,
         span: Option<Span<T>>,
-        key: Key,
+        key: RngKey,
         between: impl Fn(&mut KeyedRng, T, T) -> T,
     ) -> Option<T> {
         let (from, to) = span?;
@@ -380,14 +387,14 @@ impl Swarm {
     }
 
     /// Returns the random stream for a feature, or `None` if it is disabled in this run.
-    fn keeps(&self, feature: Feature, keys: &RootKeys) -> Option<KeyedRng> {
+    fn keeps(&self, feature: SwarmFeature, keys: &RootRngKeys) -> Option<KeyedRng> {
         let kept = keys.swarm.about(feature as u64).draw().chance(self.keep_each);
         kept.then(|| keys.nemesis.about(feature as u64).draw())
     }
 }
 
 /// Decides whether to enable a feature, using the probability `share` instead of the usual `keep_each`.
-fn happens(feature: Feature, share: Chance, key: Key) -> bool {
+fn happens(feature: SwarmFeature, share: Probability, key: RngKey) -> bool {
     !share.is_never() && key.about(feature as u64).draw().chance(share)
 }
 
@@ -408,8 +415,8 @@ fn between(draw: &mut KeyedRng, span: Span<Duration>) -> Duration {
     draw.between(span.0, span.1)
 }
 
-fn chance_between(draw: &mut KeyedRng, from: Chance, to: Chance) -> Chance {
-    Chance::from_ppm(ppm_between(draw, from.ppm(), to.ppm()))
+fn chance_between(draw: &mut KeyedRng, from: Probability, to: Probability) -> Probability {
+    Probability::from_ppm(ppm_between(draw, from.ppm(), to.ppm()))
         .expect("a value between two probabilities is a probability")
 }
 
@@ -429,15 +436,15 @@ fn pick<'a, T>(from: &'a [T], draw: &mut KeyedRng) -> &'a T {
 mod tests {
     use super::*;
     use crate::contract::protocol::MessageKindId;
-    use crate::environment::trap::{Tampering, Trap, TrapAction, Trigger};
+    use crate::environment::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
 
-    fn swarm() -> Swarm {
+    fn swarm() -> SwarmSettings {
         let ms = Duration::from_millis;
-        Swarm {
-            keep_each: Chance::from_percent(50),
+        SwarmSettings {
+            keep_each: Probability::from_percent(50),
             node_count: vec![3, 5],
             latency: Some((ms(1), ms(50))),
-            loss: Some((Chance::NEVER, Chance::from_percent(10))),
+            loss: Some((Probability::NEVER, Probability::from_percent(10))),
             fsync: Some((ms(0), ms(20))),
             partition: Some(PartitionSettings {
                 every: (ms(500), ms(2_000)),
@@ -447,22 +454,22 @@ mod tests {
             crash: Some(OutageSettings {
                 every: (ms(500), ms(2_000)),
                 lasting: (ms(100), ms(1_000)),
-                at_most: NodeLimit::Minority,
-                mid_step: Chance::from_percent(50),
+                at_most: AffectedNodeLimit::Minority,
+                mid_step: Probability::from_percent(50),
                 aims: Vec::new(),
-                for_ever: Chance::NEVER,
+                for_ever: Probability::NEVER,
             }),
             chaos: Time::ZERO + Duration::from_secs(20),
-            ..Swarm::calm()
+            ..SwarmSettings::calm()
         }
     }
 
     #[test]
     fn fault_kinds_are_enabled_independently() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
         let (mut both, mut crashes, mut none) = (0, 0, 0);
         for seed in 0..1_000 {
-            let world = swarm().draw(&base, &RootKeys::new(seed));
+            let world = swarm().draw(&base, &RootRngKeys::new(seed));
             let has = |family| world.faults.iter().any(|fault| fault.kind.family() == family);
             let crash = has(FaultCategory::Crash);
             let parted = has(FaultCategory::Partition) || has(FaultCategory::Cut);
@@ -478,16 +485,16 @@ mod tests {
 
     #[test]
     fn faults_end_in_time_and_respect_the_node_limit() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
         for seed in 0..200 {
-            let world = swarm().draw(&base, &RootKeys::new(seed));
+            let world = swarm().draw(&base, &RootRngKeys::new(seed));
             let mut out: Vec<(Time, Time)> = Vec::new();
             for fault in &world.faults {
                 let until = fault.until.expect("every fault of a swarm ends");
                 assert!(until <= swarm().chaos);
                 if let FaultKind::Crash { .. } = fault.kind {
                     let at_once = out.iter().filter(|(_, back)| *back > fault.at).count();
-                    assert!(at_once < NodeLimit::Minority.of(world.nodes));
+                    assert!(at_once < AffectedNodeLimit::Minority.of(world.nodes));
                     out.push((fault.at, until));
                 }
             }
@@ -496,17 +503,17 @@ mod tests {
 
     #[test]
     fn disabling_one_family_does_not_affect_the_others() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
-        let crashes_of = |world: &World| -> Vec<Fault> {
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let crashes_of = |world: &EnvironmentSettings| -> Vec<Fault> {
             let crash = |fault: &&Fault| matches!(fault.kind, FaultKind::Crash { .. });
             world.faults.iter().filter(crash).cloned().collect()
         };
         for seed in 0..100 {
-            let keys = RootKeys::new(seed);
-            let without = Swarm { partition: None, loss: None, ..swarm() };
+            let keys = RootRngKeys::new(seed);
+            let without = SwarmSettings { partition: None, loss: None, ..swarm() };
             let (all, fewer) = (swarm().draw(&base, &keys), without.draw(&base, &keys));
             assert_eq!(crashes_of(&all), crashes_of(&fewer), "seed {seed}");
-            let latency = |world: &World| {
+            let latency = |world: &EnvironmentSettings| {
                 world.faults.iter().find_map(|fault| match &fault.kind {
                     FaultKind::Link { link, .. } => Some(link.latency),
                     _ => None,
@@ -518,16 +525,16 @@ mod tests {
 
     #[test]
     fn late_duplicates_and_isolated_resumes_are_generated() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
         let pause = swarm().crash;
         let at = vec![Trigger::Message(MessageKindId(0)), Trigger::Role("leader")];
         let span = (Duration::ZERO, Duration::from_secs(1));
         let traps = Some(TriggeredFaultSettings { at, count: 1, after: span, lasting: span });
-        let duplicate = Some((Chance::NEVER, Chance::from_percent(10)));
-        let swarm = Swarm { pause, traps, duplicate, crash: None, ..swarm() };
+        let duplicate = Some((Probability::NEVER, Probability::from_percent(10)));
+        let swarm = SwarmSettings { pause, traps, duplicate, crash: None, ..swarm() };
         let (mut alone, mut copies) = (0, 0);
         for seed in 0..1_000 {
-            let world = swarm.draw(&base, &RootKeys::new(seed));
+            let world = swarm.draw(&base, &RootRngKeys::new(seed));
             let wakes_alone = |pause: &Fault| {
                 let FaultKind::Pause { seats } = &pause.kind else { return false };
                 let it = ends(seats);
@@ -540,7 +547,9 @@ mod tests {
                 })
             };
             alone += u32::from(world.faults.iter().any(wakes_alone));
-            let is_copy = |trap: &Trap| matches!(trap.blow, TrapAction::Tamper(Tampering::Copy(_)));
+            let is_copy = |trap: &TriggeredFault| {
+                matches!(trap.blow, TriggeredAction::Tamper(MessageTampering::Copy(_)))
+            };
             copies += u32::from(world.traps.iter().any(is_copy));
         }
         assert!(alone > 150 && copies > 150, "{alone} and {copies} of 1,000 seeds");
@@ -548,10 +557,10 @@ mod tests {
 
     #[test]
     fn clients_use_a_non_empty_subset_of_their_operations() {
-        let mut base = World::calm(3, Time::ZERO + Duration::from_secs(30));
+        let mut base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
         base.clients.mix = vec![40, 0, 60];
-        let some = Swarm { some_operations: true, ..swarm() };
-        let mixes = (0..1_000).map(|seed| some.draw(&base, &RootKeys::new(seed)).clients.mix);
+        let some = SwarmSettings { some_operations: true, ..swarm() };
+        let mixes = (0..1_000).map(|seed| some.draw(&base, &RootRngKeys::new(seed)).clients.mix);
         let mut count = [0; 3];
         for mix in mixes {
             let which = [[40, 0, 60], [40, 0, 0], [0, 0, 60]].iter().position(|one| *one == *mix);
@@ -565,12 +574,12 @@ mod tests {
 
     #[test]
     fn nodes_outside_the_surviving_majority_fail_permanently() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
-        let remaining = Swarm { remains: Chance::from_percent(30), ..swarm() };
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let remaining = SwarmSettings { remains: Probability::from_percent(30), ..swarm() };
         let mut seeds = 0;
         for seed in 0..1_000 {
-            let world = remaining.draw(&base, &RootKeys::new(seed));
-            let whole = swarm().draw(&base, &RootKeys::new(seed));
+            let world = remaining.draw(&base, &RootRngKeys::new(seed));
+            let whole = swarm().draw(&base, &RootRngKeys::new(seed));
             let late = |fault: &&Fault| fault.at == remaining.chaos;
             let broken = world.faults.iter().filter(late).count();
             if world.core.is_empty() {
@@ -589,17 +598,17 @@ mod tests {
 
     #[test]
     fn crashes_can_coincide_but_at_most_a_minority_is_permanent() {
-        let base = World::calm(5, Time::ZERO + Duration::from_secs(30));
+        let base = EnvironmentSettings::calm(5, Time::ZERO + Duration::from_secs(30));
         let crash = swarm().crash.map(|crash| OutageSettings {
-            at_most: NodeLimit::Any,
+            at_most: AffectedNodeLimit::Any,
             aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
-            for_ever: Chance::from_percent(30),
+            for_ever: Probability::from_percent(30),
             ..crash
         });
-        let crashing = Swarm { crash, node_count: vec![5], partition: None, ..swarm() };
+        let crashing = SwarmSettings { crash, node_count: vec![5], partition: None, ..swarm() };
         let (mut gone, mut at_once) = (0, 0);
         for seed in 0..300 {
-            let world = crashing.draw(&base, &RootKeys::new(seed));
+            let world = crashing.draw(&base, &RootRngKeys::new(seed));
             let crashes =
                 world.faults.iter().filter(|it| matches!(it.kind, FaultKind::Crash { .. }));
             let for_ever = crashes.clone().filter(|fault| fault.until.is_none()).count();
@@ -613,11 +622,11 @@ mod tests {
 
     #[test]
     fn excess_runs_exceed_the_node_limit_and_check_only_safety() {
-        let base = World::calm(3, Time::ZERO + Duration::from_secs(30));
-        let beyond = Swarm { excess: Chance::ALWAYS, node_count: vec![3], ..swarm() };
+        let base = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(30));
+        let beyond = SwarmSettings { excess: Probability::ALWAYS, node_count: vec![3], ..swarm() };
         let mut most = 0;
         for seed in 0..200 {
-            let world = beyond.draw(&base, &RootKeys::new(seed));
+            let world = beyond.draw(&base, &RootRngKeys::new(seed));
             assert!(world.safety_only);
             let crashes: Vec<&Fault> = world
                 .faults
@@ -630,6 +639,6 @@ mod tests {
                 most = most.max(out.count());
             }
         }
-        assert!(most > NodeLimit::Minority.of(3), "no more than {most} were ever out");
+        assert!(most > AffectedNodeLimit::Minority.of(3), "no more than {most} were ever out");
     }
 }

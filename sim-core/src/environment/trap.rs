@@ -12,8 +12,8 @@
 
 use crate::contract::protocol::MessageKindId;
 use crate::environment::fault::{FaultCategory, FaultKind};
-use crate::environment::schedule::StepName;
-use crate::values::chance::{Chance, Delay};
+use crate::environment::schedule::StepKind;
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -23,23 +23,23 @@ use crate::values::time::{Duration, Time};
 /// ```
 /// use sim_core::fault::{FaultCategory, FaultKind};
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TrapAction, IT, Trap, Trigger};
-/// use sim_core::{Duration, MachineId, Simulation, Status, Time};
+/// use sim_core::trap::{TriggeredAction, IT, TriggeredFault, Trigger};
+/// use sim_core::{Duration, MachineId, Simulation, ProcessStatus, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The sender of the third message crashes a millisecond later, and never restarts.
 /// let crash = FaultKind::Crash { seats: vec![IT], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(crash), Time::MAX);
+/// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
 /// let after = Duration::from_millis(1).into();
-/// setup.world.traps.push(Trap { nth: Some(3), after, ..trap });
+/// setup.world.traps.push(TriggeredFault { nth: Some(3), after, ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// assert_eq!(run.status(MachineId(1)), Status::Down, "each of the three sends two at once");
+/// assert_eq!(run.status(MachineId(1)), ProcessStatus::Down, "each of the three sends two at once");
 /// assert_eq!(run.counters().faults[FaultCategory::Crash as usize], 1);
 /// assert_eq!(run.counters().sprung, [1]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Trap {
+pub struct TriggeredFault {
     /// The event that triggers the fault.
     pub when: Trigger,
     /// If `Some(n)`, only the `n`th occurrence of the trigger causes the fault. Occurrences are numbered from 1,
@@ -54,34 +54,37 @@ pub struct Trap {
     /// are permanent.
     pub until: Time,
     /// The probability that an occurrence of the trigger causes the fault.
-    pub chance: Chance,
+    pub chance: Probability,
     /// The maximum number of times that the fault is injected.
     pub times: u32,
     /// The minimum time between two firings.
     pub rest: Duration,
     /// The delay between the trigger and the fault. The delay is always at least one nanosecond, so the fault comes
     /// after everything that the protocol does at the instant of the trigger.
-    pub after: Delay,
+    pub after: DelayDistribution,
     /// The duration of the fault; `None` if it is permanent or instantaneous.
-    pub lasting: Option<Delay>,
+    pub lasting: Option<DelayDistribution>,
     /// The action to take when the trigger occurs.
-    pub blow: TrapAction,
+    pub blow: TriggeredAction,
 }
 
-impl Trap {
+/// The former name of [`TriggeredFault`], kept for backward compatibility.
+pub use self::TriggeredFault as Trap;
+
+impl TriggeredFault {
     /// Creates a trap that is armed from the start of the run to the time `until`. It fires every time its trigger
     /// occurs, and the faults that it causes are permanent.
     #[must_use]
-    pub const fn set(when: Trigger, blow: TrapAction, until: Time) -> Self {
+    pub const fn set(when: Trigger, blow: TriggeredAction, until: Time) -> Self {
         Self {
             when,
             nth: None,
             from: Time::ZERO,
             until,
-            chance: Chance::ALWAYS,
+            chance: Probability::ALWAYS,
             times: MOST_TIMES,
             rest: Duration::ZERO,
-            after: Delay::NONE,
+            after: DelayDistribution::NONE,
             lasting: None,
             blow,
         }
@@ -100,7 +103,7 @@ pub const MOST_TIMES: u32 = 10_000;
 ///
 /// ```
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::schedule::StepName;
+/// use sim_core::schedule::StepKind;
 /// use sim_core::trap::Trigger;
 ///
 /// const MESSAGES: [&str; 1] = ["Number"];
@@ -108,7 +111,7 @@ pub const MOST_TIMES: u32 = 10_000;
 ///     Trigger::Role(role) => format!("it becomes {role}"),
 ///     Trigger::Reached(point) => format!("it reaches {point}"),
 ///     Trigger::Message(MessageKindId(kind)) => format!("it sends {}", MESSAGES[usize::from(*kind)]),
-///     Trigger::Step(StepName::Start) => "it starts".to_owned(),
+///     Trigger::Step(StepKind::Start) => "it starts".to_owned(),
 ///     Trigger::Step(step) => format!("it begins a step for {step:?}"),
 ///     Trigger::Persisted => "what it wrote is durable".to_owned(),
 /// };
@@ -123,28 +126,28 @@ pub enum Trigger {
     /// A node sends a message of this kind. A message with several receivers counts as one occurrence per receiver.
     Message(MessageKindId),
     /// A node starts to handle this kind of input.
-    Step(StepName),
+    Step(StepKind),
     /// A flush has completed, but the effects that were waiting for it have not been applied yet.
     Persisted,
 }
 
-/// The action that an event-triggered fault (a [`Trap`]) takes when it fires.
+/// The action that an event-triggered fault (a [`TriggeredFault`]) takes when it fires.
 ///
 /// ```
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TrapAction, Trap, Trigger, Tampering};
+/// use sim_core::trap::{TriggeredAction, TriggeredFault, Trigger, MessageTampering};
 /// use sim_core::{Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The first message is lost.
-/// let lost = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Tamper(Tampering::Drop), Time::MAX);
-/// setup.world.traps.push(Trap { nth: Some(1), ..lost });
+/// let lost = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Tamper(MessageTampering::Drop), Time::MAX);
+/// setup.world.traps.push(TriggeredFault { nth: Some(1), ..lost });
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// assert_eq!(run.counters().lost, 1);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum TrapAction {
+pub enum TriggeredAction {
     /// Injects a fault. Its targets may include the placeholders [`IT`], [`RECEIVER`], [`another`] and [`REST`].
     Fault(FaultKind),
     /// Crashes the node in the middle of the step that triggered the trap. If the trigger was one of the step's
@@ -152,22 +155,22 @@ pub enum TrapAction {
     /// random point.
     CutStep,
     /// Tampers with the message that triggered the trap.
-    Tamper(Tampering),
+    Tamper(MessageTampering),
 }
 
-/// The former name of [`TrapAction`], kept for backward compatibility.
-pub use self::TrapAction as Blow;
+/// The former name of [`TriggeredAction`], kept for backward compatibility.
+pub use self::TriggeredAction as Blow;
 
-impl TrapAction {
+impl TriggeredAction {
     /// Returns the category under which this action is counted in the fault statistics.
     #[must_use]
     pub const fn family(&self) -> FaultCategory {
         match self {
             Self::Fault(kind) => kind.family(),
             Self::CutStep => FaultCategory::Crash,
-            Self::Tamper(Tampering::Drop) => FaultCategory::Drop,
-            Self::Tamper(Tampering::Delay(_)) => FaultCategory::Delay,
-            Self::Tamper(Tampering::Copy(_)) => FaultCategory::Copy,
+            Self::Tamper(MessageTampering::Drop) => FaultCategory::Drop,
+            Self::Tamper(MessageTampering::Delay(_)) => FaultCategory::Delay,
+            Self::Tamper(MessageTampering::Copy(_)) => FaultCategory::Copy,
         }
     }
 }
@@ -177,20 +180,23 @@ impl TrapAction {
 /// ```
 /// use sim_core::Duration;
 /// use sim_core::fault::FaultCategory;
-/// use sim_core::trap::{TrapAction, Tampering};
+/// use sim_core::trap::{TriggeredAction, MessageTampering};
 ///
-/// let late = TrapAction::Tamper(Tampering::Delay(Duration::from_millis(120).into()));
+/// let late = TriggeredAction::Tamper(MessageTampering::Delay(Duration::from_millis(120).into()));
 /// assert_eq!(late.family(), FaultCategory::Delay);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Tampering {
+pub enum MessageTampering {
     /// The message is lost.
     Drop,
     /// The message arrives after this delay instead of its usual latency.
-    Delay(Delay),
+    Delay(DelayDistribution),
     /// The message is duplicated. The copy arrives with this delay, measured from when the original was sent.
-    Copy(Delay),
+    Copy(DelayDistribution),
 }
+
+/// The former name of [`MessageTampering`], kept for backward compatibility.
+pub use self::MessageTampering as Tampering;
 
 /// A placeholder for the node that triggered the trap.
 pub const IT: MachineId = MachineId(u32::MAX);
@@ -205,17 +211,17 @@ pub const REST: MachineId = MachineId(u32::MAX - 2);
 /// ```
 /// use sim_core::fault::FaultKind;
 /// use sim_core::protocol::MessageKindId;
-/// use sim_core::trap::{TrapAction, Trap, Trigger, another};
-/// use sim_core::{MachineId, Simulation, Status, Time};
+/// use sim_core::trap::{TriggeredAction, TriggeredFault, Trigger, another};
+/// use sim_core::{MachineId, Simulation, ProcessStatus, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // The two nodes that did not send the first message crash.
 /// let crash = FaultKind::Crash { seats: vec![another(0), another(1)], mid_step: false };
-/// let trap = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(crash), Time::MAX);
-/// setup.world.traps.push(Trap { nth: Some(1), ..trap });
+/// let trap = TriggeredFault::set(Trigger::Message(MessageKindId(0)), TriggeredAction::Fault(crash), Time::MAX);
+/// setup.world.traps.push(TriggeredFault { nth: Some(1), ..trap });
 /// let mut run = Simulation::new(setup);
 /// run.run();
-/// let down = (0..3).filter(|&seat| run.status(MachineId(seat)) == Status::Down);
+/// let down = (0..3).filter(|&seat| run.status(MachineId(seat)) == ProcessStatus::Down);
 /// assert_eq!(down.count(), 2);
 /// ```
 ///
@@ -236,14 +242,14 @@ const fn is_placeholder(seat: MachineId) -> bool {
 }
 
 /// The information needed to replace the placeholders in a trap's fault with actual machines.
-pub(crate) struct TrapTargets {
+pub(crate) struct TriggeredFaultTargets {
     pub(crate) it: MachineId,
     pub(crate) receiver: Option<MachineId>,
     /// The number of machines in the cluster.
     pub(crate) seats: u32,
 }
 
-impl TrapTargets {
+impl TriggeredFaultTargets {
     /// Replaces the placeholders in a fault. Returns `None` if there are too few nodes to choose from.
     pub(crate) fn resolve(&self, kind: &FaultKind, draw: &mut KeyedRng) -> Option<FaultKind> {
         // Exclude the triggering node from the random choice.
@@ -285,7 +291,7 @@ impl TrapTargets {
 mod tests {
     use super::*;
     use crate::values::id::Endpoint;
-    use crate::values::rng::Key;
+    use crate::values::rng::RngKey;
 
     fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
         seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
@@ -293,12 +299,13 @@ mod tests {
 
     #[test]
     fn stand_ins_resolve_to_distinct_nodes_and_rest_to_all_others() {
-        let targets = TrapTargets { it: MachineId(1), receiver: Some(MachineId(2)), seats: 5 };
+        let targets =
+            TriggeredFaultTargets { it: MachineId(1), receiver: Some(MachineId(2)), seats: 5 };
         let groups = vec![ends(&[IT, another(0)]), ends(&[REST])];
         for key in 0..100 {
             let kind = FaultKind::Partition { groups: groups.clone() };
             let resolved =
-                targets.resolve(&kind, &mut Key::new(key).draw()).expect("there are enough");
+                targets.resolve(&kind, &mut RngKey::new(key).draw()).expect("there are enough");
             let FaultKind::Partition { groups } = resolved else { panic!("another fault") };
             assert_eq!(groups[0][0], Endpoint::Seat(MachineId(1)));
             assert_eq!((groups[0].len(), groups[1].len()), (2, 3));
@@ -306,13 +313,13 @@ mod tests {
         }
         let cut = FaultKind::Cut { from: ends(&[IT]), to: ends(&[RECEIVER]) };
         let resolved = FaultKind::Cut { from: ends(&[MachineId(1)]), to: ends(&[MachineId(2)]) };
-        assert_eq!(targets.resolve(&cut, &mut Key::new(0).draw()), Some(resolved));
+        assert_eq!(targets.resolve(&cut, &mut RngKey::new(0).draw()), Some(resolved));
     }
 
     #[test]
     fn a_fault_with_too_few_nodes_to_draw_from_does_not_resolve() {
-        let targets = TrapTargets { it: MachineId(0), receiver: None, seats: 2 };
+        let targets = TriggeredFaultTargets { it: MachineId(0), receiver: None, seats: 2 };
         let kind = FaultKind::Pause { seats: vec![another(0), another(1)] };
-        assert_eq!(targets.resolve(&kind, &mut Key::new(0).draw()), None);
+        assert_eq!(targets.resolve(&kind, &mut RngKey::new(0).draw()), None);
     }
 }

@@ -2,35 +2,35 @@
 
 use crate::environment::clock::Clock;
 use crate::environment::fault::Fault;
-use crate::environment::trap::Trap;
+use crate::environment::trap::TriggeredFault;
 use crate::values::id::{MachineId, NodeId};
-use crate::values::rng::RootKeys;
+use crate::values::rng::RootRngKeys;
 use crate::values::time::Time;
 
 // Each settings type is defined next to the component that it configures.
 pub use crate::contract::client::{ClientSettings, Pace, RequestPacing};
-pub use crate::environment::clock::{ClockError, ClockSettings};
+pub use crate::environment::clock::{ClockDeviation, ClockError, ClockSettings};
 pub use crate::environment::disk::DiskSettings;
 pub use crate::environment::network::{
-    LinkSettings, NetworkSettings, Regions, Traffic, TrafficLimits,
+    LinkSettings, NetworkSettings, RegionTopology, Regions, Traffic, TrafficLimits,
 };
 pub use crate::values::id::Endpoint;
 
 /// The environment of a run: everything except the protocol and the seed. When faults are generated at random (swarm
-/// testing), each seed gets its own `World`.
+/// testing), each seed gets its own `EnvironmentSettings`.
 ///
 /// ```
-/// use sim_core::world::World;
+/// use sim_core::world::EnvironmentSettings;
 /// use sim_core::{Duration, NodeId, MachineId, Time};
 ///
-/// let mut world = World::calm(3, Time::ZERO + Duration::from_secs(10));
+/// let mut world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(10));
 /// world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(10)).into();
 /// world.twins = vec![NodeId(1)];
 /// assert_eq!(world.seats(), 4);
 /// assert_eq!(world.identity(MachineId(3)), NodeId(1), "the seats of twins come last");
 /// ```
 #[derive(Clone, Debug)]
-pub struct World {
+pub struct EnvironmentSettings {
     /// The number of nodes, including those that are down. Node `n` runs on machine `n`.
     pub nodes: u32,
     /// The nodes that have a Byzantine twin, which is a second process with the same node ID. Each twin runs on an
@@ -49,7 +49,7 @@ pub struct World {
     /// The fault schedule.
     pub faults: Vec<Fault>,
     /// Faults that are triggered by protocol events.
-    pub traps: Vec<Trap>,
+    pub traps: Vec<TriggeredFault>,
     /// The nodes that liveness properties apply to. Nodes that are not listed may fail permanently. An empty list means
     /// that the properties apply to all nodes.
     pub core: Vec<NodeId>,
@@ -66,10 +66,13 @@ pub struct World {
     /// the crate docs).
     pub seeded_ties: bool,
     /// Limits that stop a runaway simulation.
-    pub limits: Limits,
+    pub limits: RunLimits,
 }
 
-impl World {
+/// The former name of [`EnvironmentSettings`], kept for backward compatibility.
+pub use self::EnvironmentSettings as World;
+
+impl EnvironmentSettings {
     /// Creates an environment with no faults, latency or clients.
     #[must_use]
     pub fn calm(nodes: u32, end: Time) -> Self {
@@ -89,7 +92,7 @@ impl World {
             end,
             until: Vec::new(),
             seeded_ties: false,
-            limits: Limits::default(),
+            limits: RunLimits::default(),
         }
     }
 
@@ -124,9 +127,9 @@ impl World {
     /// Returns the machines on which a node runs: its primary machine, followed by those of its Byzantine twins.
     ///
     /// ```
-    /// use sim_core::{NodeId, MachineId, Time, world::World};
+    /// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
     ///
-    /// let mut world = World::calm(3, Time::ZERO);
+    /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
     /// world.twins = vec![NodeId(1)];
     /// assert_eq!(world.seats_of(NodeId(1)).collect::<Vec<_>>(), [MachineId(1), MachineId(3)]);
     /// ```
@@ -139,12 +142,12 @@ impl World {
     /// already have a second machine are skipped.
     ///
     /// ```
-    /// use sim_core::adversary::{ByzantineBehaviour, Attack};
+    /// use sim_core::adversary::{ByzantineBehaviour, ByzantineAttack};
     /// use sim_core::fault::{Fault, FaultKind};
-    /// use sim_core::{NodeId, MachineId, Time, world::World};
+    /// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
     ///
-    /// let mut world = World::calm(3, Time::ZERO);
-    /// let lie = Attack { how: ByzantineBehaviour::Twins, towards: None };
+    /// let mut world = EnvironmentSettings::calm(3, Time::ZERO);
+    /// let lie = ByzantineAttack { how: ByzantineBehaviour::Twins, towards: None };
     /// let kind = FaultKind::Corrupt { seats: vec![MachineId(1)], lie };
     /// world.faults.push(Fault { at: Time::ZERO, until: None, kind });
     /// world.seat_twins();
@@ -163,18 +166,18 @@ impl World {
     /// Returns the skew and drift of a machine's clock in the run with the given random keys.
     ///
     /// ```
-    /// use sim_core::rng::RootKeys;
-    /// use sim_core::{Duration, MachineId, Time, world::World};
+    /// use sim_core::rng::RootRngKeys;
+    /// use sim_core::{Duration, MachineId, Time, world::EnvironmentSettings};
     ///
-    /// let mut world = World::calm(3, Time::MAX);
+    /// let mut world = EnvironmentSettings::calm(3, Time::MAX);
     /// world.clocks.skew = (Duration::ZERO, Duration::from_secs(1));
-    /// let keys = RootKeys::new(1);
+    /// let keys = RootRngKeys::new(1);
     /// let (one, other) = (world.clock(MachineId(0), &keys), world.clock(MachineId(1), &keys));
     /// assert_ne!(one.offset_nanos, other.offset_nanos);
     /// assert!(one.offset_nanos.abs() <= 1_000_000_000);
     /// ```
     #[must_use]
-    pub fn clock(&self, seat: MachineId, keys: &RootKeys) -> ClockError {
+    pub fn clock(&self, seat: MachineId, keys: &RootRngKeys) -> ClockDeviation {
         let fixed = self.clocks.fixed.get(&seat).copied();
         fixed.unwrap_or_else(|| {
             Clock::drawn(&self.clocks, keys.clocks.about(u64::from(seat.0))).error()
@@ -186,10 +189,10 @@ impl World {
     ///
     /// ```
     /// use sim_core::fault::{Fault, FaultKind};
-    /// # use sim_core::{Duration, Time, world::World};
+    /// # use sim_core::{Duration, Time, world::EnvironmentSettings};
     ///
     /// let at = |secs| Time::ZERO + Duration::from_secs(secs);
-    /// let mut world = World::calm(3, at(10));
+    /// let mut world = EnvironmentSettings::calm(3, at(10));
     /// world.faults.push(Fault { at: at(2), until: Some(at(5)), kind: FaultKind::Heal });
     /// world.faults.push(Fault { at: at(20), until: None, kind: FaultKind::Heal });
     /// assert_eq!(world.last_fault(), at(5), "the other one comes after the end");
@@ -198,7 +201,8 @@ impl World {
     pub fn last_fault(&self) -> Time {
         let turns = self.faults.iter().flat_map(|fault| [Some(fault.at), fault.until]).flatten();
         // Triggered faults end one nanosecond before their trigger expires.
-        let over = |trap: &Trap| Time::from_nanos(trap.until.as_nanos().saturating_sub(1));
+        let over =
+            |trap: &TriggeredFault| Time::from_nanos(trap.until.as_nanos().saturating_sub(1));
         let traps = self.traps.iter().map(|trap| over(trap).min(self.end));
         turns.filter(|&at| at <= self.end).chain(traps).max().unwrap_or(Time::ZERO)
     }
@@ -214,25 +218,28 @@ impl World {
 ///
 /// ```
 /// use sim_core::check::builtin;
-/// use sim_core::world::Limits;
+/// use sim_core::world::RunLimits;
 /// use sim_core::Simulation;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
-/// setup.world.limits = Limits { events_at_one_instant: 2, ..Limits::default() };
+/// setup.world.limits = RunLimits { events_at_one_instant: 2, ..RunLimits::default() };
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// // Three nodes start at the same instant, which exceeds the limit.
 /// assert_eq!(run.violation().map(|violation| violation.property), Some(builtin::NO_RUNAWAY));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Limits {
+pub struct RunLimits {
     /// The maximum number of events in a run.
     pub events: u64,
     /// The maximum number of events at the same simulated time.
     pub events_at_one_instant: u32,
 }
 
-impl Default for Limits {
+/// The former name of [`RunLimits`], kept for backward compatibility.
+pub use self::RunLimits as Limits;
+
+impl Default for RunLimits {
     fn default() -> Self {
         Self { events: 50_000_000, events_at_one_instant: 2_000_000 }
     }

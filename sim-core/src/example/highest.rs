@@ -4,7 +4,7 @@ use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 /// An example protocol that spreads the highest known number by gossip. Each node persists the highest number it has
 /// received, and broadcasts it periodically.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Highest {
+pub struct MaxGossipNode {
     /// The highest number so far.
     pub seen: u64,
     every: Duration,
@@ -14,7 +14,7 @@ pub struct Highest {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Tell;
 
-impl Protocol for Highest {
+impl Protocol for MaxGossipNode {
     type Config = Duration;
     type Message = u64;
     type Timer = Tell;
@@ -49,7 +49,7 @@ impl Protocol for Highest {
     }
 }
 
-impl Highest {
+impl MaxGossipNode {
     fn merge(&mut self, cx: &mut Context<Self>, number: u64) {
         if number > self.seen {
             self.seen = number;

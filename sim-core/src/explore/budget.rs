@@ -4,15 +4,15 @@
 /// message is modelled as a message that is still in flight.
 ///
 /// ```
-/// use sim_core::explore::Budget;
+/// use sim_core::explore::StateSpaceBounds;
 ///
 /// // Two elections, in which one node may crash at any point.
 /// let timers = vec![("Election".to_owned(), 2)];
-/// let budget = Budget { crashes: 1, copies: 0, timers };
-/// assert!(budget.timers.len() <= Budget::MOST_TIMERS);
+/// let budget = StateSpaceBounds { crashes: 1, copies: 0, timers };
+/// assert!(budget.timers.len() <= StateSpaceBounds::MOST_TIMERS);
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Budget {
+pub struct StateSpaceBounds {
     /// The maximum number of crashes, during or between steps. Crashed processes always restart.
     pub crashes: u8,
     /// The number of messages that the network may duplicate.
@@ -22,6 +22,9 @@ pub struct Budget {
     pub timers: Vec<(String, u8)>,
 }
 
+/// The former name of [`StateSpaceBounds`], kept for backward compatibility.
+pub use self::StateSpaceBounds as Budget;
+
 /// A mask of the top bit of each byte. The remaining budget is packed into a `u64` with one byte per counter, and these
 /// bits are used to detect when a counter underflows.
 const GUARDS: u64 = 0x8080_8080_8080_8080;
@@ -30,7 +33,7 @@ const fn one(thing: usize) -> u64 {
     1 << (8 * thing)
 }
 
-impl Budget {
+impl StateSpaceBounds {
     /// The maximum value of each bound.
     pub const MOST: u8 = 127;
     /// The maximum number of timers in a budget.
@@ -84,17 +87,18 @@ mod tests {
     #[test]
     fn a_budget_cannot_be_overspent() {
         let timers = vec![("Election".into(), 2), ("Beat".into(), 0)];
-        let budget = Budget { crashes: 1, copies: 0, timers };
+        let budget = StateSpaceBounds { crashes: 1, copies: 0, timers };
         let (crash, election) = (budget.crash().unwrap(), budget.timer("Election").unwrap());
         let left = spend(budget.whole(), crash + election).unwrap();
         assert_eq!(spend(left, crash), None);
-        assert_eq!(spend(left, Budget::COPY), None);
+        assert_eq!(spend(left, StateSpaceBounds::COPY), None);
         assert_eq!(spend(left, election), Some(0));
     }
 
     #[test]
     fn timers_match_by_name_ignoring_fields() {
-        let budget = Budget { timers: vec![("Retry".into(), 1)], ..Budget::default() };
+        let budget =
+            StateSpaceBounds { timers: vec![("Retry".into(), 1)], ..StateSpaceBounds::default() };
         assert!(budget.timer("Retry(7)").is_some() && budget.timer("Retry").is_some());
         assert!(budget.timer("Retrying").is_none() && budget.timer("Beat").is_none());
     }

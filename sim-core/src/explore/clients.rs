@@ -41,14 +41,15 @@ pub(super) struct ClientObservations<O, R> {
     /// The invocations and completions, if a checker needs them.
     history: Vec<ClientEvent<O, R>>,
     /// The progress of each line of the script, if its expectations are checked.
-    lines: Vec<LineStatus>,
+    lines: Vec<ScriptLineStatus>,
     /// Whether the script ran out of order on this path, meaning that some line started before a line that is scheduled
     /// earlier.
     is_reordered: bool,
 }
 
+/// The progress of one line of the client script.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum LineStatus {
+enum ScriptLineStatus {
     Waiting,
     Running,
     Done,
@@ -91,7 +92,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         let lines = if self.checks_script { self.script.len() } else { 0 };
         ClientObservations {
             history: Vec::new(),
-            lines: vec![LineStatus::Waiting; lines],
+            lines: vec![ScriptLineStatus::Waiting; lines],
             is_reordered: false,
         }
     }
@@ -125,21 +126,23 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     ) -> Result<(), Violation> {
         let running = |client: ClientId| {
             let mut lines = self.script.iter().zip(&observed.lines);
-            lines.position(|(line, is)| line.client == client && *is == LineStatus::Running)
+            lines.position(|(line, is)| line.client == client && *is == ScriptLineStatus::Running)
         };
         match event {
             ClientEvent::Begin(begun) => {
                 let at = self.script[*begun].at;
                 let overtakes = self.script.iter().zip(&observed.lines).any(|(line, is)| {
-                    line.at < at && *is == LineStatus::Waiting && running(line.client).is_none()
+                    line.at < at
+                        && *is == ScriptLineStatus::Waiting
+                        && running(line.client).is_none()
                 });
                 observed.is_reordered |= overtakes;
-                observed.lines[*begun] = LineStatus::Running;
+                observed.lines[*begun] = ScriptLineStatus::Running;
             }
             ClientEvent::Invoke(..) => {}
             ClientEvent::Complete(client, outcome) => {
                 let Some(index) = running(*client) else { return Ok(()) };
-                observed.lines[index] = LineStatus::Done;
+                observed.lines[index] = ScriptLineStatus::Done;
                 let ScriptLine { task, expect, .. } = &self.script[index];
                 if let Some(expected) = expect.as_ref().filter(|_| !observed.is_reordered) {
                     self.compared[index] = true;

@@ -7,9 +7,9 @@ use super::node_state::{HandlerCall, Input, StepDecisions, StepResult};
 use super::search::Transition;
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
-use crate::contract::decide::{MidStepCrash, SurvivingWrites, TrafficHeader};
+use crate::contract::decide::{MidStepCrash, PacketHeader, SurvivingWrites};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
+use crate::environment::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use crate::values::hash::content;
 use crate::values::id::{MachineId, NodeId};
 use crate::values::small_map::SmallMap;
@@ -22,22 +22,22 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::explore::Counterexample;
-/// # use sim_core::explore::{SingleThread, Budget, StopReason, Exploration, Limits, Model};
+/// # use sim_core::explore::{SingleThreadedPool, StateSpaceBounds, StopReason, Exploration, SearchLimits, ExplorationModel};
 /// # use sim_core::check::{Invariant, Step};
-/// # use sim_core::{Cluster, Duration, client::NoClient, example::Highest};
+/// # use sim_core::{Cluster, Duration, client::NoClient, example::MaxGossipNode};
 /// # #[derive(Clone, Hash)]
 /// # struct Silent;
-/// # impl Invariant<Highest> for Silent {
-/// #     fn observe(&mut self, step: &Step<'_, Highest>) -> Result<(), String> {
+/// # impl Invariant<MaxGossipNode> for Silent {
+/// #     fn observe(&mut self, step: &Step<'_, MaxGossipNode>) -> Result<(), String> {
 /// #         if step.effects.iter().any(|it| *it == "-> * 0") { Err("it spoke".into()) } else { Ok(()) }
 /// #     }
 /// # }
 /// # let cluster = Cluster::new(vec![Duration::from_millis(10); 2]);
-/// # let mut model = Model::<Highest, NoClient>::new(cluster);
+/// # let mut model = ExplorationModel::<MaxGossipNode, NoClient>::new(cluster);
 /// # model.budget.timers.push(("Tell".into(), 1));
 /// # model.invariants.push(("silent", Box::new(Silent)));
 /// # let go_on = |_: &_| std::ops::ControlFlow::Continue(());
-/// # let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap();
+/// # let found = Exploration::of(model).run(&SearchLimits::default(), &SingleThreadedPool, go_on).unwrap();
 /// # let StopReason::Violated(counterexample) = found.ending else { panic!("{found:?}") };
 ///
 /// // The invariant forbids sending, so it is violated as soon as a timer causes a broadcast.
@@ -77,8 +77,8 @@ pub(super) struct CounterexampleBuilder {
     messages: Vec<SentMessage>,
     timers: Vec<TimerRecord>,
     syncs: Vec<SyncRecord>,
-    sent: SmallMap<TrafficHeader, u64>,
-    steps: SmallMap<(NodeId, StepName), u64>,
+    sent: SmallMap<PacketHeader, u64>,
+    steps: SmallMap<(NodeId, StepKind), u64>,
     set: SmallMap<(NodeId, String), u64>,
     choices: SmallMap<NodeId, u64>,
     fsyncs: SmallMap<NodeId, u64>,
@@ -91,7 +91,7 @@ pub(super) struct CounterexampleBuilder {
 /// A message, request or reply that was sent.
 struct SentMessage {
     content: u64,
-    sent: TrafficHeader,
+    sent: PacketHeader,
     nth: u64,
     at: Time,
     arrives: Option<Time>,
@@ -157,12 +157,12 @@ impl CounterexampleBuilder {
         }
         for envelope in &result.sent {
             let (from, to, what) = (envelope.from, envelope.receiver(), envelope.parcel());
-            self.sent(TrafficHeader { from, to, what }, content(envelope));
+            self.sent(PacketHeader { from, to, what }, content(envelope));
         }
     }
 
     // This function is deliberately not generic, so that it is compiled once instead of once per protocol.
-    fn sent(&mut self, sent: TrafficHeader, content: u64) {
+    fn sent(&mut self, sent: PacketHeader, content: u64) {
         let (nth, at) = (next(&mut self.sent, sent), self.now);
         self.messages.push(SentMessage { content, sent, nth, at, arrives: None, copy: None });
     }
@@ -177,7 +177,7 @@ impl CounterexampleBuilder {
         self.overrides.push(ScheduledDecision::Left { seat: MachineId(node.0), nth, is: left });
     }
 
-    fn step(&mut self, node: NodeId, step: &StepName, cut: Option<usize>) {
+    fn step(&mut self, node: NodeId, step: &StepKind, cut: Option<usize>) {
         let nth = next(&mut self.steps, (node, step.clone()));
         if let Some(after) = cut {
             let crash = MidStepCrash { after, lasting: Some(BEAT) };

@@ -23,12 +23,12 @@ pub(super) const NO_ENVELOPE: u32 = u32::MAX;
 
 /// One outcome of a step.
 #[derive(Clone, Debug)]
-pub(super) struct Outcome {
+pub(super) struct StepOutcome {
     /// The local state of the node afterwards.
     pub(super) local: u32,
     pub(super) sent: Range<u32>,
     pub(super) calls: Range<u32>,
-    /// The amount that the step deducts from the [budget](super::Budget).
+    /// The amount that the step deducts from the [budget](super::StateSpaceBounds).
     pub(super) spends: u64,
     /// The index of the violation that was recorded if a handler panicked during the step.
     pub(super) broken: Option<u32>,
@@ -47,7 +47,7 @@ pub(super) enum CheckResult {
 
 /// Each interned value's contribution to the hashes of a global state, indexed by ID.
 #[derive(Default)]
-pub(super) struct HashTerms {
+pub(super) struct HashContributions {
     pub(super) checker_states: Vec<Box<[u64]>>,
     pub(super) locals: Vec<Box<[u64]>>,
     /// The hash contributions of in-flight messages. Each message has two entries: one for the original, and one for a
@@ -61,14 +61,14 @@ const BROKEN: u32 = 1 << 31;
 
 /// The cached outcomes of steps and invariant checks.
 #[derive(Default)]
-pub(super) struct StepMemo {
+pub(super) struct StepCache {
     /// For each local state, whether the node is down.
     pub(super) is_down: Vec<bool>,
     /// For each message, its receiver, and whether the network may duplicate it.
     pub(super) envelopes: Vec<(u32, bool)>,
-    pub(super) outcomes: Vec<Outcome>,
+    pub(super) outcomes: Vec<StepOutcome>,
     /// Each value's contribution to the [hashes](super::symmetry::PermutationHashes) of a global state.
-    pub(super) parts: HashTerms,
+    pub(super) parts: HashContributions,
     sent: Vec<u32>,
     calls: Vec<u32>,
     moves: IntegerMap,
@@ -76,14 +76,14 @@ pub(super) struct StepMemo {
     check_results: IntegerMap,
 }
 
-impl StepMemo {
+impl StepCache {
     /// Returns the memory used, in bytes.
     pub(super) fn size(&self) -> usize {
-        let HashTerms { checker_states, locals, in_flight } = &self.parts;
+        let HashContributions { checker_states, locals, in_flight } = &self.parts;
         let parts = checker_states.iter().chain(locals).chain(in_flight);
         let parts: usize = parts.map(|part| size_of_val(part) + size_of_val(&**part)).sum();
         let numbers = (self.sent.len() + self.calls.len()) * size_of::<u32>();
-        let outcomes = self.outcomes.len() * size_of::<Outcome>();
+        let outcomes = self.outcomes.len() * size_of::<StepOutcome>();
         let answers = self.answers.len() * size_of::<Range<u32>>();
         parts + numbers + outcomes + answers + self.moves.size() + self.check_results.size()
     }
@@ -108,20 +108,20 @@ impl StepMemo {
 
     /// Returns the IDs of the messages sent in this outcome.
     #[inline]
-    pub(super) fn sent(&self, outcome: &Outcome) -> &[u32] {
+    pub(super) fn sent(&self, outcome: &StepOutcome) -> &[u32] {
         &self.sent[outcome.sent.start as usize..outcome.sent.end as usize]
     }
 
     /// Returns the IDs of the handler calls that the invariants must observe.
     #[inline]
-    pub(super) fn calls(&self, outcome: &Outcome) -> &[u32] {
+    pub(super) fn calls(&self, outcome: &StepOutcome) -> &[u32] {
         &self.calls[outcome.calls.start as usize..outcome.calls.end as usize]
     }
 
     /// Adds an outcome of the step that is being computed.
-    pub(super) fn add(&mut self, sent: &[u32], calls: &[u32], outcome: Outcome) {
+    pub(super) fn add(&mut self, sent: &[u32], calls: &[u32], outcome: StepOutcome) {
         let (sent, calls) = (append(&mut self.sent, sent), append(&mut self.calls, calls));
-        self.outcomes.push(Outcome { sent, calls, ..outcome });
+        self.outcomes.push(StepOutcome { sent, calls, ..outcome });
     }
 
     /// Finishes the cache entry for the step identified by `local` and `envelope`. The entry consists of all outcomes
@@ -142,7 +142,7 @@ impl StepMemo {
     }
 }
 
-impl Outcome {
+impl StepOutcome {
     pub(super) const fn new(local: u32, spends: u64) -> Self {
         Self { local, sent: 0..0, calls: 0..0, spends, broken: None, has_new_coverage: false }
     }

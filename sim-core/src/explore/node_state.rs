@@ -7,15 +7,15 @@ use std::hash::Hash;
 use super::Explorable;
 use super::clients::ClientEvent;
 use crate::contract::choice::Choice;
-use crate::contract::client::{Answer, Client, ClientAction, ClientContext, ClientSetup};
+use crate::contract::client::{Client, ClientAction, ClientContext, ClientSetup, NodeResponse};
 use crate::contract::context::{Context, Destination, Effect};
-use crate::contract::decide::{SurvivingWrites, TrafficKind};
+use crate::contract::decide::{PacketKind, SurvivingWrites};
 use crate::contract::protocol::{Cluster, Protocol, SyncOutcome, Tag};
 use crate::environment::disk::{Disk, UnsyncedWrites};
-use crate::environment::schedule::StepName;
+use crate::environment::schedule::StepKind;
 use crate::values::id::Endpoint;
 use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 /// The local state of a node between two steps.
@@ -55,11 +55,12 @@ pub(super) struct Envelope<P: Protocol> {
     pub(super) payload: Payload<P>,
 }
 
+/// The content of an [`Envelope`].
 #[derive(Clone, Hash)]
 pub(super) enum Payload<P: Protocol> {
     Message(P::Message),
     Request(RequestId, P::Request),
-    Answer(RequestId, Answer<P::Reply>),
+    Answer(RequestId, NodeResponse<P::Reply>),
 }
 
 /// The input of a step.
@@ -107,17 +108,17 @@ pub(super) struct StepResult<P: Protocol, C: Client<P>> {
     pub(super) choices: Vec<Choice>,
     /// Which writes survived if the node crashed. There is one entry for each part of the node's files that had
     /// unsynced writes.
-    pub(super) left: Vec<CrashOutcome>,
+    pub(super) left: Vec<WriteSurvivalChoice>,
 }
 
 /// The writes to one part of a file that survive a crash, and the choice that selected them.
 #[derive(Clone, Copy)]
-pub(super) struct CrashOutcome {
+pub(super) struct WriteSurvivalChoice {
     pub(super) left: SurvivingWrites,
     pub(super) way: Choice,
 }
 
-impl CrashOutcome {
+impl WriteSurvivalChoice {
     /// Enumerates what a crash can do to the unsynced writes, and returns the outcome at index `picked`. Any prefix of
     /// the writes may survive, and the first write after that prefix may be torn.
     fn of(lost: UnsyncedWrites, picked: u64) -> Self {
@@ -137,7 +138,7 @@ pub(super) struct HandlerCall<P: Protocol> {
     /// The effects that took place.
     pub(super) effects: Vec<Effect<P>>,
     /// The input that caused the call, used to build a counterexample.
-    pub(super) step: StepName,
+    pub(super) step: StepKind,
     /// For each fsync, `true` if it was an asynchronous sync and `false` if it was a blocking flush.
     pub(super) fsyncs: Vec<bool>,
 }
@@ -146,7 +147,7 @@ pub(super) struct HandlerCall<P: Protocol> {
 enum PendingCall<P: Protocol, C: Client<P>> {
     Node(NodeInput<P>),
     Task(C::Task),
-    Answer(NodeId, RequestId, Answer<P::Reply>),
+    Answer(NodeId, RequestId, NodeResponse<P::Reply>),
 }
 
 enum NodeInput<P: Protocol> {
@@ -203,7 +204,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
 
     /// Crashes the process. If the disk holds a log of records, only the synced records survive. If it holds files,
     /// `ways` selects which unsynced writes survive.
-    fn crash(&mut self, ways: &[u64]) -> Vec<CrashOutcome> {
+    fn crash(&mut self, ways: &[u64]) -> Vec<WriteSurvivalChoice> {
         self.process = None;
         self.incarnation += 1;
         self.timers.clear();
@@ -214,7 +215,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> NodeState<P, C> {
                 if P::DISK.files.is_none() {
                     return SurvivingWrites::NOTHING;
                 }
-                let place = CrashOutcome::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
+                let place =
+                    WriteSurvivalChoice::of(lost, ways.get(remains.len()).copied().unwrap_or(0));
                 remains.push(place);
                 place.left
             },
@@ -311,31 +313,31 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         let step = match input {
             NodeInput::Start => {
                 process.on_start(cx);
-                StepName::Start
+                StepKind::Start
             }
             NodeInput::Message(from, message) => {
                 let kind = P::kind(&message);
                 process.on_message(cx, from, message);
-                StepName::Message(kind)
+                StepKind::Message(kind)
             }
             NodeInput::Timer(timer) => {
                 process.on_timer(cx, timer);
-                StepName::Timer(format!("{timer:?}"))
+                StepKind::Timer(format!("{timer:?}"))
             }
             NodeInput::Request(id, request) => {
                 process.on_request(cx, id, request);
-                StepName::Request
+                StepKind::Request
             }
             NodeInput::Disk(done) => {
                 process.on_disk(cx, done);
-                StepName::Disk
+                StepKind::Disk
             }
         };
         self.apply(step);
     }
 
     /// Applies a handler's effects, stopping early if the process crashes.
-    fn apply(&mut self, step: StepName) {
+    fn apply(&mut self, step: StepKind) {
         let halts = self.cx.truncate_at_halt();
         let mut effects = std::mem::take(self.cx.effects_mut());
         let cut = self.cut.take().filter(|&cut| cut < effects.len());
@@ -372,9 +374,11 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
                 fsyncs.push(false);
             }
             Effect::Reply { request, reply } => {
-                self.answer_client(*request, Answer::Reply(reply.clone()));
+                self.answer_client(*request, NodeResponse::Reply(reply.clone()));
             }
-            Effect::Redirect { request, to } => self.answer_client(*request, Answer::Redirect(*to)),
+            Effect::Redirect { request, to } => {
+                self.answer_client(*request, NodeResponse::Redirect(*to))
+            }
             Effect::Reached { .. } | Effect::Halt => {}
         }
     }
@@ -398,7 +402,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
     }
 
     /// Answers a client. A colocated client receives the answer immediately.
-    fn answer_client(&mut self, id: RequestId, answer: Answer<P::Reply>) {
+    fn answer_client(&mut self, id: RequestId, answer: NodeResponse<P::Reply>) {
         let me = self.result.local.me;
         let to = host(id.client, self.clients);
         if to == me {
@@ -414,7 +418,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
         let me = self.result.local.me;
         let Some(client) = &mut self.result.local.client else { return };
         let setup = setup(client.me, me, self.cluster.size());
-        let mut cx = ClientContext::new(setup, Key::new(0).draw());
+        let mut cx = ClientContext::new(setup, RngKey::new(0).draw());
         act(client, &mut cx);
         for act in cx.acts {
             match act {
@@ -440,12 +444,12 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecution<'_, P, C> {
 }
 
 impl<P: Protocol> Envelope<P> {
-    /// Classifies the payload as a `TrafficKind`, which is how a schedule identifies messages, requests and replies.
-    pub(super) fn parcel(&self) -> TrafficKind {
+    /// Classifies the payload as a `PacketKind`, which is how a schedule identifies messages, requests and replies.
+    pub(super) fn parcel(&self) -> PacketKind {
         match &self.payload {
-            Payload::Message(message) => TrafficKind::Message(P::kind(message)),
-            Payload::Request(..) => TrafficKind::Request,
-            Payload::Answer(..) => TrafficKind::Reply,
+            Payload::Message(message) => PacketKind::Message(P::kind(message)),
+            Payload::Request(..) => PacketKind::Request,
+            Payload::Answer(..) => PacketKind::Reply,
         }
     }
 

@@ -11,13 +11,16 @@
 
 use std::ops::{ControlFlow, Range};
 
-use super::budget::{Budget, spend};
+use super::budget::{StateSpaceBounds, spend};
 use super::counterexample::CounterexampleBuilder;
-use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
-use super::stepper::DynStepper;
+use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
+use super::stepper::DynStepExecutor;
 use super::symmetry::PermutationHashes;
 use super::table::{HashSetShard, SHARDS, mix};
-use super::{ExplorationError, Limits, Progress, SearchReport, SearchResult, StopReason, Workers};
+use super::{
+    ExplorationError, SearchLimits, SearchProgress, SearchReport, SearchResult, StopReason,
+    WorkerPool,
+};
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
@@ -95,7 +98,7 @@ struct CandidateState {
 
 /// The result of expanding some states.
 #[derive(Default)]
-struct Expansion {
+struct ExpansionResult {
     fresh: Vec<CandidateState>,
     misses: Vec<CacheMiss>,
     /// States that must be expanded again once the missing cache entries have been computed.
@@ -112,8 +115,8 @@ struct Expansion {
 }
 
 /// The read-only data that is shared between threads.
-struct SharedView<'a> {
-    memo: &'a StepMemo,
+struct SharedSearchData<'a> {
+    memo: &'a StepCache,
     visited: &'a [HashSetShard],
     checker_states: Range<usize>,
     nodes: Range<usize>,
@@ -122,8 +125,8 @@ struct SharedView<'a> {
 }
 
 /// Computes the successors of one state.
-struct Expander<'a> {
-    view: &'a SharedView<'a>,
+struct StateExpander<'a> {
+    view: &'a SharedSearchData<'a>,
     state: &'a [u32],
     number: u32,
     hash: u64,
@@ -131,12 +134,12 @@ struct Expander<'a> {
     /// list is empty if no nodes are interchangeable.
     hashes: PermutationHashes,
     left: u64,
-    expansion: &'a mut Expansion,
+    expansion: &'a mut ExpansionResult,
     /// Whether a cache miss left the expansion incomplete.
     is_incomplete: bool,
 }
 
-impl SharedView<'_> {
+impl SharedSearchData<'_> {
     fn hash(&self, state: &[u32]) -> u64 {
         let (fixed, in_flight) = state.split_at(self.nodes.end);
         let fixed = fixed.iter().enumerate().map(|(index, &number)| hash_term(index, number));
@@ -161,12 +164,12 @@ impl SharedView<'_> {
         hashes
     }
 
-    fn explore(&self, chunk: &StateBatch, states: Vec<usize>) -> Expansion {
-        let mut expansion = Expansion::default();
+    fn explore(&self, chunk: &StateBatch, states: Vec<usize>) -> ExpansionResult {
+        let mut expansion = ExpansionResult::default();
         for which in states {
             let (known, state) = (expansion.fresh.len(), chunk.state(which));
             let transitions = expansion.transitions;
-            let mut expander = Expander {
+            let mut expander = StateExpander {
                 view: self,
                 state,
                 number: chunk.first + which as u32,
@@ -189,7 +192,7 @@ impl SharedView<'_> {
     /// Appends to `words` the state that results from applying `step` to `state`.
     fn write(&self, state: &[u32], step: Transition, words: &mut Vec<u32>) {
         let outcome = &self.memo.outcomes[step.outcome as usize];
-        let cost = outcome.spends + if step.is_copied { Budget::COPY } else { 0 };
+        let cost = outcome.spends + if step.is_copied { StateSpaceBounds::COPY } else { 0 };
         let left = spend(left(state), cost).expect("the budget was sufficient before");
         words.extend([left as u32, (left >> 32) as u32]);
         let checker_states = words.len()..words.len() + self.checker_states.len();
@@ -216,7 +219,7 @@ fn left(state: &[u32]) -> u64 {
     u64::from(state[BUDGET.start]) | u64::from(state[BUDGET.start + 1]) << 32
 }
 
-impl Expander<'_> {
+impl StateExpander<'_> {
     /// Tries every step that is possible in the current state.
     ///
     /// If a node is down, the only step tried is starting that node. The search does not miss any behaviour because of
@@ -294,7 +297,7 @@ impl Expander<'_> {
         self.reach(hash, left, step);
         let may_come_again =
             step.taken & DUPLICATE == 0 && memo.envelopes[step.taken as usize >> 1].1;
-        if let Some(rest) = spend(left, Budget::COPY).filter(|_| may_come_again) {
+        if let Some(rest) = spend(left, StateSpaceBounds::COPY).filter(|_| may_come_again) {
             let change = budget_hash_term(rest).wrapping_sub(budget_hash_term(left));
             let twin = hash_term(IN_FLIGHT, step.taken | DUPLICATE);
             let hash = hash.wrapping_add(change).wrapping_add(twin);
@@ -304,7 +307,7 @@ impl Expander<'_> {
 
     /// Checks the invariants against a step. If they all hold, returns the amount by which their updated states change
     /// the hash of the global state.
-    fn check(&mut self, outcome: &Outcome, step: Transition) -> Option<u64> {
+    fn check(&mut self, outcome: &StepOutcome, step: Transition) -> Option<u64> {
         let calls = self.view.memo.calls(outcome);
         if calls.is_empty() {
             self.expansion.checker_states.clear();
@@ -380,7 +383,7 @@ impl Expander<'_> {
     fn least_hash(&mut self, left: u64, step: Transition) -> u64 {
         let (memo, parts) = (self.view.memo, &self.view.memo.parts);
         let outcome = &memo.outcomes[step.outcome as usize];
-        let Expansion { hashes, checker_states, .. } = &mut *self.expansion;
+        let ExpansionResult { hashes, checker_states, .. } = &mut *self.expansion;
         hashes.copy(&self.hashes);
         for (&now, &was) in checker_states.iter().zip(&self.state[self.view.checker_states.clone()])
         {
@@ -409,8 +412,8 @@ impl Expander<'_> {
 
 /// A search in progress.
 pub(super) struct Search {
-    pub(super) steps: Box<dyn DynStepper>,
-    memo: StepMemo,
+    pub(super) steps: Box<dyn DynStepExecutor>,
+    memo: StepCache,
     visited: Vec<HashSetShard>,
     /// For each state, its predecessor and the step that led to it.
     log: Vec<(u32, Transition)>,
@@ -425,9 +428,9 @@ pub(super) struct Search {
 
 impl Search {
     /// Creates a search. `namings` is the number of symmetric permutations of the nodes.
-    pub(super) fn new(steps: Box<dyn DynStepper>, namings: usize) -> Self {
+    pub(super) fn new(steps: Box<dyn DynStepExecutor>, namings: usize) -> Self {
         let visited = (0..SHARDS).map(|_| HashSetShard::new()).collect();
-        let (memo, log) = (StepMemo::default(), Vec::new());
+        let (memo, log) = (StepCache::default(), Vec::new());
         let found = SearchResult { stand_for: 1, namings, ..SearchResult::default() };
         let (checker_states, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
         Self { steps, memo, visited, log, checker_states, nodes, never_started, found, candidates }
@@ -435,10 +438,10 @@ impl Search {
 
     pub(super) fn run(
         mut self,
-        budget: &Budget,
-        limits: &Limits,
-        workers: &impl Workers,
-        mut watch: impl FnMut(&Progress) -> ControlFlow<()>,
+        budget: &StateSpaceBounds,
+        limits: &SearchLimits,
+        workers: &impl WorkerPool,
+        mut watch: impl FnMut(&SearchProgress) -> ControlFlow<()>,
     ) -> Result<SearchReport, ExplorationError> {
         let mut frontier = vec![self.begin(budget)];
         while !frontier.is_empty() {
@@ -474,7 +477,7 @@ impl Search {
     }
 
     /// Creates the initial state, in which all nodes are down.
-    fn begin(&mut self, budget: &Budget) -> StateBatch {
+    fn begin(&mut self, budget: &StateSpaceBounds) -> StateBatch {
         let (checker_states, locals) = self.steps.begin(&mut self.memo);
         self.checker_states = BUDGET.end..BUDGET.end + checker_states.len();
         self.nodes = self.checker_states.end..self.checker_states.end + locals.len();
@@ -489,11 +492,11 @@ impl Search {
         StateBatch { first: 0, words, ends }
     }
 
-    fn view(&self) -> SharedView<'_> {
+    fn view(&self) -> SharedSearchData<'_> {
         let (checker_states, nodes) = (self.checker_states.clone(), self.nodes.clone());
         let (memo, visited) = (&self.memo, &self.visited);
         let (namings, never_started) = (self.found.namings, self.never_started);
-        SharedView { memo, visited, checker_states, nodes, namings, never_started }
+        SharedSearchData { memo, visited, checker_states, nodes, namings, never_started }
     }
 
     /// Finds the successors of all states in a round. Returns the first violation, if any.
@@ -501,7 +504,7 @@ impl Search {
         &mut self,
         frontier: &[StateBatch],
         round: &[StateBatch],
-        workers: &impl Workers,
+        workers: &impl WorkerPool,
         next: &mut Vec<StateBatch>,
     ) -> Result<Option<(CandidateState, u32)>, ExplorationError> {
         let all = |chunk| (chunk, (0..chunk_len(chunk)).collect());
@@ -523,7 +526,7 @@ impl Search {
     }
 
     /// Computes the missing cache entries, in an order that does not depend on the threads.
-    fn fill_cache(&mut self, expansions: &mut [Expansion]) -> Result<(), ExplorationError> {
+    fn fill_cache(&mut self, expansions: &mut [ExpansionResult]) -> Result<(), ExplorationError> {
         let mut misses: Vec<CacheMiss> =
             expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.misses)).collect();
         misses.sort_unstable();
@@ -546,8 +549,8 @@ impl Search {
     fn keep(
         &mut self,
         frontier: &[StateBatch],
-        expansions: &[Expansion],
-        workers: &impl Workers,
+        expansions: &[ExpansionResult],
+        workers: &impl WorkerPool,
         next: &mut Vec<StateBatch>,
     ) {
         let shards = self.visited.iter_mut().enumerate().collect();
@@ -599,13 +602,13 @@ impl Search {
         route
     }
 
-    fn progress(&self, frontier: &[StateBatch], next: &[StateBatch]) -> Progress {
+    fn progress(&self, frontier: &[StateBatch], next: &[StateBatch]) -> SearchProgress {
         let states = |chunks: &[StateBatch]| chunks.iter().map(chunk_len).sum::<usize>() as u64;
         let chunks = frontier.iter().chain(next);
         let kept: usize = chunks.map(|chunk| 4 * (chunk.words.len() + chunk.ends.len())).sum();
         let visited: usize = self.visited.iter().map(HashSetShard::size_soon).sum();
         let log = self.log.len() * size_of::<(u32, Transition)>();
-        Progress {
+        SearchProgress {
             states: self.log.len() as u64,
             depth: self.found.depth,
             frontier: states(next),

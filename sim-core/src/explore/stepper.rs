@@ -4,14 +4,14 @@ use std::any::Any;
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::budget::Budget;
+use super::budget::StateSpaceBounds;
 use super::clients::{ClientChecks, ClientEvent, ClientObservations, ScriptLine, Violation};
 use super::counterexample::CounterexampleBuilder;
-use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, Outcome, StepMemo, number};
+use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
 use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
 use super::search::Transition;
 use super::table::{IntegerMap, mix};
-use super::{Explorable, ExplorationError, Model};
+use super::{Explorable, ExplorationError, ExplorationModel};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
 use crate::contract::client::{Client, ScriptedTask};
@@ -22,8 +22,8 @@ use crate::values::hash::{NodePermutation, content};
 use crate::values::id::{ClientId, MachineId, NodeId};
 use crate::values::time::{Duration, Time};
 
-/// The type-erased interface to a [`Stepper`].
-pub(super) trait DynStepper {
+/// The type-erased interface to a [`StepExecutor`].
+pub(super) trait DynStepExecutor {
     /// Enables checks on client results. `checkers` must be a [`HistoryCheckers`](super::clients::HistoryCheckers) with the client's
     /// operation and result types.
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool);
@@ -32,10 +32,10 @@ pub(super) trait DynStepper {
     fn unchecked(&self) -> Vec<(&'static str, String)>;
 
     /// Creates the initial states. Returns two lists of state IDs: one for the invariants and one for the nodes.
-    fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>);
+    fn begin(&mut self, memo: &mut StepCache) -> (Vec<u32>, Vec<u32>);
 
     /// Handles a cache miss by computing the missing result and storing it in `memo`.
-    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), ExplorationError>;
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepCache) -> Result<(), ExplorationError>;
 
     /// Returns the coverage points that were reached during the given handler call.
     fn points(&self, call: u32) -> Vec<&'static str>;
@@ -93,14 +93,14 @@ enum Observation<P: Protocol, C: Client<P>> {
 }
 
 /// Executes the steps of single nodes.
-pub(super) struct Stepper<P: Protocol, C: Client<P>> {
+pub(super) struct StepExecutor<P: Protocol, C: Client<P>> {
     cluster: Cluster<P::Config>,
     /// For each node, the script lines of its client, with their indexes in the full script.
     scripts: Vec<Vec<(usize, C::Task)>>,
     clients: Vec<Option<ClientId>>,
     /// All permutations of the interchangeable nodes, for symmetry reduction.
     names: Vec<NodePermutation>,
-    budget: Budget,
+    budget: StateSpaceBounds,
     locals: Interner<NodeState<P, C>>,
     envelopes: Interner<Envelope<P>>,
     /// All distinct checker states seen so far.
@@ -116,8 +116,8 @@ pub(super) struct Stepper<P: Protocol, C: Client<P>> {
 /// The maximum number of alternatives that the search enumerates for one choice.
 const MAX_CHOICES: u64 = 1_000;
 
-impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
-    pub(super) fn new(model: Model<P, C>, names: Vec<NodePermutation>) -> Self {
+impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
+    pub(super) fn new(model: ExplorationModel<P, C>, names: Vec<NodePermutation>) -> Self {
         let nodes = model.cluster.len();
         let mut scripts: Vec<Vec<(usize, C::Task)>> = vec![Vec::new(); nodes];
         for (place, ScriptedTask { through, task, .. }) in model.script.iter().enumerate() {
@@ -151,7 +151,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         }
     }
 
-    fn local(&mut self, local: NodeState<P, C>, memo: &mut StepMemo) -> u32 {
+    fn local(&mut self, local: NodeState<P, C>, memo: &mut StepCache) -> u32 {
         let is_down = local.starts();
         let hash = content(&local);
         if let Some(known) = self.locals.numbers.get(hash) {
@@ -164,7 +164,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         self.locals.number(hash, || local)
     }
 
-    fn envelope(&mut self, envelope: Envelope<P>, memo: &mut StepMemo) -> u32 {
+    fn envelope(&mut self, envelope: Envelope<P>, memo: &mut StepCache) -> u32 {
         let hash = content(&envelope);
         if let Some(known) = self.envelopes.numbers.get(hash) {
             return known;
@@ -210,7 +210,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         local: u32,
         input: &Input<P, C>,
         spends: u64,
-        memo: &mut StepMemo,
+        memo: &mut StepCache,
     ) -> Result<(), ExplorationError> {
         let mut picks = Vec::new();
         loop {
@@ -239,7 +239,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         mut environment: StepDecisions,
         mut result: Result<StepResult<P, C>, String>,
         spends: u64,
-        memo: &mut StepMemo,
+        memo: &mut StepCache,
     ) -> Result<(), ExplorationError> {
         loop {
             let ways =
@@ -292,14 +292,18 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         environment: StepDecisions,
         result: Result<StepResult<P, C>, String>,
         spends: u64,
-        memo: &mut StepMemo,
+        memo: &mut StepCache,
     ) {
         self.sources.push(StepInputs { local, input: input.clone(), environment });
         let result = match result {
             Ok(result) => result,
             Err(message) => {
                 let broken = Some(self.violate(builtin::NO_PANIC, message));
-                return memo.add(&[], &[], Outcome { broken, ..Outcome::new(local, spends) });
+                return memo.add(
+                    &[],
+                    &[],
+                    StepOutcome { broken, ..StepOutcome::new(local, spends) },
+                );
             }
         };
         let sent: Vec<u32> = result.sent.into_iter().map(|it| self.envelope(it, memo)).collect();
@@ -311,8 +315,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
             self.calls.push(Observation::Clients(result.events));
         }
         let calls: Vec<u32> = (first..number(self.calls.len())).collect();
-        let outcome = Outcome::new(self.local(result.local, memo), spends);
-        memo.add(&sent, &calls, Outcome { has_new_coverage, ..outcome });
+        let outcome = StepOutcome::new(self.local(result.local, memo), spends);
+        memo.add(&sent, &calls, StepOutcome { has_new_coverage, ..outcome });
     }
 
     fn violate(&mut self, property: &'static str, message: String) -> u32 {
@@ -320,7 +324,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         number(self.violations.len() - 1)
     }
 
-    fn judge(&mut self, memory: u32, call: u32, memo: &mut StepMemo) -> CheckResult {
+    fn judge(&mut self, memory: u32, call: u32, memo: &mut StepCache) -> CheckResult {
         let check_result = match (self.checker_states.get(memory), &self.calls[call as usize]) {
             (CheckerState::Invariant(name, invariant), Observation::Handler(call)) => {
                 let (name, mut invariant) = (*name, invariant.copy());
@@ -357,7 +361,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
         &mut self,
         name: &'static str,
         invariant: Box<dyn ExplorableInvariant<P>>,
-        memo: &mut StepMemo,
+        memo: &mut StepCache,
     ) -> u32 {
         let hash = content(&(name, invariant.memory()));
         if let Some(known) = self.checker_states.numbers.get(hash) {
@@ -371,7 +375,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     fn observed(
         &mut self,
         observed: ClientObservations<C::Asked, C::Told>,
-        memo: &mut StepMemo,
+        memo: &mut StepCache,
     ) -> u32 {
         let hash = content(&observed);
         if let Some(known) = self.checker_states.numbers.get(hash) {
@@ -382,7 +386,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> Stepper<P, C> {
     }
 }
 
-impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
+impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepExecutor for StepExecutor<P, C> {
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool) {
         let checkers = checkers.downcast().expect("the checkers have the client's types");
         self.client_checks.enable(*checkers, checks_script);
@@ -392,7 +396,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
         self.client_checks.unchecked()
     }
 
-    fn begin(&mut self, memo: &mut StepMemo) -> (Vec<u32>, Vec<u32>) {
+    fn begin(&mut self, memo: &mut StepCache) -> (Vec<u32>, Vec<u32>) {
         let invariants = std::mem::take(&mut self.fresh);
         let mut checker_states: Vec<u32> =
             invariants.into_iter().map(|(name, it)| self.memory(name, it, memo)).collect();
@@ -405,7 +409,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepper for Stepper<P, C> {
         (checker_states, locals.into_iter().map(|local| self.local(local, memo)).collect())
     }
 
-    fn answer(&mut self, miss: CacheMiss, memo: &mut StepMemo) -> Result<(), ExplorationError> {
+    fn answer(&mut self, miss: CacheMiss, memo: &mut StepCache) -> Result<(), ExplorationError> {
         match miss {
             CacheMiss::Moves { local, envelope: NO_ENVELOPE } => {
                 for (input, spends) in self.inputs(self.locals.get(local)) {

@@ -7,7 +7,7 @@
 
 use std::hash::Hash;
 
-use super::Model;
+use super::ExplorationModel;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::values::hash::NodePermutation;
@@ -18,7 +18,9 @@ const MAX_NODES: u32 = 6;
 
 /// Returns all permutations of interchangeable nodes that leave the scripted requests unchanged. The identity
 /// permutation comes first.
-pub(super) fn renamings<P: Protocol, C: Client<P>>(model: &Model<P, C>) -> Vec<NodePermutation>
+pub(super) fn renamings<P: Protocol, C: Client<P>>(
+    model: &ExplorationModel<P, C>,
+) -> Vec<NodePermutation>
 where
     C::Task: Hash,
 {

@@ -3,7 +3,7 @@
 //! An [`Observer`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed, and
 //! messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This costs
 //! one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types should
-//! implement [`Trace`](crate::trace::Trace), which sees the same events in the same order.
+//! implement [`TraceObserver`](crate::trace::TraceObserver), which sees the same events in the same order.
 
 mod observer;
 mod untyped;
@@ -11,20 +11,22 @@ mod values;
 
 use std::fmt::{self, Debug};
 
-use crate::contract::client::Answer;
+use crate::contract::client::NodeResponse;
 use crate::contract::context::Destination;
 use crate::contract::protocol::{SyncOutcome, Tag};
 use crate::environment::fault::Fault;
 use crate::observe::history::Outcome;
 use crate::observe::violation::Violation;
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
 pub use crate::observe::trace::{NonDeliveryReason, Undelivered};
 pub use observer::Observer;
 pub use untyped::{ObserverAdapter, Untyped};
-pub use values::{Message, Payload, Process, Records, State};
+pub use values::{
+    ErasedRecords, ErasedState, Message, Payload, Process, ProcessView, Records, State,
+};
 
 /// The former name of [`Observer`], kept for backward compatibility.
 #[doc(no_inline)]
@@ -50,7 +52,7 @@ pub enum Event<'a> {
         /// The handler's input.
         input: Input<'a>,
         /// The state of the process before it handles the input.
-        process: Process<'a>,
+        process: ProcessView<'a>,
     },
     /// The simulator applied an effect that a handler had recorded, such as sending a message or setting a timer.
     Effect {
@@ -76,7 +78,7 @@ pub enum Event<'a> {
         /// The machine whose process took the step.
         seat: MachineId,
         /// The state of the process after the step.
-        process: Process<'a>,
+        process: ProcessView<'a>,
     },
     /// A message was not delivered when it was due.
     Undelivered {
@@ -97,7 +99,7 @@ pub enum Event<'a> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// An event in a process matched the trigger of a fault (see [`Trap`](crate::trap::Trap)).
+    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -155,7 +157,7 @@ pub enum Event<'a> {
         /// The request ID.
         id: RequestId,
         /// The reply or redirect.
-        answer: Answer<&'a dyn Debug>,
+        answer: NodeResponse<&'a dyn Debug>,
     },
     /// A client's operation completed.
     Completed {
@@ -187,7 +189,7 @@ pub enum Input<'a> {
     /// The process starts.
     Start {
         /// The records recovered from disk, if this is a restart.
-        found: Option<&'a dyn Records>,
+        found: Option<&'a dyn ErasedRecords>,
     },
     /// A message arrives from another node.
     Message {
@@ -237,7 +239,7 @@ pub enum Effect<'a> {
         /// The timer to set.
         timer: &'a dyn Debug,
         /// The time until it fires.
-        delay: Delay,
+        delay: DelayDistribution,
     },
     /// A timer is cancelled.
     CancelTimer {
@@ -252,7 +254,7 @@ pub enum Effect<'a> {
     /// The contents of the disk are replaced with these records.
     Checkpoint {
         /// The new contents of the disk, oldest first.
-        records: &'a dyn Records,
+        records: &'a dyn ErasedRecords,
     },
     /// A sync begins.
     Sync {

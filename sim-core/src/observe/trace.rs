@@ -7,7 +7,7 @@ use std::cell::RefCell;
 use std::panic::Location;
 use std::rc::Rc;
 
-use crate::contract::client::{Answer, Client};
+use crate::contract::client::{Client, NodeResponse};
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Protocol, RecoveredRecords, SyncOutcome};
 use crate::environment::fault::Fault;
@@ -29,7 +29,7 @@ pub use TraceEvent as Happening;
 /// use std::rc::Rc;
 ///
 /// use sim_core::client::Client;
-/// use sim_core::trace::{TraceEvent, Trace};
+/// use sim_core::trace::{TraceEvent, TraceObserver};
 /// use sim_core::{Protocol, Simulation, Time};
 /// # use sim_core::example::asking;
 ///
@@ -37,7 +37,7 @@ pub use TraceEvent as Happening;
 /// #[derive(Default)]
 /// struct EffectLog(Vec<String>);
 ///
-/// impl<P: Protocol, C: Client<P>> Trace<P, C> for EffectLog {
+/// impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for EffectLog {
 ///     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
 ///         if let TraceEvent::Effect { seat, effect } = what {
 ///             self.0.push(format!("{time} {seat:?} {effect:?}"));
@@ -56,7 +56,7 @@ pub use TraceEvent as Happening;
 ///     "0.000ms MachineId(0) => c1#1 7",
 /// ]);
 /// ```
-pub trait Trace<P: Protocol, C: Client<P>> {
+pub trait TraceObserver<P: Protocol, C: Client<P>> {
     /// Called for each event.
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>);
 
@@ -72,7 +72,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{TraceEvent, Trace};
+    /// use sim_core::trace::{TraceEvent, TraceObserver};
     /// use sim_core::{Protocol, Simulation, Time, world::Endpoint};
     /// # use sim_core::example::asking;
     ///
@@ -80,7 +80,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// #[derive(Default)]
     /// struct Lines(Vec<&'static Location<'static>>);
     ///
-    /// impl<P: Protocol, C: Client<P>> Trace<P, C> for Lines {
+    /// impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for Lines {
     ///     fn happened(&mut self, _: Time, _: &TraceEvent<'_, P, C>) {}
     ///
     ///     fn caused_by(&mut self, _: Endpoint, lines: &[&'static Location<'static>]) {
@@ -106,7 +106,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// use std::rc::Rc;
     ///
     /// use sim_core::client::Client;
-    /// use sim_core::trace::{TraceEvent, Trace};
+    /// use sim_core::trace::{TraceEvent, TraceObserver};
     /// use sim_core::{Protocol, Simulation, Time};
     /// # use sim_core::example::asking;
     ///
@@ -114,7 +114,7 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     /// #[derive(Default)]
     /// struct Fingerprints(Vec<u64>);
     ///
-    /// impl<P: Protocol, C: Client<P>> Trace<P, C> for Fingerprints {
+    /// impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for Fingerprints {
     ///     fn happened(&mut self, _: Time, _: &TraceEvent<'_, P, C>) {}
     ///
     ///     fn event_over(&mut self, _: u64, _: Time, fingerprint: u64) {
@@ -139,8 +139,11 @@ pub trait Trace<P: Protocol, C: Client<P>> {
     }
 }
 
+/// The former name of [`TraceObserver`], kept for backward compatibility.
+pub use self::TraceObserver as Trace;
+
 /// Lets the caller keep a reference to the trace and inspect it after the run.
-impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
+impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for Rc<RefCell<T>> {
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.borrow_mut().happened(time, what);
     }
@@ -160,7 +163,7 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 /// use sim_core::client::Client;
 /// use sim_core::trace::TraceEvent;
 /// use sim_core::{Protocol, MachineId};
-/// # use sim_core::{client::SingleReplyClient, example::Highest};
+/// # use sim_core::{client::SingleReplyClient, example::MaxGossipNode};
 ///
 /// /// Returns the machine on which an event occurred, if any.
 /// fn whose<P: Protocol, C: Client<P>>(what: &TraceEvent<'_, P, C>) -> Option<MachineId> {
@@ -174,7 +177,7 @@ impl<P: Protocol, C: Client<P>, T: Trace<P, C>> Trace<P, C> for Rc<RefCell<T>> {
 ///         _ => None,
 ///     }
 /// }
-/// let crash: TraceEvent<'_, Highest, SingleReplyClient<Highest>> =
+/// let crash: TraceEvent<'_, MaxGossipNode, SingleReplyClient<MaxGossipNode>> =
 ///     TraceEvent::Crashed { seat: MachineId(1), cut: Some((2, 3)) };
 /// assert_eq!(whose(&crash), Some(MachineId(1)));
 /// ```
@@ -234,7 +237,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The fault that has ended.
         fault: &'a Fault,
     },
-    /// An event in a process matched the trigger of a fault (see [`Trap`](crate::trap::Trap)).
+    /// An event in a process matched the trigger of a fault (see [`TriggeredFault`](crate::trap::TriggeredFault)).
     Sprung {
         /// The machine on which the trigger occurred.
         seat: MachineId,
@@ -292,7 +295,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
         /// The request ID.
         id: RequestId,
         /// The reply or redirect.
-        answer: &'a Answer<P::Reply>,
+        answer: &'a NodeResponse<P::Reply>,
     },
     /// A client's operation completed.
     Completed {
@@ -315,7 +318,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
 /// ```
 /// use sim_core::trace::HandlerInput;
 /// use sim_core::{Protocol, MachineId};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// fn word<P: Protocol>(cause: &HandlerInput<'_, P>) -> String {
 ///     match cause {
@@ -327,7 +330,7 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
 ///         HandlerInput::Disk { done } => format!("{done:?}"),
 ///     }
 /// }
-/// let cause: HandlerInput<'_, Highest> = HandlerInput::Message { from: MachineId(1), message: &7 };
+/// let cause: HandlerInput<'_, MaxGossipNode> = HandlerInput::Message { from: MachineId(1), message: &7 };
 /// assert_eq!(word(&cause), "<- 1 7");
 /// ```
 pub enum HandlerInput<'a, P: Protocol> {

@@ -2,21 +2,21 @@
 
 use erased_serde::{Deserializer, Serialize as Writable};
 
-use crate::observe::events::Process;
+use crate::observe::events::ProcessView;
 use crate::values::id::NodeId;
 
 /// Reads and writes the traces of one protocol.
 ///
 /// ```
 /// use sim_core::engine::{self, Engine};
-/// # use sim_core::example::HighestNumber;
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// let facts = engine::of::<HighestNumber>().facts();
+/// let facts = engine::of::<MaxGossipSubject>().facts();
 /// assert!(facts.tracer.is_none(), "this protocol does not say what an event means");
 /// ```
-pub trait Tracer {
+pub trait TraceCodec {
     /// Returns the invariants that can be checked from a trace. See
-    /// [`TracedNodes::JUDGES`](crate::engine::TracedNodes::JUDGES).
+    /// [`StateReconstructor::JUDGES`](crate::engine::StateReconstructor::JUDGES).
     fn judges(&self) -> &'static [[&'static str; 2]];
 
     /// Reads one of a node's events and returns the invariants that it violates, each with an explanation. An invariant
@@ -36,9 +36,12 @@ pub trait Tracer {
     fn write(
         &mut self,
         node: NodeId,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
         has_restarted: bool,
         name: &dyn Fn(NodeId) -> String,
         out: &mut dyn FnMut(&dyn Writable),
     );
 }
+
+/// The former name of [`TraceCodec`], kept for backward compatibility.
+pub use self::TraceCodec as Tracer;

@@ -7,10 +7,10 @@ use crate::environment::fault::FaultCategory;
 ///
 /// ```
 /// use sim_core::Simulation;
-/// use sim_core::counters::Counters;
+/// use sim_core::counters::RunCounters;
 /// # use sim_core::example::asking;
 ///
-/// let mut sweep = Counters::default();
+/// let mut sweep = RunCounters::default();
 /// for seed in 0..3 {
 /// #   let mut setup = asking(&[7]);
 ///     setup.seed = seed;
@@ -22,7 +22,7 @@ use crate::environment::fault::FaultCategory;
 /// assert_eq!((sweep.lost, sweep.faults.iter().sum()), (0, 0), "nothing went wrong");
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Counters {
+pub struct RunCounters {
     /// The number of events that were processed.
     pub events: u64,
     /// The number of calls to the nodes' handlers.
@@ -45,7 +45,7 @@ pub struct Counters {
     pub timers: u64,
     /// The number of disk syncs and flushes.
     pub syncs: u64,
-    /// How many times each event-triggered fault fired, indexed like [`World::traps`](crate::world::World::traps).
+    /// How many times each event-triggered fault fired, indexed like [`EnvironmentSettings::traps`](crate::world::EnvironmentSettings::traps).
     /// Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
@@ -58,7 +58,10 @@ pub struct Counters {
     pub reached: Vec<(&'static str, u64)>,
 }
 
-impl Counters {
+/// The former name of [`RunCounters`], kept for backward compatibility.
+pub use self::RunCounters as Counters;
+
+impl RunCounters {
     /// Adds the counters of another run.
     pub fn add(&mut self, other: &Self) {
         self.events += other.events;

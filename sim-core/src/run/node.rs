@@ -11,7 +11,7 @@ use crate::environment::disk::Disk;
 use crate::run::fault_causes::FaultCauses;
 use crate::run::timers::{Deadline, Timers};
 use crate::values::id::{MachineId, NodeId, RequestId};
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
 
 /// A crash that occurs in the middle of a step and is not listed in the fault schedule.
@@ -28,7 +28,7 @@ pub(crate) struct UnscheduledCrash {
 /// One simulated machine, and the process that is currently running on it.
 pub(crate) struct Node<P: Protocol> {
     pub(crate) identity: NodeId,
-    pub(crate) status: Status,
+    pub(crate) status: ProcessStatus,
     /// How many times the process has restarted.
     pub(crate) incarnation: u32,
     pub(crate) process: Option<P>,
@@ -38,7 +38,7 @@ pub(crate) struct Node<P: Protocol> {
     /// The source of the process's random choices.
     pub(crate) choices: ChoiceStream,
     /// The seed from which the process derives its random numbers until its next restart.
-    pub(crate) key: Key,
+    pub(crate) key: RngKey,
     /// The number of disk syncs that the process has started since it last booted.
     pub(crate) syncs: u64,
     /// Inputs that arrived while the process was busy or paused.
@@ -65,7 +65,7 @@ pub(crate) struct Node<P: Protocol> {
 ///
 /// ```
 /// use sim_core::fault::{Fault, FaultKind};
-/// use sim_core::{NodeId, MachineId, Simulation, Status, Time};
+/// use sim_core::{NodeId, MachineId, Simulation, ProcessStatus, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// setup.world.late = vec![NodeId(2)];
@@ -74,11 +74,11 @@ pub(crate) struct Node<P: Protocol> {
 /// let mut run = Simulation::new(setup);
 /// run.run();
 /// let status = [0, 1, 2].map(|seat| run.status(MachineId(seat)));
-/// assert_eq!(status, [Status::Up, Status::Paused, Status::Absent]);
-/// assert_eq!(status.map(Status::is_alive), [true, true, false]);
+/// assert_eq!(status, [ProcessStatus::Up, ProcessStatus::Paused, ProcessStatus::Absent]);
+/// assert_eq!(status.map(ProcessStatus::is_alive), [true, true, false]);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Status {
+pub enum ProcessStatus {
     /// The process has not started yet.
     Absent,
     /// The process is running.
@@ -91,7 +91,10 @@ pub enum Status {
     Left,
 }
 
-impl Status {
+/// The former name of [`ProcessStatus`], kept for backward compatibility.
+pub use self::ProcessStatus as Status;
+
+impl ProcessStatus {
     /// Returns `true` if the process is running or paused.
     #[must_use]
     pub const fn is_alive(self) -> bool {
@@ -99,6 +102,7 @@ impl Status {
     }
 }
 
+/// An input to one of a process's handlers.
 pub(crate) enum Input<P: Protocol> {
     Start,
     Message { from: MachineId, message: P::Message },
@@ -125,6 +129,7 @@ impl<P: Protocol> SuspendedStep<P> {
     }
 }
 
+/// An adversary that currently controls a Byzantine node.
 pub(crate) struct ActiveAdversary<P: Protocol> {
     /// The index of the fault that installed this adversary, if any.
     pub(crate) fault: Option<u32>,
@@ -139,14 +144,14 @@ impl<P: Protocol> Node<P> {
     pub(crate) fn new(identity: NodeId, clock: Clock) -> Self {
         Self {
             identity,
-            status: Status::Absent,
+            status: ProcessStatus::Absent,
             incarnation: 0,
             process: None,
             disk: Disk::new(),
             clock,
             timers: Timers::new(),
-            choices: ChoiceStream::new(Key::new(0)),
-            key: Key::new(0),
+            choices: ChoiceStream::new(RngKey::new(0)),
+            key: RngKey::new(0),
             syncs: 0,
             waiting: VecDeque::new(),
             suspended: None,
@@ -163,7 +168,7 @@ impl<P: Protocol> Node<P> {
     /// Resets the node for another run, keeping its allocations.
     pub(crate) fn reset(&mut self, identity: NodeId, clock: Clock) {
         self.identity = identity;
-        self.status = Status::Absent;
+        self.status = ProcessStatus::Absent;
         self.incarnation = 0;
         self.process = None;
         self.disk.clear();
@@ -194,6 +199,6 @@ impl<P: Protocol> Node<P> {
 
     /// Whether the process can handle an input now.
     pub(crate) const fn is_ready(&self) -> bool {
-        matches!(self.status, Status::Up) && self.suspended.is_none()
+        matches!(self.status, ProcessStatus::Up) && self.suspended.is_none()
     }
 }

@@ -8,12 +8,12 @@ mod ladder;
 
 use ladder::LadderQueue;
 
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::Time;
 
 /// A sequence number that breaks ties between simultaneous events: first come, first served.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct ArrivalNumber(u64);
+pub(crate) struct EventSequenceNumber(u64);
 
 const SLOT_BITS: u32 = 24;
 const ARRIVAL_BITS: u32 = 40;
@@ -21,7 +21,8 @@ const ARRIVAL_BITS: u32 = 40;
 /// value, so they sort first.
 const FIRST_ARRIVALS: u64 = 1 << (ARRIVAL_BITS - 1);
 
-pub(crate) struct Queue<E> {
+/// The pending events of a run, ordered by time.
+pub(crate) struct EventQueue<E> {
     /// The sort keys of the queued events. From most to least significant bits, a key contains the event's time,
     /// arrival number and slab index.
     keys: LadderQueue,
@@ -31,29 +32,30 @@ pub(crate) struct Queue<E> {
     free: u32,
     arrivals: u64,
     /// The random key used to shuffle simultaneous events, or `None` if the scenario does not enable shuffling.
-    ties: Option<Key>,
+    ties: Option<RngKey>,
 }
 
+/// A slab slot, which holds an event or links to the next free slot.
 enum Slot<E> {
     Occupied(E),
     Free { next: u32 },
 }
 
 /// A handle to an event that has been popped from the queue. The event's data stays in the slab until it is
-/// [taken](Queue::take).
+/// [taken](EventQueue::take).
 pub(crate) struct PoppedEvent {
     pub(crate) time: Time,
-    pub(crate) arrival: ArrivalNumber,
+    pub(crate) arrival: EventSequenceNumber,
     slot: u32,
 }
 
-impl<E> Queue<E> {
+impl<E> EventQueue<E> {
     pub(crate) const fn new() -> Self {
         Self { keys: LadderQueue::new(), slab: Vec::new(), free: 0, arrivals: 0, ties: None }
     }
 
     /// Removes all events, keeping the allocations.
-    pub(crate) fn clear(&mut self, ties: Option<Key>) {
+    pub(crate) fn clear(&mut self, ties: Option<RngKey>) {
         self.keys.clear();
         self.slab.clear();
         self.free = 0;
@@ -64,30 +66,30 @@ impl<E> Queue<E> {
     /// Allocates an arrival number, which breaks ties between simultaneous events. The number is random if shuffling is
     /// enabled, and sequential otherwise.
     #[inline(always)]
-    pub(crate) fn arrive(&mut self) -> ArrivalNumber {
+    pub(crate) fn arrive(&mut self) -> EventSequenceNumber {
         let first = self.arrive_first();
         match self.ties {
             None => first,
             Some(key) => {
                 let drawn = key.about(first.0).draw().word() >> (u64::BITS - ARRIVAL_BITS);
-                ArrivalNumber(drawn | FIRST_ARRIVALS)
+                EventSequenceNumber(drawn | FIRST_ARRIVALS)
             }
         }
     }
 
     /// Allocates a sequential arrival number, even if shuffling is enabled. Sequential numbers sort before all
     /// randomised numbers.
-    pub(crate) fn arrive_first(&mut self) -> ArrivalNumber {
+    pub(crate) fn arrive_first(&mut self) -> EventSequenceNumber {
         // This cannot wrap, because the assertion below fails long before the counter overflows.
         self.arrivals = self.arrivals.wrapping_add(1);
         assert!(self.arrivals < FIRST_ARRIVALS, "the run has queued more than 2³⁹ events");
-        ArrivalNumber(self.arrivals)
+        EventSequenceNumber(self.arrivals)
     }
 
     /// Queues an event so that it runs before all other events scheduled for the same time. Does not allocate an
     /// arrival number.
     pub(crate) fn push_before_all(&mut self, time: Time, event: E) {
-        self.push_outlined(time, ArrivalNumber(0), event);
+        self.push_outlined(time, EventSequenceNumber(0), event);
     }
 
     /// Queues an event so that it runs before any shuffled events scheduled for the same time. Scheduled faults are
@@ -105,12 +107,12 @@ impl<E> Queue<E> {
 
     /// An out-of-line copy of [`push_as`](Self::push_as), which keeps the generated code small.
     #[inline(never)]
-    fn push_outlined(&mut self, time: Time, arrival: ArrivalNumber, event: E) {
+    fn push_outlined(&mut self, time: Time, arrival: EventSequenceNumber, event: E) {
         self.push_as(time, arrival, || event);
     }
 
     /// Replaces the key for shuffling simultaneous events, if shuffling is enabled.
-    pub(crate) fn draw_ties_from(&mut self, key: Key) {
+    pub(crate) fn draw_ties_from(&mut self, key: RngKey) {
         self.ties = self.ties.map(|_| key);
     }
 
@@ -127,7 +129,7 @@ impl<E> Queue<E> {
     pub(crate) fn push_as(
         &mut self,
         time: Time,
-        arrival: ArrivalNumber,
+        arrival: EventSequenceNumber,
         event: impl FnOnce() -> E,
     ) {
         let slot = self.occupy(event);
@@ -195,8 +197,8 @@ const fn time_of(key: u128) -> Time {
     Time::from_nanos((key >> 64) as u64)
 }
 
-const fn arrival_of(key: u128) -> ArrivalNumber {
-    ArrivalNumber(key as u64 >> SLOT_BITS)
+const fn arrival_of(key: u128) -> EventSequenceNumber {
+    EventSequenceNumber(key as u64 >> SLOT_BITS)
 }
 
 const fn slot_of(key: u128) -> u32 {
@@ -207,14 +209,14 @@ const fn slot_of(key: u128) -> u32 {
 mod tests {
     use super::*;
 
-    fn pop<E>(queue: &mut Queue<E>, end: Time) -> Option<(Time, ArrivalNumber, E)> {
+    fn pop<E>(queue: &mut EventQueue<E>, end: Time) -> Option<(Time, EventSequenceNumber, E)> {
         queue.pop_until(end).map(|popped| (popped.time, popped.arrival, queue.take(popped)))
     }
 
     #[test]
     fn events_leave_by_time_and_then_by_arrival() {
-        let mut queue = Queue::new();
-        let mut draw = Key::new(1).draw();
+        let mut queue = EventQueue::new();
+        let mut draw = RngKey::new(1).draw();
         let mut expected = Vec::new();
         for number in 0..2_000u64 {
             let time = Time::from_nanos(draw.below(50));
@@ -231,7 +233,7 @@ mod tests {
 
     #[test]
     fn an_earlier_arrival_number_comes_first() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let early = queue.arrive();
         queue.push(Time::ZERO, || "late");
         queue.push_as(Time::ZERO, early, || "early");
@@ -240,7 +242,7 @@ mod tests {
 
     #[test]
     fn nothing_leaves_after_the_end() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         queue.push(Time::from_nanos(2), || ());
         assert!(pop(&mut queue, Time::from_nanos(1)).is_none());
         assert!(pop(&mut queue, Time::from_nanos(2)).is_some());
@@ -248,8 +250,8 @@ mod tests {
 
     #[test]
     fn scheduled_faults_precede_shuffled_events() {
-        let mut queue = Queue::new();
-        queue.clear(Some(Key::new(9)));
+        let mut queue = EventQueue::new();
+        queue.clear(Some(RngKey::new(9)));
         (0..20).for_each(|_| queue.push(Time::ZERO, || "drawn"));
         for planned in ["begins", "ends"] {
             let arrival = queue.arrive_first();
@@ -262,16 +264,16 @@ mod tests {
     #[test]
     fn shuffled_ties_are_reproducible() {
         let order = |ties| {
-            let mut queue = Queue::new();
+            let mut queue = EventQueue::new();
             queue.clear(ties);
             (0..20).for_each(|number| queue.push(Time::ZERO, || number));
             std::iter::from_fn(|| pop(&mut queue, Time::ZERO))
                 .map(|(_, _, n)| n)
                 .collect::<Vec<_>>()
         };
-        let seeded = order(Some(Key::new(9)));
+        let seeded = order(Some(RngKey::new(9)));
         assert_eq!(order(None), (0..20).collect::<Vec<_>>());
         assert_ne!(seeded, order(None));
-        assert_eq!(seeded, order(Some(Key::new(9))));
+        assert_eq!(seeded, order(Some(RngKey::new(9))));
     }
 }

@@ -21,17 +21,17 @@ pub use self::DelayPredicate as PutsOff;
 /// ```
 /// use sim_core::scheduler::{DueMessage, DelayPredicate};
 /// use sim_core::{Duration, MachineId, Simulation, Time};
-/// # use sim_core::example::Highest;
+/// # use sim_core::example::MaxGossipNode;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// /// Delays numbers that the receiver does not know yet.
-/// fn keep_in_the_dark(due: &DueMessage<'_, Highest>) -> bool {
+/// fn keep_in_the_dark(due: &DueMessage<'_, MaxGossipNode>) -> bool {
 ///     let (_, receiver) = due.processes().find(|(node, _)| *node == due.to).expect("it is up");
 ///     receiver.seen < *due.message
 /// }
 ///
 /// let late = Duration::from_millis(20);
-/// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<Highest>)];
+/// setup.schedulers = vec![("keep_in_the_dark", keep_in_the_dark as DelayPredicate<MaxGossipNode>)];
 /// setup.world.network.scheduler = Some(("keep_in_the_dark", late));
 /// let mut run = Simulation::new(setup);
 /// while run.process(MachineId(2)).is_none_or(|node| node.seen < 7) && run.next_event() {}

@@ -24,38 +24,38 @@ mod traps;
 mod unplanned;
 
 use crate::check::Violation;
-use crate::contract::client::{Answer, Client, NoClient, ScriptedTask};
+use crate::contract::client::{Client, NoClient, NodeResponse, ScriptedTask};
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::{Cluster, Protocol, Tag};
 use crate::environment::adversary::ForgeFn;
 use crate::environment::network::Link;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::history::History;
-use crate::observe::trace::{Trace, TraceEvent};
-use crate::run::counters::Counters;
-use crate::run::node::{Node, Status};
-use crate::run::queue::Queue;
+use crate::observe::trace::{TraceEvent, TraceObserver};
+use crate::run::counters::RunCounters;
+use crate::run::node::{Node, ProcessStatus};
+use crate::run::queue::EventQueue;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::{ClientId, MachineId, RequestId};
 use crate::values::time::{Duration, Time};
 
 use clients::ClientState;
-use properties::Properties;
+use properties::PropertyCheckers;
 use state::RunState;
 
-pub use reseed::Reseed;
-pub use setup::{Setup, Workload};
+pub use reseed::{Reseed, SeedChange};
+pub use setup::{Setup, SimulationSetup, Workload};
 
 /// One run of a protocol and its clients.
 ///
 /// ```
-/// use sim_core::world::World;
-/// use sim_core::{Cluster, Duration, MachineId, Setup, Simulation, Time};
-/// # use sim_core::example::Highest;
+/// use sim_core::world::EnvironmentSettings;
+/// use sim_core::{Cluster, Duration, MachineId, SimulationSetup, Simulation, Time};
+/// # use sim_core::example::MaxGossipNode;
 ///
-/// let world = World::calm(3, Time::ZERO + Duration::from_secs(1));
+/// let world = EnvironmentSettings::calm(3, Time::ZERO + Duration::from_secs(1));
 /// let cluster = Cluster::new(vec![Duration::from_millis(10); 3]);
-/// let mut run: Simulation<Highest> = Simulation::new(Setup::new(1, world, cluster));
+/// let mut run: Simulation<MaxGossipNode> = Simulation::new(SimulationSetup::new(1, world, cluster));
 /// run.run();
 /// assert_eq!(run.violation(), None);
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_secs(1));
@@ -67,7 +67,7 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     state: RunState,
     cluster: Cluster<P::Config>,
     upgrades: Vec<P::Config>,
-    queue: Queue<Event<P>>,
+    queue: EventQueue<Event<P>>,
     nodes: Vec<Node<P>>,
     clients: Vec<ClientState<P, C>>,
     workload: Option<std::rc::Rc<Workload<C::Task>>>,
@@ -81,17 +81,18 @@ pub struct Simulation<P: Protocol, C: Client<P> = NoClient> {
     spare: Vec<Vec<Effect<P>>>,
     /// The messages that link faults are holding back, oldest first.
     held: Vec<(Link, Event<P>)>,
-    properties: Properties<P>,
-    trace: Option<Box<dyn Trace<P, C>>>,
+    properties: PropertyCheckers<P>,
+    trace: Option<Box<dyn TraceObserver<P, C>>>,
     forgeries: Vec<(&'static str, ForgeFn<P>)>,
     /// The adversarial scheduler and the delay that it imposes, if one is configured.
     scheduler: Option<(DelayPredicate<P>, Duration)>,
-    /// The kind of input that caused the current step. Only recorded if a `Decider` or a fault trigger needs it.
+    /// The kind of input that caused the current step. Only recorded if a `DecisionHook` or a fault trigger needs it.
     cause: Option<unplanned::InputKind<P::Timer>>,
 }
 
 // Give the enum an explicit discriminant. This is cheaper to read than a discriminant that the compiler packs into a
 // niche of the message type.
+/// An event in the simulation's queue.
 #[repr(u8)]
 enum Event<P: Protocol> {
     Message { from: MachineId, to: MachineId, hash: u64, message: P::Message },
@@ -104,7 +105,7 @@ enum Event<P: Protocol> {
     Request { from: ClientId, to: MachineId, id: RequestId, hash: u64, request: P::Request },
     // A request that has reached the front of its node's processing queue.
     Turn { from: ClientId, to: MachineId, id: RequestId, request: P::Request },
-    Answer { from: MachineId, id: RequestId, hash: u64, answer: Answer<P::Reply> },
+    Answer { from: MachineId, id: RequestId, hash: u64, answer: NodeResponse<P::Reply> },
     ClientTimer { client: ClientId },
     Arrival { client: ClientId },
     Scripted { line: u32 },
@@ -204,7 +205,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Counters of events, messages and faults.
     #[must_use]
-    pub const fn counters(&self) -> &Counters {
+    pub const fn counters(&self) -> &RunCounters {
         &self.state.counters
     }
 
@@ -251,13 +252,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// Panics if there is no such machine.
     #[must_use]
-    pub fn status(&self, seat: MachineId) -> Status {
+    pub fn status(&self, seat: MachineId) -> ProcessStatus {
         self.nodes[seat.index()].status
     }
 
     /// The environment of this run.
     #[must_use]
-    pub const fn world(&self) -> &World {
+    pub const fn world(&self) -> &EnvironmentSettings {
         &self.state.world
     }
 

@@ -7,18 +7,18 @@
 //! Arrival numbers are never reused. If an entry's number is not the one that the timer expects, the entry is stale:
 //! either the timer was reset or its process has ended.
 
-use crate::run::queue::ArrivalNumber;
+use crate::run::queue::EventSequenceNumber;
 use crate::values::hash::content;
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 use std::collections::BTreeSet;
 use std::hash::Hash;
 
-pub(crate) type Deadline = (Time, ArrivalNumber);
+pub(crate) type Deadline = (Time, EventSequenceNumber);
 
 pub(crate) struct Timers<T> {
-    slots: Vec<Slot<T>>,
+    slots: Vec<TimerSlot<T>>,
     /// Maps the hash of a timer's name to its slot, for every slot after the first `FEW`. The index is needed because a
     /// protocol that sets one timer per request soon has thousands of slots.
     by_name: TimerIndex,
@@ -42,12 +42,13 @@ impl TimerIndex {
 /// has only a few timers.
 const FEW: usize = 8;
 
-pub(crate) struct Slot<T> {
+/// One timer and its state.
+pub(crate) struct TimerSlot<T> {
     timer: T,
     /// The hash of the timer's name, which is used to compute the run's fingerprint.
     pub(crate) name: u64,
     /// The key from which this timer's random durations are derived.
-    key: Key,
+    key: RngKey,
     /// How many times the timer has been set.
     count: u64,
     pub(crate) expiry: TimerState,
@@ -97,18 +98,18 @@ impl<T: Copy + Eq + Hash> Timers<T> {
 
     /// Finds or creates the slot for `timer`. Returns the slot's index and the slot itself.
     #[inline]
-    pub(crate) fn slot(&mut self, timer: T, process: Key) -> (u32, &mut Slot<T>) {
+    pub(crate) fn slot(&mut self, timer: T, process: RngKey) -> (u32, &mut TimerSlot<T>) {
         let slot = self.find(timer).unwrap_or_else(|| self.add(timer, process));
         (slot as u32, &mut self.slots[slot])
     }
 
     #[cold]
-    fn add(&mut self, timer: T, process: Key) -> usize {
+    fn add(&mut self, timer: T, process: RngKey) -> usize {
         let name = content(&timer);
         let key = process.about(name);
         let slot = self.slots.len();
         let number = u32::try_from(slot).expect("more than 2³² timers");
-        self.slots.push(Slot { timer, name, key, count: 0, expiry: TimerState::default() });
+        self.slots.push(TimerSlot { timer, name, key, count: 0, expiry: TimerState::default() });
         if slot >= FEW {
             self.by_name.insert(name, number);
         }
@@ -116,7 +117,7 @@ impl<T: Copy + Eq + Hash> Timers<T> {
     }
 
     /// Reseeds every timer, so that its future random durations are derived from the key `process`.
-    pub(crate) fn draw_from(&mut self, process: Key) {
+    pub(crate) fn draw_from(&mut self, process: RngKey) {
         for slot in &mut self.slots {
             slot.key = process.about(slot.name);
         }
@@ -151,10 +152,10 @@ impl<T: Copy + Eq + Hash> Timers<T> {
     }
 }
 
-impl<T> Slot<T> {
+impl<T> TimerSlot<T> {
     /// Returns the key from which to derive this timer's next random duration.
     #[inline]
-    pub(crate) const fn next_key(&mut self) -> Key {
+    pub(crate) const fn next_key(&mut self) -> RngKey {
         self.count += 1;
         self.key.about(self.count)
     }
@@ -207,7 +208,7 @@ impl TimerState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::run::queue::Queue;
+    use crate::run::queue::EventQueue;
 
     #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
     enum Timer {
@@ -215,9 +216,9 @@ mod tests {
         Heartbeat,
     }
 
-    const KEY: Key = Key::new(1);
+    const KEY: RngKey = RngKey::new(1);
 
-    fn at(nanos: u64, queue: &mut Queue<()>) -> Deadline {
+    fn at(nanos: u64, queue: &mut EventQueue<()>) -> Deadline {
         (Time::from_nanos(nanos), queue.arrive())
     }
 
@@ -229,7 +230,7 @@ mod tests {
 
     #[test]
     fn a_postponed_timer_keeps_one_entry_and_fires_once() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let mut timers = Timers::new();
         let (first, second) = (at(10, &mut queue), at(30, &mut queue));
         let (slot, queued) = set(&mut timers, Timer::Election, first);
@@ -243,7 +244,7 @@ mod tests {
 
     #[test]
     fn a_timer_set_earlier_needs_another_entry_and_the_old_one_is_stale() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let mut timers = Timers::new();
         let (late, early) = (at(30, &mut queue), at(10, &mut queue));
         let (slot, _) = set(&mut timers, Timer::Heartbeat, late);
@@ -255,7 +256,7 @@ mod tests {
 
     #[test]
     fn a_cancelled_timer_never_fires_even_if_it_already_surfaced() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let mut timers = Timers::new();
         let deadline = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, deadline);
@@ -266,7 +267,7 @@ mod tests {
 
     #[test]
     fn entries_of_a_process_that_is_gone_are_stale() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let mut timers = Timers::new();
         let old = at(10, &mut queue);
         let (slot, _) = set(&mut timers, Timer::Election, old);
@@ -278,7 +279,7 @@ mod tests {
 
     #[test]
     fn each_of_many_timers_has_a_slot_of_its_own() {
-        let mut queue = Queue::new();
+        let mut queue = EventQueue::new();
         let mut timers = Timers::new();
         let deadlines: Vec<Deadline> = (0..100).map(|nanos| at(nanos, &mut queue)).collect();
         let set = |timers: &mut Timers<usize>, timer| {

@@ -8,25 +8,25 @@ use crate::values::time::Duration;
 /// To define a fault model, start with [`FaultModel::CRASH_RECOVERY`] and specify how your protocol differs from it:
 ///
 /// ```
-/// use sim_core::subject::{PermanentFailures, FaultModel, Hazard};
+/// use sim_core::subject::{PermanentCrashTolerance, FaultModel, FaultClass};
 ///
 /// const MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-///     .without(&[Hazard::StoppedClocks])
+///     .without(&[FaultClass::StoppedClocks])
 ///     .cluster_sizes(&[3, 4, 5])
-///     .survives(PermanentFailures::Minority)
+///     .survives(PermanentCrashTolerance::Minority)
 ///     .varies(&[("max_batch", &["1", "64"])]);
 ///
-/// assert!(MODEL.tolerates(Hazard::Partitions) && !MODEL.tolerates(Hazard::StoppedClocks));
+/// assert!(MODEL.tolerates(FaultClass::Partitions) && !MODEL.tolerates(FaultClass::StoppedClocks));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct FaultModel {
-    /// One bit for each tolerated [`Hazard`].
+    /// One bit for each tolerated [`FaultClass`].
     hazards: u32,
     /// The cluster sizes to test. Set by [`cluster_sizes`](Self::cluster_sizes).
     pub sizes: &'static [u32],
     /// The nodes that may fail permanently. Set by [`survives`](Self::survives).
-    pub deaths: PermanentFailures,
+    pub deaths: PermanentCrashTolerance,
     /// Config values that replace the defaults during testing. Set by [`configured`](Self::configured).
     pub config: &'static [(&'static str, &'static str)],
     /// Config keys with alternative values to test. Set by [`varies`](Self::varies).
@@ -48,13 +48,13 @@ pub struct FaultModel {
 /// A kind of fault that a protocol may tolerate.
 ///
 /// ```
-/// use sim_core::subject::{FaultModel, Hazard};
+/// use sim_core::subject::{FaultModel, FaultClass};
 ///
-/// assert!(!FaultModel::CRASH_RECOVERY.tolerates(Hazard::Byzantine));
+/// assert!(!FaultModel::CRASH_RECOVERY.tolerates(FaultClass::Byzantine));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Hazard {
+pub enum FaultClass {
     /// Messages are lost.
     MessageLoss,
     /// Messages arrive more than once.
@@ -91,13 +91,13 @@ pub enum Hazard {
 /// Specifies which nodes may crash and never restart. The remaining nodes must still make progress.
 ///
 /// ```
-/// use sim_core::subject::{PermanentFailures, FaultModel};
+/// use sim_core::subject::{PermanentCrashTolerance, FaultModel};
 ///
-/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, PermanentFailures::None);
+/// assert_eq!(FaultModel::CRASH_RECOVERY.deaths, PermanentCrashTolerance::None);
 /// ```
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PermanentFailures {
+pub enum PermanentCrashTolerance {
     /// Every crashed node must eventually restart.
     None,
     /// Fewer than half of the nodes may fail permanently.
@@ -109,12 +109,12 @@ pub enum PermanentFailures {
 
 impl FaultModel {
     /// The crash-recovery model: the network is asynchronous, clocks are unreliable, and nodes may crash and restart,
-    /// keeping the data that they had synced to disk. It includes every [`Hazard`] except
-    /// [`DiskCorruption`](Hazard::DiskCorruption) and [`Byzantine`](Hazard::Byzantine).
+    /// keeping the data that they had synced to disk. It includes every [`FaultClass`] except
+    /// [`DiskCorruption`](FaultClass::DiskCorruption) and [`Byzantine`](FaultClass::Byzantine).
     pub const CRASH_RECOVERY: Self = Self {
-        hazards: !bits(&[Hazard::DiskCorruption, Hazard::Byzantine]),
+        hazards: !bits(&[FaultClass::DiskCorruption, FaultClass::Byzantine]),
         sizes: &[],
-        deaths: PermanentFailures::None,
+        deaths: PermanentCrashTolerance::None,
         config: &[],
         settings: &[],
         unanswered: &[],
@@ -127,19 +127,19 @@ impl FaultModel {
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
     #[must_use]
-    pub const fn tolerates(&self, hazard: Hazard) -> bool {
+    pub const fn tolerates(&self, hazard: FaultClass) -> bool {
         self.hazards & bits(&[hazard]) != 0
     }
 
     /// Declares that the protocol also tolerates these kinds of faults.
     #[must_use]
-    pub const fn with(self, hazards: &[Hazard]) -> Self {
+    pub const fn with(self, hazards: &[FaultClass]) -> Self {
         Self { hazards: self.hazards | bits(hazards), ..self }
     }
 
     /// Declares that the protocol does not tolerate these kinds of faults.
     #[must_use]
-    pub const fn without(self, hazards: &[Hazard]) -> Self {
+    pub const fn without(self, hazards: &[FaultClass]) -> Self {
         Self { hazards: self.hazards & !bits(hazards), ..self }
     }
 
@@ -151,7 +151,7 @@ impl FaultModel {
 
     /// Sets which nodes may stay down forever. By default, all nodes must recover.
     #[must_use]
-    pub const fn survives(self, deaths: PermanentFailures) -> Self {
+    pub const fn survives(self, deaths: PermanentCrashTolerance) -> Self {
         Self { deaths, ..self }
     }
 
@@ -218,7 +218,7 @@ impl FaultModel {
     }
 }
 
-const fn bits(mut hazards: &[Hazard]) -> u32 {
+const fn bits(mut hazards: &[FaultClass]) -> u32 {
     let mut bits = 0;
     while let [hazard, rest @ ..] = hazards {
         bits |= 1 << *hazard as u32;

@@ -9,7 +9,7 @@ use crate::observe::events::Payload;
 /// [`Subject::highlight`](super::Subject::highlight).
 ///
 /// ```
-/// use sim_core::subject::Highlights;
+/// use sim_core::subject::StateSummaryWriter;
 ///
 /// struct Replica {
 ///     epoch: u64,
@@ -18,7 +18,7 @@ use crate::observe::events::Payload;
 ///     committed: u64,
 /// }
 ///
-/// fn highlight(replica: &Replica, highlights: &mut dyn Highlights) {
+/// fn highlight(replica: &Replica, highlights: &mut dyn StateSummaryWriter) {
 ///     highlights.field("epoch", &replica.epoch);
 ///     highlights.log(1..=replica.log.len() as u64, Some(replica.committed), &|index| {
 ///         let (epoch, command) = replica.log.get(index as usize - 1)?;
@@ -26,7 +26,7 @@ use crate::observe::events::Payload;
 ///     });
 /// }
 /// ```
-pub trait Highlights {
+pub trait StateSummaryWriter {
     /// Displays `value` with the label `name`. Fields are displayed in the order in which they are added.
     fn field(&mut self, name: &str, value: &dyn Debug);
 

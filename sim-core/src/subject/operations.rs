@@ -11,10 +11,10 @@ pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 /// table.
 ///
 /// ```
-/// use sim_core::subject::Operations;
+/// use sim_core::subject::OperationTable;
 ///
 /// /// A counter: an operation adds to it and returns the new value.
-/// const OPERATIONS: Operations<u64, u64, u64> = Operations {
+/// const OPERATIONS: OperationTable<u64, u64, u64> = OperationTable {
 ///     names: &["add"],
 ///     draw: |_, _, _, draw| draw.below(10),
 ///     parse: |text, _| {
@@ -22,12 +22,12 @@ pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 ///         number.ok_or_else(|| "write `add 7`".into())
 ///     },
 ///     parse_told: |text| text.parse().map_err(|_| "write a number".into()),
-///     ..Operations::NONE
+///     ..OperationTable::NONE
 /// };
 /// assert_eq!((OPERATIONS.parse)("add 7", &|_| None), Ok(7));
 /// assert!((OPERATIONS.parse)("add x", &|_| None).is_err());
 /// ```
-pub struct Operations<Task, Asked, Told> {
+pub struct OperationTable<Task, Asked, Told> {
     /// The operation names that a scenario can use in its `mix` setting.
     pub names: &'static [&'static str],
     /// The number of administrative operations, which must come last in `names`. Clients only use them if the scenario
@@ -44,7 +44,10 @@ pub struct Operations<Task, Asked, Told> {
     pub reading: fn(RequestId, &Asked, Option<&Told>) -> Option<GenericOperation>,
 }
 
-impl<Task, Asked, Told> Operations<Task, Asked, Told> {
+/// The former name of [`OperationTable`], kept for backward compatibility.
+pub use self::OperationTable as Operations;
+
+impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
     /// The table for a protocol that has no client operations.
     pub const NONE: Self = Self {
         names: &[],
@@ -68,12 +71,12 @@ impl<Task, Asked, Told> Operations<Task, Asked, Told> {
 /// The ranges of keys and nodes that a random operation may use.
 ///
 /// ```
-/// use sim_core::rng::Key;
+/// use sim_core::rng::RngKey;
 /// use sim_core::subject::OperationBounds;
 ///
 /// // Pick one of the keys uniformly at random.
 /// let scope = OperationBounds { keys: 5, nodes: 3 };
-/// let key = Key::new(1).draw().below(u64::from(scope.keys));
+/// let key = RngKey::new(1).draw().below(u64::from(scope.keys));
 /// assert!(key < 5);
 /// ```
 #[derive(Clone, Copy, Debug)]

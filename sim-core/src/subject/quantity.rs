@@ -2,7 +2,7 @@
 
 use super::{ConfigOf, Subject};
 use crate::contract::protocol::Cluster;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::run::sim::Simulation;
 use crate::values::time::Duration;
 
@@ -12,14 +12,14 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 /// A quantity that a scenario can measure by listing its name, as in `measure: [NAME]`.
 ///
 /// ```
-/// use sim_core::subject::{Gauge, Quantity, RunOf};
+/// use sim_core::subject::{MeasurementFn, MetricDefinition, RunOf};
 /// use sim_core::{MachineId, Simulation};
-/// # use sim_core::example::{HighestNumber, asking};
+/// # use sim_core::example::{MaxGossipSubject, asking};
 ///
-/// const INFORMED: Quantity<HighestNumber> = Quantity {
+/// const INFORMED: MetricDefinition<MaxGossipSubject> = MetricDefinition {
 ///     name: "informed",
 ///     about: "how many of the nodes have heard of a number",
-///     gauge: Gauge::Share(|run: &RunOf<HighestNumber>| {
+///     gauge: MeasurementFn::Share(|run: &RunOf<MaxGossipSubject>| {
 ///         let nodes = (0..3).filter_map(|seat| run.process(MachineId(seat)));
 ///         (nodes.filter(|node| node.seen > 0).count() as u64, 3)
 ///     }),
@@ -27,36 +27,39 @@ pub type RunOf<S> = Simulation<<S as Subject>::Protocol, <S as Subject>::Client>
 ///
 /// let mut run = Simulation::new(asking(&[7]));
 /// run.run();
-/// let Gauge::Share(share) = INFORMED.gauge else { panic!("the gauge is a ratio") };
+/// let MeasurementFn::Share(share) = INFORMED.gauge else { panic!("the gauge is a ratio") };
 /// assert_eq!(share(&run), (3, 3));
 /// ```
-pub struct Quantity<S: Subject + ?Sized> {
+pub struct MetricDefinition<S: Subject + ?Sized> {
     /// The quantity's name in scenarios.
     pub name: &'static str,
     /// A one-line description.
     pub about: &'static str,
     /// Measures the quantity in a finished run.
-    pub gauge: Gauge<S>,
+    pub gauge: MeasurementFn<S>,
 }
+
+/// The former name of [`MetricDefinition`], kept for backward compatibility.
+pub use self::MetricDefinition as Quantity;
 
 /// A function that measures a quantity in a finished run.
 ///
 /// ```
 /// use sim_core::Duration;
-/// use sim_core::subject::{Gauge, Subject};
+/// use sim_core::subject::{MeasurementFn, Subject};
 ///
 /// /// The figures that a sweep prints for a quantity.
-/// fn figures<S: Subject>(gauge: &Gauge<S>) -> &'static str {
+/// fn figures<S: Subject>(gauge: &MeasurementFn<S>) -> &'static str {
 ///     match gauge {
-///         Gauge::Share(_) => "a share",
-///         Gauge::Lengths(_) => "a mean and percentiles",
+///         MeasurementFn::Share(_) => "a share",
+///         MeasurementFn::Lengths(_) => "a mean and percentiles",
 ///     }
 /// }
-/// # use sim_core::example::HighestNumber;
-/// let lasted = Gauge::<HighestNumber>::Lengths(|run| vec![run.now().since(sim_core::Time::ZERO)]);
+/// # use sim_core::example::MaxGossipSubject;
+/// let lasted = MeasurementFn::<MaxGossipSubject>::Lengths(|run| vec![run.now().since(sim_core::Time::ZERO)]);
 /// assert_eq!(figures(&lasted), "a mean and percentiles");
 /// ```
-pub enum Gauge<S: Subject + ?Sized> {
+pub enum MeasurementFn<S: Subject + ?Sized> {
     /// Measures a ratio, returned as `(numerator, denominator)`. A sweep sums the numerators and the denominators
     /// separately over all runs.
     Share(fn(&RunOf<S>) -> (u64, u64)),
@@ -64,21 +67,24 @@ pub enum Gauge<S: Subject + ?Sized> {
     Lengths(fn(&RunOf<S>) -> Vec<Duration>),
 }
 
+/// The former name of [`MeasurementFn`], kept for backward compatibility.
+pub use self::MeasurementFn as Gauge;
+
 /// The value that theory predicts for a coverage point or quantity. The measured value should converge to it as more
 /// seeds are run.
 ///
 /// ```
 /// use sim_core::subject::TheoreticalValue;
-/// use sim_core::{Cluster, Duration, Time, world::World};
-/// # use sim_core::example::HighestNumber;
+/// use sim_core::{Cluster, Duration, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipSubject;
 ///
-/// const ALL_HEAR: TheoreticalValue<HighestNumber> = TheoreticalValue {
+/// const ALL_HEAR: TheoreticalValue<MaxGossipSubject> = TheoreticalValue {
 ///     of: "informed",
 ///     source: "nothing is lost here",
 ///     says: |world, _| (world.network.link.loss.ppm() == 0).then_some(1.0),
 /// };
 ///
-/// let (world, cluster) = (World::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
+/// let (world, cluster) = (EnvironmentSettings::calm(3, Time::MAX), Cluster::new(vec![Duration::ZERO; 3]));
 /// assert_eq!((ALL_HEAR.says)(&world, &cluster), Some(1.0));
 /// ```
 pub struct TheoreticalValue<S: Subject + ?Sized> {
@@ -89,7 +95,7 @@ pub struct TheoreticalValue<S: Subject + ?Sized> {
     /// Computes the predicted value. For a coverage point, this is the fraction of runs that reach it. For a quantity,
     /// it is a ratio or a mean duration in seconds. Returns `None` if the theoretical result does not apply to this
     /// environment and configuration.
-    pub says: fn(&World, &Cluster<ConfigOf<S>>) -> Option<f64>,
+    pub says: fn(&EnvironmentSettings, &Cluster<ConfigOf<S>>) -> Option<f64>,
 }
 
 /// The former name of [`TheoreticalValue`], kept for backward compatibility.

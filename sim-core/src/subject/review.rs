@@ -13,34 +13,34 @@ use crate::values::id::NodeId;
 ///
 /// ```
 /// use sim_core::Cluster;
-/// use sim_core::subject::Review;
+/// use sim_core::subject::ConfigDiagnostics;
 ///
 /// struct Config {
 ///     replicas: usize,
 /// }
 ///
 /// let cluster = Cluster::new(vec![Config { replicas: 5 }, Config { replicas: 5 }]);
-/// let mut review = Review::new(&cluster);
+/// let mut review = ConfigDiagnostics::new(&cluster);
 /// let reason = "each replica needs a node of its own";
 /// review.at_most("replicas", |config| config.replicas, cluster.len(), reason);
 /// assert_eq!(review.remarks().len(), 2, "one for each node");
 /// ```
 #[derive(Debug)]
-pub struct Review<'a, C> {
+pub struct ConfigDiagnostics<'a, C> {
     cluster: &'a Cluster<C>,
     remarks: Vec<ConfigDiagnostic>,
 }
 
-/// A warning or error about a node's configuration, produced by a [`Review`].
+/// A warning or error about a node's configuration, produced by a [`ConfigDiagnostics`].
 ///
 /// ```
 /// use sim_core::Cluster;
-/// use sim_core::subject::{Finding, Review};
+/// use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 ///
 /// let cluster = Cluster::new(vec![()]);
-/// let mut review = Review::new(&cluster);
+/// let mut review = ConfigDiagnostics::new(&cluster);
 /// review.needs_nodes(2, "one of them is the coordinator");
-/// assert_eq!(review.remarks()[0].finding, Finding::TooFewNodes { least: 2 });
+/// assert_eq!(review.remarks()[0].finding, ConfigDiagnosticKind::TooFewNodes { least: 2 });
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,7 +48,7 @@ pub struct ConfigDiagnostic {
     /// The node whose config has the problem.
     pub node: NodeId,
     /// The kind of problem.
-    pub finding: Finding,
+    pub finding: ConfigDiagnosticKind,
     /// An explanation of the problem. It should start with a lower-case letter and have no trailing full stop.
     pub reason: String,
 }
@@ -56,14 +56,14 @@ pub struct ConfigDiagnostic {
 /// The kinds of [`ConfigDiagnostic`].
 ///
 /// ```
-/// use sim_core::subject::Finding;
+/// use sim_core::subject::ConfigDiagnosticKind;
 ///
-/// let is_fatal = |finding: &Finding| matches!(finding, Finding::TooFewNodes { .. });
-/// assert!(!is_fatal(&Finding::Ignored { key: "read" }));
+/// let is_fatal = |finding: &ConfigDiagnosticKind| matches!(finding, ConfigDiagnosticKind::TooFewNodes { .. });
+/// assert!(!is_fatal(&ConfigDiagnosticKind::Ignored { key: "read" }));
 /// ```
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Finding {
+pub enum ConfigDiagnosticKind {
     /// The node uses a different value from the configured one.
     Replaced {
         /// The key under `config`.
@@ -105,7 +105,10 @@ pub enum Finding {
     },
 }
 
-impl<'a, C> Review<'a, C> {
+/// The former name of [`ConfigDiagnosticKind`], kept for backward compatibility.
+pub use self::ConfigDiagnosticKind as Finding;
+
+impl<'a, C> ConfigDiagnostics<'a, C> {
     /// Creates an empty review.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<C>) -> Self {
@@ -119,7 +122,7 @@ impl<'a, C> Review<'a, C> {
     }
 
     /// Adds a diagnostic about one node's configuration.
-    pub fn remark(&mut self, node: NodeId, finding: Finding, reason: &str) {
+    pub fn remark(&mut self, node: NodeId, finding: ConfigDiagnosticKind, reason: &str) {
         self.remarks.push(ConfigDiagnostic { node, finding, reason: reason.into() });
     }
 
@@ -133,7 +136,8 @@ impl<'a, C> Review<'a, C> {
     ) {
         self.each(reason, &|config| {
             let (written, used) = values(config);
-            (written != used).then(|| Finding::Replaced { key, used: used.to_string() })
+            (written != used)
+                .then(|| ConfigDiagnosticKind::Replaced { key, used: used.to_string() })
         });
     }
 
@@ -173,7 +177,9 @@ impl<'a, C> Review<'a, C> {
 
     /// Reports the nodes on which a setting has no effect.
     pub fn ignored(&mut self, key: &'static str, is_ignored: impl Fn(&C) -> bool, reason: &str) {
-        self.each(reason, &|config| is_ignored(config).then_some(Finding::Ignored { key }));
+        self.each(reason, &|config| {
+            is_ignored(config).then_some(ConfigDiagnosticKind::Ignored { key })
+        });
     }
 
     /// Adds a warning if the setting `key` does not have the same value on all nodes.
@@ -181,14 +187,14 @@ impl<'a, C> Review<'a, C> {
         let first = value(self.cluster.config(NodeId(0)));
         if (1..self.cluster.size()).any(|node| value(self.cluster.config(NodeId(node))) != first) {
             let reason = "the protocol's guarantees assume that all nodes use the same value";
-            self.each(reason, &|_| Some(Finding::Differs { key }));
+            self.each(reason, &|_| Some(ConfigDiagnosticKind::Differs { key }));
         }
     }
 
     /// Rejects a cluster with fewer than `least` nodes.
     pub fn needs_nodes(&mut self, least: u32, reason: &str) {
         if self.cluster.size() < least {
-            self.remark(NodeId(0), Finding::TooFewNodes { least }, reason);
+            self.remark(NodeId(0), ConfigDiagnosticKind::TooFewNodes { least }, reason);
         }
     }
 
@@ -198,7 +204,7 @@ impl<'a, C> Review<'a, C> {
         self.remarks
     }
 
-    fn each(&mut self, reason: &str, find: &dyn Fn(&C) -> Option<Finding>) {
+    fn each(&mut self, reason: &str, find: &dyn Fn(&C) -> Option<ConfigDiagnosticKind>) {
         for node in (0..self.cluster.size()).map(NodeId) {
             if let Some(finding) = find(self.cluster.config(node)) {
                 self.remark(node, finding, reason);

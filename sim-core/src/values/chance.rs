@@ -7,22 +7,25 @@
 use std::fmt;
 use std::ops::RangeInclusive;
 
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::Duration;
 
 /// A probability, stored in parts per million. It is printed and parsed in forms such as `2%` and `20ppm`.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 ///
-/// assert_eq!("0.5%".parse(), Ok(Chance::from_ppm(5_000).expect("at most a million")));
-/// assert_eq!(Chance::from_percent(2).ppm(), 20_000);
-/// assert_eq!(Chance::from_ppm(1_000_001), None);
+/// assert_eq!("0.5%".parse(), Ok(Probability::from_ppm(5_000).expect("at most a million")));
+/// assert_eq!(Probability::from_percent(2).ppm(), 20_000);
+/// assert_eq!(Probability::from_ppm(1_000_001), None);
 /// ```
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Chance(u32);
+pub struct Probability(u32);
 
-impl Chance {
+/// The former name of [`Probability`], kept for backward compatibility.
+pub use self::Probability as Chance;
+
+impl Probability {
     /// A probability of zero.
     pub const NEVER: Self = Self(0);
     /// A probability of one.
@@ -60,7 +63,7 @@ impl Chance {
     }
 }
 
-impl fmt::Display for Chance {
+impl fmt::Display for Probability {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0.is_multiple_of(10_000) {
             write!(f, "{}%", self.0 / 10_000)
@@ -70,7 +73,7 @@ impl fmt::Display for Chance {
     }
 }
 
-impl fmt::Debug for Chance {
+impl fmt::Debug for Probability {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }
@@ -79,18 +82,18 @@ impl fmt::Debug for Chance {
 /// A probability distribution for a duration, such as a timeout or the latency of a message or an fsync.
 ///
 /// ```
-/// use sim_core::chance::Delay;
-/// use sim_core::{Duration, rng::Key};
+/// use sim_core::chance::DelayDistribution;
+/// use sim_core::{Duration, rng::RngKey};
 ///
 /// let ms = Duration::from_millis;
-/// let election = Delay::from(ms(150)..=ms(300));
+/// let election = DelayDistribution::from(ms(150)..=ms(300));
 /// assert_eq!(election.to_string(), "150ms..300ms");
-/// let drawn = election.draw(&mut Key::new(1).draw());
+/// let drawn = election.draw(&mut RngKey::new(1).draw());
 /// assert!(ms(150) <= drawn && drawn <= ms(300));
-/// assert_eq!("mean 10ms max 1s".parse(), Ok(Delay::Exponential { mean: ms(10), max: ms(1_000) }));
+/// assert_eq!("mean 10ms max 1s".parse(), Ok(DelayDistribution::Exponential { mean: ms(10), max: ms(1_000) }));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Delay {
+pub enum DelayDistribution {
     /// Always the same duration.
     Fixed(Duration),
     /// Uniformly distributed over an inclusive range.
@@ -120,7 +123,10 @@ pub enum Delay {
     },
 }
 
-impl Delay {
+/// The former name of [`DelayDistribution`], kept for backward compatibility.
+pub use self::DelayDistribution as Delay;
+
+impl DelayDistribution {
     /// No delay.
     pub const NONE: Self = Self::Fixed(Duration::ZERO);
 
@@ -133,11 +139,11 @@ impl Delay {
     /// The shortest possible duration.
     ///
     /// ```
-    /// # use sim_core::{Duration, chance::Delay};
+    /// # use sim_core::{Duration, chance::DelayDistribution};
     /// let ms = Duration::from_millis;
-    /// let bounds = |delay: Delay| (delay.shortest(), delay.longest());
-    /// assert_eq!(bounds(Delay::from(ms(1)..=ms(10))), (ms(1), ms(10)));
-    /// assert_eq!(bounds(Delay::exponential(ms(10))), (Duration::ZERO, Duration::MAX));
+    /// let bounds = |delay: DelayDistribution| (delay.shortest(), delay.longest());
+    /// assert_eq!(bounds(DelayDistribution::from(ms(1)..=ms(10))), (ms(1), ms(10)));
+    /// assert_eq!(bounds(DelayDistribution::exponential(ms(10))), (Duration::ZERO, Duration::MAX));
     /// ```
     #[must_use]
     pub const fn shortest(self) -> Duration {
@@ -174,7 +180,7 @@ impl Delay {
     /// Like [`draw`](Self::draw), but creates the random number generator from `key`. This is faster because the
     /// generator's state can stay in a CPU register.
     #[inline(always)]
-    pub(crate) fn sample(&self, key: Key) -> Duration {
+    pub(crate) fn sample(&self, key: RngKey) -> Duration {
         match *self {
             Self::Uniform { from, to } => key.draw().between(from, to),
             Self::Fixed(length) => length,
@@ -195,20 +201,20 @@ impl Delay {
     }
 }
 
-impl From<Duration> for Delay {
+impl From<Duration> for DelayDistribution {
     fn from(length: Duration) -> Self {
         Self::Fixed(length)
     }
 }
 
-impl From<RangeInclusive<Duration>> for Delay {
+impl From<RangeInclusive<Duration>> for DelayDistribution {
     fn from(range: RangeInclusive<Duration>) -> Self {
         Self::Uniform { from: *range.start(), to: *range.end() }
     }
 }
 
 /// Formats the delay in scenario syntax, such as `50ms`, `150ms..300ms`, `mean 10ms` or `median 5ms p99 40ms`.
-impl fmt::Display for Delay {
+impl fmt::Display for DelayDistribution {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let max = match self {
             Self::Fixed(length) => return fmt::Display::fmt(length, f),
@@ -226,7 +232,7 @@ impl fmt::Display for Delay {
     }
 }
 
-impl fmt::Debug for Delay {
+impl fmt::Debug for DelayDistribution {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
     }
@@ -272,24 +278,25 @@ mod tests {
     const MS: Duration = Duration::from_millis(1);
     const TEN_MS: Duration = Duration::from_millis(10);
 
-    fn drawn(delay: Delay, seed: u64, count: usize) -> Vec<u64> {
-        let mut draw = Key::new(seed).draw();
+    fn drawn(delay: DelayDistribution, seed: u64, count: usize) -> Vec<u64> {
+        let mut draw = RngKey::new(seed).draw();
         (0..count).map(|_| delay.draw(&mut draw).as_nanos()).collect()
     }
 
     #[test]
     fn draws_are_the_same_on_every_platform() {
-        let uniform = Delay::Uniform { from: MS, to: TEN_MS };
-        let log_normal = Delay::LogNormal { median: MS, p99: TEN_MS, max: Duration::MAX };
+        let uniform = DelayDistribution::Uniform { from: MS, to: TEN_MS };
+        let log_normal =
+            DelayDistribution::LogNormal { median: MS, p99: TEN_MS, max: Duration::MAX };
         assert_eq!(drawn(uniform, 1, 3), GOLDEN_UNIFORM);
-        assert_eq!(drawn(Delay::exponential(TEN_MS), 1, 3), GOLDEN_EXPONENTIAL);
+        assert_eq!(drawn(DelayDistribution::exponential(TEN_MS), 1, 3), GOLDEN_EXPONENTIAL);
         assert_eq!(drawn(log_normal, 1, 3), GOLDEN_LOG_NORMAL);
     }
 
     #[test]
     fn an_exponential_delay_has_its_mean_and_no_memory() {
         const N: usize = 40_000;
-        let draws = drawn(Delay::exponential(TEN_MS), 2, N);
+        let draws = drawn(DelayDistribution::exponential(TEN_MS), 2, N);
         let mean = draws.iter().sum::<u64>() / N as u64;
         // The mean of 40,000 samples should be 10 ms, with a standard deviation of 0.05 ms.
         assert!((9_800_000..10_200_000).contains(&mean), "mean {mean} ns");
@@ -302,7 +309,7 @@ mod tests {
     fn a_log_normal_delay_has_its_median_its_tail_and_its_cap() {
         const N: usize = 40_000;
         let max = Duration::from_millis(20);
-        let draws = drawn(Delay::LogNormal { median: MS, p99: TEN_MS, max }, 3, N);
+        let draws = drawn(DelayDistribution::LogNormal { median: MS, p99: TEN_MS, max }, 3, N);
         let above_median = draws.iter().filter(|&&nanos| nanos > MS.as_nanos()).count();
         let above_p99 = draws.iter().filter(|&&nanos| nanos > TEN_MS.as_nanos()).count();
         // The expected counts are 20,000 and 400, with standard deviations of 100 and 20.

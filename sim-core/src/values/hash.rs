@@ -8,7 +8,7 @@ mod size;
 
 use std::hash::{Hash, Hasher};
 
-pub use self::names::{Names, NodePermutation, Unordered};
+pub use self::names::{Names, NodePermutation, OrderInsensitive, Unordered};
 pub(crate) use self::names::{write_node, write_nodes};
 pub use self::size::size;
 

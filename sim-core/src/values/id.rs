@@ -59,9 +59,9 @@ impl fmt::Display for NodeId {
 /// see node IDs.
 ///
 /// ```
-/// use sim_core::{NodeId, MachineId, Time, world::World};
+/// use sim_core::{NodeId, MachineId, Time, world::EnvironmentSettings};
 ///
-/// let mut world = World::calm(3, Time::MAX);
+/// let mut world = EnvironmentSettings::calm(3, Time::MAX);
 /// world.twins = vec![NodeId(0)];
 /// let seats = (0..world.seats()).map(MachineId);
 /// let twins: Vec<MachineId> = seats.filter(|&seat| world.identity(seat) == NodeId(0)).collect();

@@ -1,6 +1,6 @@
 //! Deterministic random numbers, with an independent stream for each decision.
 //!
-//! ChaCha8 expands the seed into one [`Key`] for each category of decision. Each random value is then a pure function
+//! ChaCha8 expands the seed into one [`RngKey`] for each category of decision. Each random value is then a pure function
 //! of that key and of the values that identify the decision, such as a message's link and send time. There is no shared
 //! generator state, so removing a message or a fault does not affect any other random decision. This makes it possible
 //! to shrink a run and to compare similar runs.
@@ -8,25 +8,28 @@
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};
 
-use crate::values::chance::Chance;
+use crate::values::chance::Probability;
 use crate::values::time::Duration;
 
 /// A seed for one random decision, or for a family of related decisions.
 ///
 /// ```
-/// use sim_core::rng::Key;
+/// use sim_core::rng::RngKey;
 ///
 /// // Each link gets its own independent stream of random numbers.
-/// let network = Key::new(42);
+/// let network = RngKey::new(42);
 /// let fate = |link, time| network.about(link).about(time).draw().below(100);
 /// assert_eq!(fate(3, 1_000), fate(3, 1_000));
 /// assert_ne!(network.about(3), network.about(4));
 /// assert_ne!(network.about(3).about(4), network.about(4).about(3));
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Key(u64);
+pub struct RngKey(u64);
 
-impl Key {
+/// The former name of [`RngKey`], kept for backward compatibility.
+pub use self::RngKey as Key;
+
+impl RngKey {
     /// Creates a key from a plain number, for tests and other code that runs without an engine.
     #[must_use]
     pub const fn new(word: u64) -> Self {
@@ -62,17 +65,17 @@ impl Key {
     }
 }
 
-/// A small random number generator that is created from a [`Key`] and used for a single purpose. The algorithm is
+/// A small random number generator that is created from a [`RngKey`] and used for a single purpose. The algorithm is
 /// SplitMix64 (Steele, Lea & Flood 2014).
 ///
 /// ```
-/// use sim_core::chance::Chance;
-/// use sim_core::rng::Key;
+/// use sim_core::chance::Probability;
+/// use sim_core::rng::RngKey;
 /// use sim_core::Duration;
 ///
-/// let mut draw = Key::new(1).draw();
+/// let mut draw = RngKey::new(1).draw();
 /// assert!(draw.below(6) < 6);
-/// assert!(draw.chance(Chance::ALWAYS) && !draw.chance(Chance::NEVER));
+/// assert!(draw.chance(Probability::ALWAYS) && !draw.chance(Probability::NEVER));
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
 /// assert!((from..=to).contains(&draw.between(from, to)));
 /// ```
@@ -86,8 +89,8 @@ pub use self::KeyedRng as Draw;
 
 impl KeyedRng {
     /// Saves the generator's current state as a key. A generator created from that key continues the same sequence.
-    pub(crate) const fn key(&self) -> Key {
-        Key(self.state)
+    pub(crate) const fn key(&self) -> RngKey {
+        RngKey(self.state)
     }
 
     /// Returns 64 random bits.
@@ -133,8 +136,8 @@ impl KeyedRng {
 
     /// Returns `true` with the given probability.
     #[inline]
-    pub fn chance(&mut self, chance: Chance) -> bool {
-        self.below(Chance::CERTAIN_PPM) < u64::from(chance.ppm())
+    pub fn chance(&mut self, chance: Probability) -> bool {
+        self.below(Probability::CERTAIN_PPM) < u64::from(chance.ppm())
     }
 
     /// Returns a uniformly random duration in `from..=to`.
@@ -167,45 +170,45 @@ fn reversed_range(from: Duration, to: Duration) -> ! {
 /// The root keys of a run, one for each category of random decisions.
 ///
 /// ```
-/// use sim_core::rng::RootKeys;
+/// use sim_core::rng::RootRngKeys;
 ///
-/// let keys = RootKeys::new(42);
-/// assert_eq!(keys, RootKeys::new(42));
-/// assert_ne!(keys, RootKeys::new(43));
+/// let keys = RootRngKeys::new(42);
+/// assert_eq!(keys, RootRngKeys::new(42));
+/// assert_ne!(keys, RootRngKeys::new(43));
 /// assert_ne!(keys.network, keys.disks, "each category has its own key");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct RootKeys {
+pub struct RootRngKeys {
     /// The key for message loss, latency, duplication and reordering.
-    pub network: Key,
+    pub network: RngKey,
     /// The key for the nodes' random choices and timer durations.
-    pub nodes: Key,
+    pub nodes: RngKey,
     /// The key for fsync latencies, and for which writes survive a crash.
-    pub disks: Key,
+    pub disks: RngKey,
     /// The key for clock offsets and drift.
-    pub clocks: Key,
+    pub clocks: RngKey,
     /// The key for the timing and contents of client tasks.
-    pub clients: Key,
+    pub clients: RngKey,
     /// The key for generating the fault schedule.
-    pub nemesis: Key,
+    pub nemesis: RngKey,
     /// The key for choosing which kinds of faults are enabled in this run.
-    pub swarm: Key,
+    pub swarm: RngKey,
     /// The key for shuffling simultaneous events, if the scenario enables that.
-    pub ties: Key,
+    pub ties: RngKey,
     /// The key for the random choices of Byzantine adversaries.
-    pub adversary: Key,
+    pub adversary: RngKey,
 }
 
-/// The former name of [`RootKeys`], kept for backward compatibility.
-pub use self::RootKeys as Keys;
+/// The former name of [`RootRngKeys`], kept for backward compatibility.
+pub use self::RootRngKeys as Keys;
 
-impl RootKeys {
+impl RootRngKeys {
     /// Derives all root keys from a run's seed. New keys must be added at the end, so that the existing keys keep their
     /// values.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let mut stream = ChaCha8Rng::seed_from_u64(seed);
-        let mut next = || Key(stream.next_u64());
+        let mut next = || RngKey(stream.next_u64());
         Self {
             network: next(),
             nodes: next(),
@@ -254,29 +257,29 @@ mod tests {
         let golden =
             [12_578_764_544_318_200_737, 17_529_487_244_874_322_312, 7_886_285_670_807_131_020];
         assert_eq!(words, golden);
-        let keys = RootKeys::new(42);
+        let keys = RootRngKeys::new(42);
         assert_eq!([keys.network.0, keys.nodes.0, keys.disks.0], golden);
     }
 
     #[test]
     fn the_draws_of_a_key_never_change() {
-        let mut draw = Key::new(0).draw();
+        let mut draw = RngKey::new(0).draw();
         // These are the published reference outputs of SplitMix64 for an initial state of 0.
         assert_eq!(draw.word(), 0xE220_A839_7B1D_CDAF);
         assert_eq!(draw.word(), 0x6E78_9E6A_A1B9_65F4);
-        assert_eq!(Key::new(1).about(2).about(3), Key(4_496_730_813_268_787_559));
+        assert_eq!(RngKey::new(1).about(2).about(3), RngKey(4_496_730_813_268_787_559));
     }
 
     /// Compares the first 64 random bits of 1,000 pairs of consecutive keys, and returns the total number of bits that
     /// differ.
-    fn differing(keys: impl Fn(u64) -> Key) -> u32 {
+    fn differing(keys: impl Fn(u64) -> RngKey) -> u32 {
         let word = |what| keys(what).draw().word();
         (0..1_000).map(|what| (word(what) ^ word(what + 1)).count_ones()).sum()
     }
 
     #[test]
     fn draws_about_neighbouring_things_share_nothing() {
-        let key = Key::new(7);
+        let key = RngKey::new(7);
         let neighbours = [
             differing(|what| key.about(what)),
             differing(|what| key.about(what << 24)),
@@ -285,7 +288,7 @@ mod tests {
             differing(|what| key.about_both(5, what)),
             differing(|what| key.about(what).about(3)),
             differing(|what| key.about(3).about(what)),
-            differing(Key::new),
+            differing(RngKey::new),
         ];
         // Half of the 64,000 bits should differ, with a standard deviation of 126. Allow six standard deviations.
         assert!(neighbours.iter().all(|bits| (31_240..32_760).contains(bits)), "{neighbours:?}");
@@ -295,10 +298,11 @@ mod tests {
     fn draws_about_neighbouring_things_are_spread_evenly() {
         // Sample the first random number from each of 60,000 keys. The keys represent consecutive messages on one link
         // in the first pass, and different links in the second.
-        let key = Key::new(11);
-        for about in
-            [|key: Key, n| key.about_both(5 << 44, n), |key: Key, n| key.about_both(n << 24, 5)]
-        {
+        let key = RngKey::new(11);
+        for about in [
+            |key: RngKey, n| key.about_both(5 << 44, n),
+            |key: RngKey, n| key.about_both(n << 24, 5),
+        ] {
             let mut seen = [0u32; 6];
             for n in 0..60_000 {
                 seen[usize::try_from(about(key, n).draw().below(6)).unwrap()] += 1;
@@ -310,7 +314,7 @@ mod tests {
 
     #[test]
     fn every_number_below_a_bound_is_equally_likely() {
-        let mut draw = Key::new(3).draw();
+        let mut draw = RngKey::new(3).draw();
         let mut seen = [0u32; 6];
         for _ in 0..60_000 {
             seen[usize::try_from(draw.below(6)).unwrap()] += 1;
@@ -324,7 +328,7 @@ mod tests {
         // The bound is three quarters of the `u64` range, so a plain modulo would make each value in the lowest third
         // twice as likely as the others.
         let bound = 3 << 62;
-        let mut draw = Key::new(5).draw();
+        let mut draw = RngKey::new(5).draw();
         let low_third = (0..30_000).filter(|_| draw.below(bound) < 1 << 62).count();
         // The expected count is 10,000, with a standard deviation of 82.
         assert!((9_590..10_410).contains(&low_third), "{low_third} of 30,000");

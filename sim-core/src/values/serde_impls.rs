@@ -7,10 +7,11 @@ use std::str::FromStr;
 
 use serde::de::{Deserialize, Deserializer, Error, MapAccess, Visitor};
 
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::time::Duration;
 use crate::values::units::{
-    Bandwidth, ClockJump, DelayParameters, Drift, InclusiveRange, Ppm, Rate, UnitError,
+    Bandwidth, ClockDrift, ClockJump, DelayParameters, InclusiveRange, ParseQuantityError,
+    PartsPerMillion, Rate,
 };
 
 /// Implements `Deserialize` for each type using its `FromStr` implementation. The string after each type describes the
@@ -27,18 +28,18 @@ macro_rules! deserialize_from_str {
 
 deserialize_from_str! {
     Duration: "a duration with a unit, such as `50ms`",
-    Chance: "a probability with a unit, such as `2%` or `20ppm`",
+    Probability: "a probability with a unit, such as `2%` or `20ppm`",
     Rate: "a rate, such as `50/s`",
     Bandwidth: "a bandwidth, such as `10Mbit/s`",
-    Ppm: "a clock drift, such as `200ppm`",
+    PartsPerMillion: "a clock drift, such as `200ppm`",
     ClockJump: "a clock jump, such as `+2s` or `-500ms`",
-    Drift: "a clock drift, such as `+50ppm` or `-50ppm`",
+    ClockDrift: "a clock drift, such as `+50ppm` or `-50ppm`",
     InclusiveRange<Duration>: "a range of durations, such as `1ms..10ms`",
-    InclusiveRange<Chance>: "a range of probabilities, such as `0%..20%`",
-    InclusiveRange<Ppm>: "a range of clock drifts, such as `0ppm..200ppm`",
+    InclusiveRange<Probability>: "a range of probabilities, such as `0%..20%`",
+    InclusiveRange<PartsPerMillion>: "a range of clock drifts, such as `0ppm..200ppm`",
 }
 
-impl<'de> Deserialize<'de> for Delay {
+impl<'de> Deserialize<'de> for DelayDistribution {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(DelayVisitor)
     }
@@ -57,7 +58,7 @@ impl<T> FromStrVisitor<T> {
     }
 }
 
-impl<T: FromStr<Err = UnitError>> Visitor<'_> for FromStrVisitor<T> {
+impl<T: FromStr<Err = ParseQuantityError>> Visitor<'_> for FromStrVisitor<T> {
     type Value = T;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -84,29 +85,29 @@ impl<T: FromStr<Err = UnitError>> Visitor<'_> for FromStrVisitor<T> {
 struct DelayVisitor;
 
 impl<'de> Visitor<'de> for DelayVisitor {
-    type Value = Delay;
+    type Value = DelayDistribution;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a delay, such as `5ms`, `1ms..10ms` or `{ mean: 5ms, max: 100ms }`")
     }
 
-    fn visit_str<E: Error>(self, text: &str) -> Result<Delay, E> {
+    fn visit_str<E: Error>(self, text: &str) -> Result<DelayDistribution, E> {
         FromStrVisitor::new("a delay").visit_str(text)
     }
 
-    fn visit_u64<E: Error>(self, number: u64) -> Result<Delay, E> {
+    fn visit_u64<E: Error>(self, number: u64) -> Result<DelayDistribution, E> {
         FromStrVisitor::new("a delay").visit_u64(number)
     }
 
-    fn visit_i64<E: Error>(self, number: i64) -> Result<Delay, E> {
+    fn visit_i64<E: Error>(self, number: i64) -> Result<DelayDistribution, E> {
         FromStrVisitor::new("a delay").visit_i64(number)
     }
 
-    fn visit_f64<E: Error>(self, number: f64) -> Result<Delay, E> {
+    fn visit_f64<E: Error>(self, number: f64) -> Result<DelayDistribution, E> {
         FromStrVisitor::new("a delay").visit_f64(number)
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Delay, A::Error> {
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<DelayDistribution, A::Error> {
         let mut shape = DelayParameters::default();
         while let Some(ParameterName(part)) = map.next_key()? {
             let length = Some(map.next_value()?);

@@ -25,26 +25,29 @@ use crate::values::time::Duration;
 /// assert_eq!(error.right, "write `5min` or `5ms`");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct UnitError {
+pub struct ParseQuantityError {
     /// A description of the problem.
     pub wrong: String,
     /// A suggested fix. Any parts in backticks are valid replacements for the input.
     pub right: String,
 }
 
-impl UnitError {
+/// The former name of [`ParseQuantityError`], kept for backward compatibility.
+pub use self::ParseQuantityError as UnitError;
+
+impl ParseQuantityError {
     fn new(wrong: impl Into<String>, right: impl Into<String>) -> Self {
         Self { wrong: wrong.into(), right: right.into() }
     }
 }
 
-impl fmt::Display for UnitError {
+impl fmt::Display for ParseQuantityError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}; {}", self.wrong, self.right)
     }
 }
 
-impl std::error::Error for UnitError {}
+impl std::error::Error for ParseQuantityError {}
 
 /// A number of events per period of time, written as `50/s`, `30/min` or `1/2s`.
 ///
@@ -56,7 +59,7 @@ impl std::error::Error for UnitError {}
 /// assert_eq!((rate.times, rate.per), (50, Duration::from_secs(1)));
 /// // Each of three clients sends a request every 60 ms.
 /// assert_eq!(rate.gap(3), Some(Duration::from_millis(60)));
-/// # Ok::<(), sim_core::units::UnitError>(())
+/// # Ok::<(), sim_core::units::ParseQuantityError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rate {
@@ -85,12 +88,12 @@ impl Rate {
 ///
 /// ```
 /// use sim_core::units::InclusiveRange;
-/// use sim_core::{Duration, chance::Chance};
+/// use sim_core::{Duration, chance::Probability};
 ///
 /// let (from, to) = (Duration::from_millis(1), Duration::from_millis(10));
 /// assert_eq!("1ms..10ms".parse(), Ok(InclusiveRange { from, to }));
 /// assert_eq!("10ms".parse(), Ok(InclusiveRange { from: to, to }));
-/// assert!("20%..5%".parse::<InclusiveRange<Chance>>().is_err(), "it is reversed");
+/// assert!("20%..5%".parse::<InclusiveRange<Probability>>().is_err(), "it is reversed");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InclusiveRange<T> {
@@ -106,15 +109,18 @@ pub use self::InclusiveRange as Between;
 /// The magnitude of a clock drift, in parts per million.
 ///
 /// ```
-/// use sim_core::units::Ppm;
+/// use sim_core::units::PartsPerMillion;
 ///
-/// assert_eq!("200ppm".parse(), Ok(Ppm(200)));
-/// assert!("200".parse::<Ppm>().is_err(), "a drift needs a unit");
+/// assert_eq!("200ppm".parse(), Ok(PartsPerMillion(200)));
+/// assert!("200".parse::<PartsPerMillion>().is_err(), "a drift needs a unit");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Hash)]
-pub struct Ppm(pub u32);
+pub struct PartsPerMillion(pub u32);
 
-impl fmt::Display for Ppm {
+/// The former name of [`PartsPerMillion`], kept for backward compatibility.
+pub use self::PartsPerMillion as Ppm;
+
+impl fmt::Display for PartsPerMillion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}ppm", self.0)
     }
@@ -138,41 +144,44 @@ pub use self::ClockJump as Shift;
 /// slow clock.
 ///
 /// ```
-/// use sim_core::units::Drift;
+/// use sim_core::units::ClockDrift;
 ///
-/// assert_eq!("-50ppm".parse(), Ok(Drift(-50)));
-/// assert!("50ppm".parse::<Drift>().is_err(), "it has no sign");
+/// assert_eq!("-50ppm".parse(), Ok(ClockDrift(-50)));
+/// assert!("50ppm".parse::<ClockDrift>().is_err(), "it has no sign");
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Drift(pub i32);
+pub struct ClockDrift(pub i32);
+
+/// The former name of [`ClockDrift`], kept for backward compatibility.
+pub use self::ClockDrift as Drift;
 
 impl FromStr for Rate {
-    type Err = UnitError;
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let right = "a rate is a count per unit of time, such as `50/s`, `30/min` or `1/2s`";
         let Some((times, per)) = text.split_once('/') else {
             return Err(match split(text) {
-                (number, "") if !number.is_empty() => UnitError::new(
+                (number, "") if !number.is_empty() => ParseQuantityError::new(
                     format!("`{text}` has no unit"),
                     format!("add a unit of time, as in `{number}/s`"),
                 ),
-                _ => UnitError::new(format!("`{text}` is not a rate"), right),
+                _ => ParseQuantityError::new(format!("`{text}` is not a rate"), right),
             });
         };
         let (times, per) = (times.trim(), per.trim());
         let Ok(times) = scaled(times, 1) else {
-            return Err(UnitError::new(format!("`{times}` is not a whole number"), right));
+            return Err(ParseQuantityError::new(format!("`{times}` is not a whole number"), right));
         };
         if times == 0 {
-            return Err(UnitError::new("a rate cannot be zero", right));
+            return Err(ParseQuantityError::new("a rate cannot be zero", right));
         }
         let with_number = if per.starts_with(|c: char| c.is_ascii_digit()) { "" } else { "1" };
-        let per: Duration = format!("{with_number}{per}")
-            .parse()
-            .map_err(|_| UnitError::new(format!("`{per}` is not a unit of time"), right))?;
+        let per: Duration = format!("{with_number}{per}").parse().map_err(|_| {
+            ParseQuantityError::new(format!("`{per}` is not a unit of time"), right)
+        })?;
         if per.is_zero() {
-            return Err(UnitError::new(format!("`{text}` is an infinite rate"), right));
+            return Err(ParseQuantityError::new(format!("`{text}` is an infinite rate"), right));
         }
         Ok(Self { times, per })
     }
@@ -180,11 +189,11 @@ impl FromStr for Rate {
 
 impl<T> FromStr for InclusiveRange<T>
 where
-    T: FromStr<Err = UnitError> + PartialOrd + Copy + fmt::Display,
+    T: FromStr<Err = ParseQuantityError> + PartialOrd + Copy + fmt::Display,
 {
-    type Err = UnitError;
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let Some((from, to)) = text.split_once("..") else {
             let both = text.parse::<T>()?;
             return Ok(Self { from: both, to: both });
@@ -192,13 +201,13 @@ where
         let (from, to) = (from.trim(), to.trim());
         let plain = to.trim_start_matches(['.', '=', ' ']);
         if from.is_empty() || to.is_empty() {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 format!("the range `{text}` is missing a bound"),
                 "a range needs two inclusive bounds, as in `1ms..10ms` or `0%..20%`",
             ));
         }
         if plain != to {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 format!("`{text}` is not a range"),
                 format!("separate the two inclusive bounds with two dots: `{from}..{plain}`"),
             ));
@@ -207,7 +216,7 @@ where
         let lower = from.parse::<T>().map_err(|error| {
             let with_unit = format!("{from}{}", split(to).1);
             match with_unit.parse::<T>() {
-                Ok(_) if split(from).1.is_empty() => UnitError::new(
+                Ok(_) if split(from).1.is_empty() => ParseQuantityError::new(
                     format!("`{from}` has no unit"),
                     format!("both bounds need a unit: `{with_unit}..{to}`"),
                 ),
@@ -215,7 +224,7 @@ where
             }
         })?;
         if lower > upper {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 format!("the range `{text}` is reversed"),
                 format!("put the lower bound first: `{upper}..{lower}`"),
             ));
@@ -224,14 +233,14 @@ where
     }
 }
 
-enum NumberError {
+enum ParseNumberError {
     NotANumber,
     TooFine,
     TooLarge,
 }
 
 /// Parses a decimal number and multiplies it by `scale`, without rounding.
-fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
+fn scaled(number: &str, scale: u64) -> Result<u64, ParseNumberError> {
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
     let well_formed = |digits: &str| {
         digits.bytes().all(|byte| byte.is_ascii_digit() || byte == b'_')
@@ -239,25 +248,25 @@ fn scaled(number: &str, scale: u64) -> Result<u64, NumberError> {
             && !digits.ends_with('_')
     };
     if whole.is_empty() || number.ends_with('.') || !well_formed(whole) || !well_formed(fraction) {
-        return Err(NumberError::NotANumber);
+        return Err(ParseNumberError::NotANumber);
     }
     let mut value: u128 = 0;
     for digit in whole.bytes().filter(u8::is_ascii_digit) {
         value = value * 10 + u128::from(digit - b'0');
         if value > u128::from(u64::MAX) {
-            return Err(NumberError::TooLarge);
+            return Err(ParseNumberError::TooLarge);
         }
     }
     value *= u128::from(scale);
     let mut place = u128::from(scale);
     for digit in fraction.bytes().filter(u8::is_ascii_digit).map(|byte| u128::from(byte - b'0')) {
         if place % 10 != 0 && digit != 0 {
-            return Err(NumberError::TooFine);
+            return Err(ParseNumberError::TooFine);
         }
         place /= 10;
         value += digit * place;
     }
-    u64::try_from(value).map_err(|_| NumberError::TooLarge)
+    u64::try_from(value).map_err(|_| ParseNumberError::TooLarge)
 }
 
 /// Splits a string into its leading number and the rest.
@@ -269,9 +278,9 @@ fn split(text: &str) -> (&str, &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::chance::{Chance, Delay};
+    use crate::values::chance::{DelayDistribution, Probability};
 
-    fn wrong<T: FromStr<Err = UnitError>>(text: &str) -> String {
+    fn wrong<T: FromStr<Err = ParseQuantityError>>(text: &str) -> String {
         text.parse::<T>().err().map_or_else(|| "accepted".into(), |error| error.to_string())
     }
 
@@ -297,16 +306,19 @@ mod tests {
 
     #[test]
     fn chances_parse_from_percent_and_ppm() {
-        let ppm = |text: &str| text.parse::<Chance>().map(Chance::ppm);
+        let ppm = |text: &str| text.parse::<Probability>().map(Probability::ppm);
         assert_eq!(ppm("2%"), Ok(20_000));
         assert_eq!(ppm("0.0001%"), Ok(1));
         assert_eq!(ppm("20ppm"), Ok(20));
         assert_eq!(ppm("100%"), Ok(1_000_000));
-        assert_eq!(wrong::<Chance>("0.02"), "`0.02` has no unit; add a unit, as in `2%`");
-        assert_eq!(wrong::<Chance>("3"), "`3` has no unit; add a unit, as in `3%`");
-        assert_eq!(wrong::<Chance>("101%"), "`101%` is not a probability; the maximum is `100%`");
+        assert_eq!(wrong::<Probability>("0.02"), "`0.02` has no unit; add a unit, as in `2%`");
+        assert_eq!(wrong::<Probability>("3"), "`3` has no unit; add a unit, as in `3%`");
+        assert_eq!(
+            wrong::<Probability>("101%"),
+            "`101%` is not a probability; the maximum is `100%`"
+        );
         for text in ["", "%", "-1%", "2 %", "0.5ppm", "99999999999999999999%", "2ms"] {
-            assert_ne!(wrong::<Chance>(text), "accepted", "{text}");
+            assert_ne!(wrong::<Probability>(text), "accepted", "{text}");
         }
     }
 
@@ -321,7 +333,7 @@ mod tests {
             "`1` has no unit; both bounds need a unit: `1ms..10ms`"
         );
         assert_eq!(
-            wrong::<InclusiveRange<Chance>>("20%..5%"),
+            wrong::<InclusiveRange<Probability>>("20%..5%"),
             "the range `20%..5%` is reversed; put the lower bound first: `5%..20%`"
         );
         for text in ["..", "1ms..", "..1ms", "1ms...2ms", "1ms..=2ms", "1ms-2ms", "1ms..2"] {
@@ -333,18 +345,18 @@ mod tests {
     fn delays_round_trip() {
         let ms = Duration::from_millis;
         let delays = [
-            Delay::Fixed(ms(5)),
-            Delay::Uniform { from: ms(1), to: ms(10) },
-            Delay::exponential(ms(5)),
-            Delay::Exponential { mean: ms(5), max: ms(100) },
-            Delay::LogNormal { median: ms(5), p99: ms(40), max: ms(1_000) },
+            DelayDistribution::Fixed(ms(5)),
+            DelayDistribution::Uniform { from: ms(1), to: ms(10) },
+            DelayDistribution::exponential(ms(5)),
+            DelayDistribution::Exponential { mean: ms(5), max: ms(100) },
+            DelayDistribution::LogNormal { median: ms(5), p99: ms(40), max: ms(1_000) },
         ];
         for delay in delays {
             assert_eq!(delay.to_string().parse(), Ok(delay));
         }
         for text in ["mean", "mean 5ms max", "median 5ms", "median 5ms p99 1ms", "mean 5ms max 1ms"]
         {
-            assert_ne!(wrong::<Delay>(text), "accepted", "{text}");
+            assert_ne!(wrong::<DelayDistribution>(text), "accepted", "{text}");
         }
     }
 
@@ -360,12 +372,12 @@ mod tests {
             wrong::<ClockJump>("2s"),
             "`2s` has no sign; write `+2s` to jump forwards or `-2s` to jump backwards"
         );
-        assert_eq!("200ppm".parse(), Ok(Ppm(200)));
+        assert_eq!("200ppm".parse(), Ok(PartsPerMillion(200)));
         for text in ["0/s", "50/m", "/s", "50/", "1.5/s", "50/0s", "50Hz"] {
             assert_ne!(wrong::<Rate>(text), "accepted", "{text}");
         }
         for text in ["200", "1000000ppm", "2%", "ppm"] {
-            assert_ne!(wrong::<Ppm>(text), "accepted", "{text}");
+            assert_ne!(wrong::<PartsPerMillion>(text), "accepted", "{text}");
         }
     }
 }

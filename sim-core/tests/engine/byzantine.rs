@@ -1,10 +1,10 @@
 //! Tests each kind of Byzantine behaviour, using a cluster whose nodes broadcast consecutive numbers.
 
 use crate::common::*;
-use sim_core::adversary::{Attack, ByzantineBehaviour};
+use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::check::Invariant;
 use sim_core::fault::{FaultCategory, FaultKind};
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
 /// A handler that persists a record and broadcasts a number every 10 ms. The number combines the node's ID with a
@@ -27,11 +27,11 @@ fn counts(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 fn corrupt(how: ByzantineBehaviour, towards: Option<&[u32]>) -> FaultKind {
     let towards = towards.map(|nodes| nodes.iter().map(|&node| NodeId(node)).collect());
-    FaultKind::Corrupt { seats: vec![MachineId(1)], lie: Attack { how, towards } }
+    FaultKind::Corrupt { seats: vec![MachineId(1)], lie: ByzantineAttack { how, towards } }
 }
 
 /// Returns an environment in which n1 is Byzantine from 25 ms to 65 ms.
-fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> World {
+fn byzantine_world(how: ByzantineBehaviour, towards: Option<&[u32]>) -> EnvironmentSettings {
     with_fault(world(3, ms(1), 100), 25, 65, corrupt(how, towards))
 }
 

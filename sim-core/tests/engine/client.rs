@@ -4,14 +4,14 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::check::{Violation, builtin};
 use sim_core::client::{ExpectedOutcome, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::history::{Operation, Outcome};
 use sim_core::id::{ClientId, RequestId};
-use sim_core::world::{Endpoint, RequestPacing, World};
-use sim_core::{Context, Duration, NodeId, Setup, Simulation, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings, RequestPacing};
+use sim_core::{Context, Duration, NodeId, Simulation, SimulationSetup, Time};
 
 /// A handler that replies to each request with the request's value plus one.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -39,7 +39,12 @@ fn only_one_redirects(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inpu
 fn silent(_: &mut TestNode, _: &mut Context<TestNode>, _: Input) {}
 
 /// Returns a test setup with `count` clients, whose requests are timed according to `pace`.
-fn with_clients(mut world: World, count: u32, pace: RequestPacing, handler: Handler) -> TestSetup {
+fn with_clients(
+    mut world: EnvironmentSettings,
+    count: u32,
+    pace: RequestPacing,
+    handler: Handler,
+) -> TestSetup {
     world.clients.count = count;
     world.clients.pace = pace;
     let mut setup = test_setup(1, &world, handler);
@@ -48,7 +53,7 @@ fn with_clients(mut world: World, count: u32, pace: RequestPacing, handler: Hand
 }
 
 fn scripted(
-    world: &World,
+    world: &EnvironmentSettings,
     handler: Handler,
     script: Vec<ScriptedTask<u64, u64>>,
 ) -> (TestSimulation, EventLog) {
@@ -62,7 +67,7 @@ fn operations(run: &TestSimulation) -> Vec<Operation<u64, u64>> {
 }
 
 const CLOSED: RequestPacing =
-    RequestPacing::Closed { think: Delay::Fixed(Duration::from_millis(10)) };
+    RequestPacing::Closed { think: DelayDistribution::Fixed(Duration::from_millis(10)) };
 
 #[test]
 fn in_an_open_loop_operations_arrive_at_the_configured_rate_whatever_the_answers() {
@@ -148,7 +153,7 @@ fn every_attempt_carries_the_same_id() {
 
 #[test]
 fn an_answer_to_a_finished_operation_is_ignored() {
-    let late = Delay::Fixed(ms(600));
+    let late = DelayDistribution::Fixed(ms(600));
     let mut world = world(2, ms(1), 5_000);
     world.network.overrides.insert(
         (Endpoint::Seat(sim_core::MachineId(0)), Endpoint::Client(ClientId(0))),
@@ -492,7 +497,7 @@ fn messages_between_clients_and_nodes_are_never_duplicated() {
     // Requests must not be duplicated. Otherwise, one copy could take effect while the other was redirected, which
     // tells the client that the request was not executed.
     let mut setup = with_clients(world(3, ms(1), 1_000), 3, CLOSED, answers);
-    setup.world.network.link.duplicate = Chance::ALWAYS;
+    setup.world.network.link.duplicate = Probability::ALWAYS;
     let (run, log) = simulate(setup);
     let asked = run.history().operations().len();
     let handled: usize = (0..3).map(|seat| log.starting(&format!("s{seat} <= ")).len()).sum();
@@ -504,7 +509,7 @@ fn messages_between_clients_and_nodes_are_never_duplicated() {
 fn a_workload_is_drawn_for_each_client_and_operation() {
     let drawn = Rc::new(RefCell::new(Vec::new()));
     let notes = Rc::clone(&drawn);
-    let mut setup: Setup<TestNode, SingleReplyClient<TestNode>> =
+    let mut setup: SimulationSetup<TestNode, SingleReplyClient<TestNode>> =
         with_clients(world(1, ms(1), 300), 2, CLOSED, answers);
     setup.workload = Some(Rc::new(move |id: RequestId, draw| {
         let task = draw.below(1 << 30);
@@ -524,7 +529,7 @@ fn a_workload_is_drawn_for_each_client_and_operation() {
 #[test]
 fn retries_make_up_for_lost_requests_and_answers() {
     let mut lossy = world(3, ms(1), 10_000);
-    lossy.network.link.loss = Chance::from_percent(20);
+    lossy.network.link.loss = Probability::from_percent(20);
     let (run, _) = simulate(with_clients(lossy, 3, CLOSED, answers));
     let operations = operations(&run);
     let unknown = operations

@@ -9,9 +9,9 @@ use sim_core::client::{Client, ScriptedTask, SingleReplyClient};
 use sim_core::fault::{DiskFault, Fault, FaultKind};
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, RecoveredEntry, RecoveredRecords, SyncOutcome};
-use sim_core::trace::{HandlerInput, Trace, TraceEvent};
-use sim_core::world::{Endpoint, LinkSettings, World};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::trace::{HandlerInput, TraceEvent, TraceObserver};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 /// The input of a step.
 #[derive(Clone, Copy, Debug)]
@@ -80,16 +80,16 @@ impl fmt::Debug for TestNode {
 }
 
 pub(crate) type TestSimulation = Simulation<TestNode, SingleReplyClient<TestNode>>;
-pub(crate) type TestSetup = Setup<TestNode, SingleReplyClient<TestNode>>;
+pub(crate) type TestSetup = SimulationSetup<TestNode, SingleReplyClient<TestNode>>;
 
 /// Returns a setup in which every node runs `handler`. The handler can use `TestNode::me` to find out which node it is
 /// running on.
-pub(crate) fn test_setup(seed: u64, world: &World, handler: Handler) -> TestSetup {
-    Setup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
+pub(crate) fn test_setup(seed: u64, world: &EnvironmentSettings, handler: Handler) -> TestSetup {
+    SimulationSetup::new(seed, world.clone(), Cluster::new(vec![handler; world.nodes as usize]))
 }
 
 /// Runs a simulation to completion and returns its log.
-pub(crate) fn log_of(seed: u64, world: &World, handler: Handler) -> EventLog {
+pub(crate) fn log_of(seed: u64, world: &EnvironmentSettings, handler: Handler) -> EventLog {
     simulate(test_setup(seed, world, handler)).1
 }
 
@@ -150,7 +150,7 @@ impl fmt::Debug for EventLog {
     }
 }
 
-impl<P: Protocol, C: Client<P>> Trace<P, C> for EventLog {
+impl<P: Protocol, C: Client<P>> TraceObserver<P, C> for EventLog {
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.lines.borrow_mut().push((time, describe(what)));
     }
@@ -260,25 +260,34 @@ pub(crate) const fn at(millis: u64) -> Time {
 }
 
 /// Returns an environment with no faults and a fixed network latency. The run ends after `until` milliseconds.
-pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> World {
-    let mut world = World::calm(nodes, at(until));
+pub(crate) fn world(nodes: u32, latency: Duration, until: u64) -> EnvironmentSettings {
+    let mut world = EnvironmentSettings::calm(nodes, at(until));
     world.network.link.latency = latency.into();
     world
 }
 
-pub(crate) fn with_link(mut world: World, link: LinkSettings) -> World {
+pub(crate) fn with_link(mut world: EnvironmentSettings, link: LinkSettings) -> EnvironmentSettings {
     world.network.link = link;
     world
 }
 
 /// Adds a temporary fault. The times are in milliseconds.
-pub(crate) fn with_fault(mut world: World, from: u64, until: u64, kind: FaultKind) -> World {
+pub(crate) fn with_fault(
+    mut world: EnvironmentSettings,
+    from: u64,
+    until: u64,
+    kind: FaultKind,
+) -> EnvironmentSettings {
     world.faults.push(Fault { at: at(from), until: Some(at(until)), kind });
     world
 }
 
 /// Adds a permanent fault that starts at `from` milliseconds.
-pub(crate) fn with_permanent(mut world: World, from: u64, kind: FaultKind) -> World {
+pub(crate) fn with_permanent(
+    mut world: EnvironmentSettings,
+    from: u64,
+    kind: FaultKind,
+) -> EnvironmentSettings {
     world.faults.push(Fault { at: at(from), until: None, kind });
     world
 }

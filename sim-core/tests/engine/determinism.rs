@@ -6,18 +6,18 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::adversary::ByzantineBehaviour;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::protocol::{Cluster, SyncOutcome, Tag};
-use sim_core::rng::RootKeys;
-use sim_core::sim::Reseed;
+use sim_core::rng::RootRngKeys;
+use sim_core::sim::SeedChange;
 use sim_core::swarm::{
-    ByzantineNodes, DataLoss, DiskFaultSettings, LinkStallSettings, NodeLimit, OutageSettings,
-    OutageTarget, PartitionSettings, PartitionShape, PrioritySettings, Swarm,
-    TriggeredFaultSettings,
+    AffectedNodeLimit, ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
+    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape,
+    SwarmSettings, TriggeredFaultSettings,
 };
 use sim_core::trap::Trigger;
-use sim_core::world::{RequestPacing, World};
+use sim_core::world::{EnvironmentSettings, RequestPacing};
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
 /// An input handler that exercises nearly every method of `Context`.
@@ -25,11 +25,11 @@ fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
         Input::Start => {
             cx.broadcast(7);
-            cx.set_timer(1, Delay::Uniform { from: ms(5), to: ms(20) });
-            cx.set_timer(2, Delay::exponential(ms(30)));
+            cx.set_timer(1, DelayDistribution::Uniform { from: ms(5), to: ms(20) });
+            cx.set_timer(2, DelayDistribution::exponential(ms(30)));
         }
         Input::Timer(1) => {
-            cx.set_timer(1, Delay::Uniform { from: ms(5), to: ms(20) });
+            cx.set_timer(1, DelayDistribution::Uniform { from: ms(5), to: ms(20) });
             let some = cx.sample(2);
             cx.multicast(some, cx.now().as_nanos() % 97);
             cx.reached("beat");
@@ -38,7 +38,7 @@ fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
             }
         }
         Input::Timer(timer) => {
-            cx.set_timer(timer, Delay::exponential(ms(30)));
+            cx.set_timer(timer, DelayDistribution::exponential(ms(30)));
             cx.persist(me.memory.len() as u64);
             cx.broadcast(cx.wall().as_nanos() % 89);
         }
@@ -48,7 +48,7 @@ fn everything(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
             cx.sync(Tag(number));
             cx.send(from, number + 1);
         }
-        Input::Message(..) if cx.chance(Chance::from_percent(10)) => cx.cancel_timer(2),
+        Input::Message(..) if cx.chance(Probability::from_percent(10)) => cx.cancel_timer(2),
         Input::Message(..) => cx.set_timer(2, ms(15)),
         Input::Request(id, asked) if me.me == NodeId(0) => {
             cx.persist(asked);
@@ -70,19 +70,19 @@ thread_local! {
 }
 
 /// Generates a random environment from a seed.
-fn drawn(seed: u64) -> World {
+fn drawn(seed: u64) -> EnvironmentSettings {
     let span = |from, to| Some((ms(from), ms(to)));
-    let ppm = |most| Some((Chance::NEVER, Chance::from_percent(most)));
+    let ppm = |most| Some((Probability::NEVER, Probability::from_percent(most)));
     let outages = |at_most| OutageSettings {
         every: (ms(100), ms(400)),
         lasting: (ms(10), ms(200)),
         at_most,
-        mid_step: Chance::from_percent(50),
+        mid_step: Probability::from_percent(50),
         aims: OutageTarget::ALL.map(|(_, aim)| aim).to_vec(),
-        for_ever: Chance::from_percent(5),
+        for_ever: Probability::from_percent(5),
     };
-    let swarm = Swarm {
-        keep_each: Chance::from_percent(60),
+    let swarm = SwarmSettings {
+        keep_each: Probability::from_percent(60),
         node_count: vec![3, 4, 7],
         latency: span(1, 30),
         loss: ppm(20),
@@ -96,21 +96,27 @@ fn drawn(seed: u64) -> World {
             lasting: (ms(20), ms(300)),
             shapes: PartitionShape::ALL.map(|(_, shape)| shape).to_vec(),
         }),
-        crash: Some(outages(NodeLimit::Any)),
-        pause: Some(outages(NodeLimit::Minority)),
+        crash: Some(outages(AffectedNodeLimit::Any)),
+        pause: Some(outages(AffectedNodeLimit::Minority)),
         clog: Some(LinkStallSettings {
             every: (ms(50), ms(300)),
             lasting: (ms(20), ms(300)),
-            swizzle: Chance::from_percent(50),
+            swizzle: Probability::from_percent(50),
         }),
-        clock_stops: Some(outages(NodeLimit::Any)),
+        clock_stops: Some(outages(AffectedNodeLimit::Any)),
         disks: DiskFaultSettings {
-            fails: Some(outages(NodeLimit::Minority)),
-            full: Some(outages(NodeLimit::Minority)),
-            slow: Some(outages(NodeLimit::Any)),
+            fails: Some(outages(AffectedNodeLimit::Minority)),
+            full: Some(outages(AffectedNodeLimit::Minority)),
+            slow: Some(outages(AffectedNodeLimit::Any)),
             slow_fsync: (ms(20), ms(90)),
-            rots: Some(DataLoss { every: (ms(100), ms(400)), at_most: NodeLimit::Minority }),
-            forgets: Some(DataLoss { every: (ms(100), ms(400)), at_most: NodeLimit::One }),
+            rots: Some(DataLossSettings {
+                every: (ms(100), ms(400)),
+                at_most: AffectedNodeLimit::Minority,
+            }),
+            forgets: Some(DataLossSettings {
+                every: (ms(100), ms(400)),
+                at_most: AffectedNodeLimit::One,
+            }),
             torn_write: ppm(50),
             lose_unsynced: ppm(100),
         },
@@ -118,7 +124,7 @@ fn drawn(seed: u64) -> World {
         think: span(5, 50),
         keys: vec![1, 9],
         some_operations: true,
-        corrupt: Some(ByzantineNodes {
+        corrupt: Some(ByzantineSettings {
             at_most: vec![(3, 1), (4, 1), (7, 2)],
             at_least: 0,
             how: ByzantineBehaviour::PLAIN
@@ -127,24 +133,24 @@ fn drawn(seed: u64) -> World {
                 .collect(),
             late: (ms(1), ms(100)),
         }),
-        priorities: Some(PrioritySettings { latency: (ms(1), ms(50)), changes: 2 }),
+        priorities: Some(MessagePrioritySettings { latency: (ms(1), ms(50)), changes: 2 }),
         traps: Some(TriggeredFaultSettings {
             at: vec![Trigger::Role("node")],
             count: 3,
             after: (ms(0), ms(50)),
             lasting: (ms(10), ms(200)),
         }),
-        remains: Chance::from_percent(30),
-        excess: Chance::from_percent(10),
+        remains: Probability::from_percent(30),
+        excess: Probability::from_percent(10),
         chaos: at(1_000),
     };
     let mut base = world(3, ms(1), 1_500);
     base.clients.count = 2;
     base.clients.pace = RequestPacing::Open { every: ms(20) };
     base.seeded_ties = seed.is_multiple_of(2);
-    base.disk.lose_unsynced = Chance::from_percent(50);
-    base.disk.torn_write = Chance::from_percent(50);
-    let mut world = swarm.draw(&base, &RootKeys::new(seed));
+    base.disk.lose_unsynced = Probability::from_percent(50);
+    base.disk.torn_write = Probability::from_percent(50);
+    let mut world = swarm.draw(&base, &RootRngKeys::new(seed));
     if seed.is_multiple_of(3) {
         world.twins = vec![NodeId(1)];
         world.late = vec![NodeId(2)];
@@ -229,7 +235,7 @@ fn a_reused_simulation_runs_like_a_new_one() {
 }
 
 /// Runs a simulation that starts with `seed` and switches to a new seed at each of the times in `reseeds`.
-fn reseeded(seed: u64, reseeds: &[Reseed]) -> (TestSimulation, EventLog) {
+fn reseeded(seed: u64, reseeds: &[SeedChange]) -> (TestSimulation, EventLog) {
     simulate(TestSetup { reseeds: reseeds.to_vec(), ..drawn_setup(seed) })
 }
 
@@ -237,9 +243,9 @@ fn reseeded(seed: u64, reseeds: &[Reseed]) -> (TestSimulation, EventLog) {
 fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
     for seed in 0..20 {
         let (straight, as_drawn) = simulate(drawn_setup(seed));
-        let own = reseeded(seed, &[Reseed { at: at(400), seed }]).0;
+        let own = reseeded(seed, &[SeedChange { at: at(400), seed }]).0;
         assert_eq!(own.fingerprint(), straight.fingerprint(), "seed {seed}: reseeded with itself");
-        let (other, otherwise) = reseeded(seed, &[Reseed { at: at(400), seed: seed + 1_000 }]);
+        let (other, otherwise) = reseeded(seed, &[SeedChange { at: at(400), seed: seed + 1_000 }]);
         assert_ne!(other.fingerprint(), straight.fingerprint(), "seed {seed}");
         // Compare only the faults that were scheduled in advance, since triggered faults are appended during the run.
         let planned = drawn(seed).faults.len();
@@ -256,7 +262,7 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
             diverged_at >= at(400) && diverged_at < at(600),
             "seed {seed}: the runs diverge at {diverged_at}"
         );
-        let late = reseeded(seed, &[Reseed { at: at(5_000), seed: seed + 1_000 }]).0;
+        let late = reseeded(seed, &[SeedChange { at: at(5_000), seed: seed + 1_000 }]).0;
         assert_eq!(late.fingerprint(), straight.fingerprint(), "seed {seed}: after its end");
     }
 }
@@ -264,7 +270,7 @@ fn reseeding_changes_nothing_before_its_time_and_much_after_it() {
 #[test]
 fn of_several_reseeds_at_one_instant_the_last_one_counts() {
     for seed in 0..10 {
-        let to = |millis, seed| Reseed { at: at(millis), seed };
+        let to = |millis, seed| SeedChange { at: at(millis), seed };
         let straight = run(seed).fingerprint();
         let twice = reseeded(seed, &[to(300, seed + 7), to(300, seed)]).0;
         assert_eq!(twice.fingerprint(), straight, "seed {seed}");

@@ -1,13 +1,13 @@
 //! Tests for disks: when records become durable, what survives a crash, and what happens when a disk fails.
 
 use crate::common::*;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::protocol::{RecoveredEntry, Tag};
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_core::{Context, MachineId, NodeId};
 
-fn disk(fsync: impl Into<Delay>) -> World {
+fn disk(fsync: impl Into<DelayDistribution>) -> EnvironmentSettings {
     let mut world = world(1, ms(1), 1_000);
     world.disk.fsync = fsync.into();
     world
@@ -88,7 +88,7 @@ fn each_fsync_draws_its_own_duration() {
             cx.sync(Tag(0));
         }
     }
-    let log = log_of(1, &disk(Delay::Uniform { from: ms(1), to: ms(3) }), handler);
+    let log = log_of(1, &disk(DelayDistribution::Uniform { from: ms(1), to: ms(3) }), handler);
     let ends = log.when_nanos("s0 disk Synced(Tag(0))");
     let lengths: Vec<u64> = ends.windows(2).map(|pair| pair[1] - pair[0]).collect();
     assert!(lengths.len() > 400);
@@ -101,7 +101,7 @@ fn each_fsync_draws_its_own_duration() {
 #[test]
 fn a_torn_record_is_found_in_its_share_of_crashes() {
     let mut world = with_fault(disk(ms(50)), 15, 16, crash(0));
-    world.disk.torn_write = Chance::from_percent(30);
+    world.disk.torn_write = Probability::from_percent(30);
     let torn = |seed: &u64| {
         let (run, _) = simulate(test_setup(*seed, &world, saves));
         run.process(MachineId(0)).unwrap().found == [RecoveredEntry::Torn]
@@ -198,7 +198,7 @@ fn bit_rot_leaves_a_corrupt_record_and_a_lost_disk_is_found_empty() {
         let (run, _) = simulate(test_setup(1, &with_fault(world, 60, 61, crash(0)), saves));
         run.process(MachineId(0)).unwrap().found.clone()
     };
-    let rotten = found(DiskFault::Rots { place: Chance::from_percent(50) });
+    let rotten = found(DiskFault::Rots { place: Probability::from_percent(50) });
     assert_eq!(
         rotten,
         [RecoveredEntry::Record(30), RecoveredEntry::Corrupt, RecoveredEntry::Record(4)]
@@ -216,7 +216,7 @@ fn writes_of_a_failed_sync_may_still_reach_the_disk() {
         }
     }
     let mut world = with_fault(disk(ms(5)), 1, 9, disk_fault(0, DiskFault::Fails));
-    world.disk.lose_unsynced = Chance::NEVER;
+    world.disk.lose_unsynced = Probability::NEVER;
     let world = with_fault(world, 20, 21, crash(0));
     let found = |seed| {
         let (run, log) = simulate(test_setup(seed, &world, writes_two));

@@ -6,18 +6,20 @@ use std::ops::ControlFlow;
 use std::rc::Rc;
 use std::thread;
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::check::{Invariant, Step, builtin};
 use sim_core::client::{NoClient, ScriptedTask, SingleReplyClient};
 use sim_core::context::Effect;
 use sim_core::explore::{
-    Budget, Counterexample, Explorable, Exploration, ExplorationError, Limits, Model, SearchResult,
-    SingleThread, StopReason, Workers,
+    Counterexample, Explorable, Exploration, ExplorationError, ExplorationModel, SearchLimits,
+    SearchResult, SingleThreadedPool, StateSpaceBounds, StopReason, WorkerPool,
 };
 use sim_core::protocol::{Never, RecoveredRecords, Tag};
-use sim_core::schedule::Schedule;
-use sim_core::world::World;
-use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Setup, Simulation, Time};
+use sim_core::schedule::DecisionSchedule;
+use sim_core::world::EnvironmentSettings;
+use sim_core::{
+    Cluster, Context, Duration, NodeId, Protocol, RequestId, Simulation, SimulationSetup, Time,
+};
 
 /// The behaviour of the nodes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -73,7 +75,8 @@ impl Protocol for Node {
         match self.plan {
             Behaviour::Broadcast | Behaviour::Panic if cx.me() == NodeId(0) => cx.broadcast(7),
             Behaviour::Choose => {
-                self.chosen = u64::from(cx.chance(Chance::from_percent(1))) * 10 + cx.choose(3);
+                self.chosen =
+                    u64::from(cx.chance(Probability::from_percent(1))) * 10 + cx.choose(3);
             }
             Behaviour::Clock => self.chosen = cx.now().as_nanos(),
             Behaviour::Roll => self.chosen = cx.choose(1 << 40),
@@ -119,12 +122,16 @@ impl Protocol for Node {
     }
 }
 
-fn model(plan: Behaviour, nodes: usize) -> Model<Node, SingleReplyClient<Node>> {
-    Model::new(Cluster::new(vec![plan; nodes]))
+fn model(plan: Behaviour, nodes: usize) -> ExplorationModel<Node, SingleReplyClient<Node>> {
+    ExplorationModel::new(Cluster::new(vec![plan; nodes]))
 }
 
 /// Like `model`, but with one request to each node in `through`.
-fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, SingleReplyClient<Node>> {
+fn asking(
+    plan: Behaviour,
+    nodes: usize,
+    through: &[u32],
+) -> ExplorationModel<Node, SingleReplyClient<Node>> {
     let mut model = model(plan, nodes);
     let line = |(task, &node): (u32, &u32)| ScriptedTask {
         at: Time::ZERO,
@@ -136,16 +143,21 @@ fn asking(plan: Behaviour, nodes: usize, through: &[u32]) -> Model<Node, SingleR
     model
 }
 
-fn search(model: Model<Node, SingleReplyClient<Node>>) -> SearchResult {
-    search_by(model, &SingleThread)
+fn search(model: ExplorationModel<Node, SingleReplyClient<Node>>) -> SearchResult {
+    search_by(model, &SingleThreadedPool)
 }
 
-fn search_by(model: Model<Node, SingleReplyClient<Node>>, workers: &impl Workers) -> SearchResult {
+fn search_by(
+    model: ExplorationModel<Node, SingleReplyClient<Node>>,
+    workers: &impl WorkerPool,
+) -> SearchResult {
     let go_on = |_: &_| ControlFlow::Continue(());
-    Exploration::of(model).run(&Limits::default(), workers, go_on).expect("the model is explorable")
+    Exploration::of(model)
+        .run(&SearchLimits::default(), workers, go_on)
+        .expect("the model is explorable")
 }
 
-fn complete(model: Model<Node, SingleReplyClient<Node>>) -> (u64, u64) {
+fn complete(model: ExplorationModel<Node, SingleReplyClient<Node>>) -> (u64, u64) {
     let found = search(model);
     assert_eq!(found.ending, StopReason::Complete);
     (found.states, found.transitions)
@@ -216,9 +228,9 @@ impl Invariant<Node> for WriteBeforeSendInvariant {
 
 /// An invariant that is violated when a node has received exactly these messages, in this order.
 #[derive(Clone, Hash)]
-struct ForbiddenSequence(Vec<u32>);
+struct ForbiddenSequenceInvariant(Vec<u32>);
 
-impl Invariant<Node> for ForbiddenSequence {
+impl Invariant<Node> for ForbiddenSequenceInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         match step.state {
             Some(node) if node.received == self.0 => {
@@ -231,7 +243,7 @@ impl Invariant<Node> for ForbiddenSequence {
 
 /// Explores a model, and replays the counterexample in a simulation.
 fn violation_replays_in_a_run(
-    make: impl Fn() -> Model<Node, SingleReplyClient<Node>>,
+    make: impl Fn() -> ExplorationModel<Node, SingleReplyClient<Node>>,
     property: &'static str,
     make_invariant: impl Fn() -> Box<dyn sim_core::check::ExplorableInvariant<Node>>,
 ) -> SearchResult {
@@ -241,15 +253,15 @@ fn violation_replays_in_a_run(
     let StopReason::Violated(example) = &found.ending else { panic!("{found:?}") };
     let Counterexample { decisions, crashes, asked, end, message, .. } = &**example;
     assert_eq!(example.property, property);
-    let Model { cluster, script, .. } = make();
-    let mut world = World::calm(cluster.size(), *end);
+    let ExplorationModel { cluster, script, .. } = make();
+    let mut world = EnvironmentSettings::calm(cluster.size(), *end);
     world.network.link.latency = Counterexample::BEAT.into();
     world.faults.clone_from(crashes);
-    let mut setup = Setup::<Node, SingleReplyClient<Node>>::new(1, world, cluster);
+    let mut setup = SimulationSetup::<Node, SingleReplyClient<Node>>::new(1, world, cluster);
     setup.script =
         asked.iter().map(|&(line, at)| ScriptedTask { at, ..script[line].clone() }).collect();
     setup.invariants.push((property, make_invariant()));
-    let schedule = Rc::new(RefCell::new(Schedule::new(decisions)));
+    let schedule = Rc::new(RefCell::new(DecisionSchedule::new(decisions)));
     setup.decider = Some(schedule.clone());
     let mut run = Simulation::new(setup);
     run.run();
@@ -260,7 +272,7 @@ fn violation_replays_in_a_run(
 }
 
 fn never(received: &[u32]) -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {
-    Box::new(ForbiddenSequence(received.to_vec()))
+    Box::new(ForbiddenSequenceInvariant(received.to_vec()))
 }
 
 #[test]
@@ -328,7 +340,7 @@ fn a_panic_is_a_violation() {
 fn protocols_that_cannot_be_explored_are_rejected() {
     let run = |plan| {
         let go_on = |_: &_| ControlFlow::Continue(());
-        Exploration::of(model(plan, 2)).run(&Limits::default(), &SingleThread, go_on)
+        Exploration::of(model(plan, 2)).run(&SearchLimits::default(), &SingleThreadedPool, go_on)
     };
     let node = NodeId(0);
     assert_eq!(run(Behaviour::Clock), Err(ExplorationError::GoesByTime { node }));
@@ -337,23 +349,23 @@ fn protocols_that_cannot_be_explored_are_rejected() {
 
 #[test]
 fn an_exploration_stops_at_its_limits() {
-    let run = |limits: Limits, enough: u64| {
-        Exploration::of(model(Behaviour::Broadcast, 8)).run(&limits, &SingleThread, |at| {
+    let run = |limits: SearchLimits, enough: u64| {
+        Exploration::of(model(Behaviour::Broadcast, 8)).run(&limits, &SingleThreadedPool, |at| {
             if at.states >= enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })
     };
     let ending = |limits, enough| run(limits, enough).expect("the model is explorable").ending;
-    let limits = Limits::default();
+    let limits = SearchLimits::default();
     assert_eq!(ending(limits, u64::MAX), StopReason::Complete);
-    assert_eq!(ending(Limits { depth: 9, ..limits }, u64::MAX), StopReason::TooDeep);
-    assert_eq!(ending(Limits { memory: 1, ..limits }, u64::MAX), StopReason::OutOfMemory);
+    assert_eq!(ending(SearchLimits { depth: 9, ..limits }, u64::MAX), StopReason::TooDeep);
+    assert_eq!(ending(SearchLimits { memory: 1, ..limits }, u64::MAX), StopReason::OutOfMemory);
     assert_eq!(ending(limits, 5), StopReason::Stopped);
 }
 
 /// Runs each part of the work in a thread of its own.
-struct ThreadWorkers;
+struct ThreadPerJobPool;
 
-impl Workers for ThreadWorkers {
+impl WorkerPool for ThreadPerJobPool {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let run = &run;
         thread::scope(|scope| {
@@ -372,11 +384,12 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
     for received in [vec![2, 1, 2], vec![4]] {
         let make = || {
             let mut model = asking(Behaviour::Write, 3, &[0, 1]);
-            model.budget = Budget { crashes: 1, copies: 1, timers: vec![("RetryTimer".into(), 1)] };
+            model.budget =
+                StateSpaceBounds { crashes: 1, copies: 1, timers: vec![("RetryTimer".into(), 1)] };
             model.invariants.push(("never_heard", never(&received)));
             model
         };
-        let (alone, parallel) = (search(make()), search_by(make(), &ThreadWorkers));
+        let (alone, parallel) = (search(make()), search_by(make(), &ThreadPerJobPool));
         assert_eq!(alone, parallel);
         assert_eq!(matches!(alone.ending, StopReason::Complete), received == [4]);
     }
@@ -384,15 +397,18 @@ fn the_result_does_not_depend_on_the_number_of_threads() {
 
 #[test]
 fn protocols_without_clients_are_explorable_too() {
-    fn explorable<P: Explorable>() -> Model<P, NoClient>
+    fn explorable<P: Explorable>() -> ExplorationModel<P, NoClient>
     where
         P::Config: Default,
     {
-        Model::new(Cluster::new(vec![P::Config::default()]))
+        ExplorationModel::new(Cluster::new(vec![P::Config::default()]))
     }
     let go_on = |_: &_| ControlFlow::Continue(());
-    let found =
-        Exploration::of(explorable::<IdleNode>()).run(&Limits::default(), &SingleThread, go_on);
+    let found = Exploration::of(explorable::<IdleNode>()).run(
+        &SearchLimits::default(),
+        &SingleThreadedPool,
+        go_on,
+    );
     assert_eq!(found.expect("the model is explorable").states, 2);
 }
 

@@ -3,8 +3,8 @@
 use crate::common::*;
 use sim_core::check::builtin;
 use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
-use sim_core::world::World;
-use sim_core::{Context, MachineId, NodeId, Status};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Context, MachineId, NodeId, ProcessStatus};
 
 /// Broadcasts a heartbeat every ten milliseconds, and counts them in memory.
 fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -17,7 +17,7 @@ fn heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two(until: u64) -> World {
+fn two(until: u64) -> EnvironmentSettings {
     world(2, ms(1), until)
 }
 
@@ -88,7 +88,7 @@ fn a_crash_without_an_end_lasts_until_a_restart() {
     let world = with_permanent(with_permanent(two(100), 35, crash(0)), 71, at_seat(0, restart));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
     assert_eq!(log.when("s0! restarts"), [71_000]);
-    assert_eq!(run.status(MachineId(0)), Status::Up);
+    assert_eq!(run.status(MachineId(0)), ProcessStatus::Up);
     assert_eq!(run.counters().faults[FaultCategory::Restart as usize], 1);
 }
 
@@ -144,7 +144,10 @@ fn a_pause_without_an_end_lasts_until_it_is_resumed() {
     assert_eq!(log_of(1, &world, heartbeats).when("s0 timer 1")[1], 45_000);
     let forever = with_permanent(two(100), 15, at_seat(0, pause));
     let (run, log) = simulate(test_setup(1, &forever, heartbeats));
-    assert_eq!((log.when("s0 timer 1").len(), run.status(MachineId(0))), (1, Status::Paused));
+    assert_eq!(
+        (log.when("s0 timer 1").len(), run.status(MachineId(0))),
+        (1, ProcessStatus::Paused)
+    );
 }
 
 #[test]
@@ -170,7 +173,7 @@ fn a_node_that_left_never_returns() {
     let world =
         with_permanent(with_permanent(world, 50, at_seat(0, restart)), 60, at_seat(0, start));
     let (run, log) = simulate(test_setup(1, &with_fault(world, 70, 80, crash(0)), heartbeats));
-    assert_eq!(run.status(MachineId(0)), Status::Left);
+    assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert_eq!(log.timed("s1 <- s0").len(), 3);
     assert!(!log.has("s0! restarts"));
 }
@@ -179,7 +182,7 @@ fn a_node_that_left_never_returns() {
 fn a_crashed_node_can_leave_too() {
     let world = with_permanent(with_fault(two(100), 35, 80, crash(0)), 50, at_seat(0, leave));
     let (run, log) = simulate(test_setup(1, &world, heartbeats));
-    assert_eq!(run.status(MachineId(0)), Status::Left);
+    assert_eq!(run.status(MachineId(0)), ProcessStatus::Left);
     assert!(!log.has("s0! restarts"), "the end of the crash has no effect");
 }
 
@@ -195,7 +198,7 @@ fn upgraded_heartbeats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Inp
 }
 
 /// Simulates two nodes that start with the `heartbeats` handler and can be upgraded to `upgraded_heartbeats`.
-fn upgraded(world: &World) -> (TestSimulation, EventLog) {
+fn upgraded(world: &EnvironmentSettings) -> (TestSimulation, EventLog) {
     let mut setup = test_setup(1, world, heartbeats);
     setup.upgrades = vec![upgraded_heartbeats];
     simulate(setup)
@@ -280,7 +283,7 @@ fn a_mid_step_crash_without_such_a_step_happens_at_the_end_of_the_fault() {
         simulate(test_setup(1, &with_fault(two(100), 15, 60, crash_mid_step(0)), idle));
     assert_eq!(log.when("s0! crashes"), [60_000]);
     assert_eq!(log.when("s0! restarts"), [60_000]);
-    assert_eq!((run.counters().cut_steps, run.status(MachineId(0))), (0, Status::Up));
+    assert_eq!((run.counters().cut_steps, run.status(MachineId(0))), (0, ProcessStatus::Up));
 }
 
 #[test]

@@ -3,52 +3,56 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::check::{Invariant, Step};
 use sim_core::client::{NoClient, ScriptedTask};
-use sim_core::explore::{Budget, Exploration, Limits, Model, SingleThread, StopReason};
+use sim_core::explore::{
+    Exploration, ExplorationModel, SearchLimits, SingleThreadedPool, StateSpaceBounds, StopReason,
+};
 use sim_core::fault::{DiskFault, Fault, FaultKind};
-use sim_core::files::{Call, Files, SECTOR};
+use sim_core::files::{FileOperation, RecoveredFiles, SECTOR};
 use sim_core::protocol::{Never, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::world::World;
-use sim_core::{Cluster, Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{
+    Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
+};
 
 /// A test protocol that writes two sectors of a file when it first starts, and then syncs the paths listed in its
 /// configuration.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Writer {
+struct TwoSectorWriter {
     syncs: &'static [&'static str],
-    found: Files,
+    found: RecoveredFiles,
     told: Vec<SyncOutcome>,
 }
 
-impl Protocol for Writer {
+impl Protocol for TwoSectorWriter {
     type Config = &'static [&'static str];
     type Message = Never;
     type Timer = Never;
     type Request = Never;
     type Reply = Never;
-    type Record = Call;
+    type Record = FileOperation;
 
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Self::Config>) -> Self {
-        Self { syncs: cluster.config(me), found: Files::default(), told: Vec::new() }
+        Self { syncs: cluster.config(me), found: RecoveredFiles::default(), told: Vec::new() }
     }
 
-    fn restore(&mut self, found: RecoveredRecords<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<FileOperation>) {
         self.found = found.into();
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        if self.found == Files::default() {
+        if self.found == RecoveredFiles::default() {
             for at in [0, SECTOR] {
-                cx.write(Call::Write { file: "a".into(), at, bytes: vec![7; 2] });
+                cx.write(FileOperation::Write { file: "a".into(), at, bytes: vec![7; 2] });
             }
             for what in self.syncs {
                 cx.write(match *what {
-                    "directory" => Call::SyncDirectory,
-                    file => Call::Sync { file: file.into() },
+                    "directory" => FileOperation::SyncDirectory,
+                    file => FileOperation::Sync { file: file.into() },
                 });
             }
             cx.sync(Tag(1));
@@ -72,14 +76,15 @@ fn ms(millis: u64) -> Time {
 
 /// Returns the file's contents after a crash at `at` milliseconds. A sync takes 5 ms.
 fn found(seed: u64, syncs: &'static [&'static str], at: u64, faults: &[Fault]) -> Option<Vec<u8>> {
-    let mut world = World::calm(1, ms(100));
+    let mut world = EnvironmentSettings::calm(1, ms(100));
     world.disk.fsync = Duration::from_millis(5).into();
-    world.disk.lose_unsynced = Chance::from_percent(50);
-    world.disk.torn_write = Chance::from_percent(20);
+    world.disk.lose_unsynced = Probability::from_percent(50);
+    world.disk.torn_write = Probability::from_percent(20);
     let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
     world.faults = faults.to_vec();
     world.faults.push(Fault { at: ms(at), until: Some(ms(at + 1)), kind });
-    let setup = Setup::<Writer, NoClient>::new(seed, world, Cluster::new(vec![syncs]));
+    let setup =
+        SimulationSetup::<TwoSectorWriter, NoClient>::new(seed, world, Cluster::new(vec![syncs]));
     let mut run = Simulation::new(setup);
     run.run();
     assert_eq!(run.violation(), None);
@@ -132,7 +137,7 @@ fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
         Fault { at: ms(at), until, kind }
     };
     assert_eq!(all_found(EVERYTHING, 50, &[disk(1, Some(ms(60)), DiskFault::Full)]), [None].into());
-    let rots = disk(20, None, DiskFault::Rots { place: Chance::ALWAYS });
+    let rots = disk(20, None, DiskFault::Rots { place: Probability::ALWAYS });
     let rotten = usize::from(!7_u8) * 2 + 14;
     assert_eq!(all_found(EVERYTHING, 50, &[rots]), [Some(rotten)].into());
 }
@@ -142,8 +147,8 @@ fn a_full_disk_accepts_no_write_and_bit_rot_changes_a_sector() {
 #[derive(Clone, Hash)]
 struct SectorOrderInvariant;
 
-impl Invariant<Writer> for SectorOrderInvariant {
-    fn observe(&mut self, step: &Step<'_, Writer>) -> Result<(), String> {
+impl Invariant<TwoSectorWriter> for SectorOrderInvariant {
+    fn observe(&mut self, step: &Step<'_, TwoSectorWriter>) -> Result<(), String> {
         let found = step.state.and_then(|state| state.found.read("a"));
         match found {
             Some([0, .., 7]) => Err("the second sector alone".into()),
@@ -153,11 +158,11 @@ impl Invariant<Writer> for SectorOrderInvariant {
 }
 
 fn searched(syncs: &'static [&'static str]) -> StopReason {
-    let mut model = Model::<Writer, NoClient>::new(Cluster::new(vec![syncs]));
-    model.budget = Budget { crashes: 1, ..Budget::default() };
+    let mut model = ExplorationModel::<TwoSectorWriter, NoClient>::new(Cluster::new(vec![syncs]));
+    model.budget = StateSpaceBounds { crashes: 1, ..StateSpaceBounds::default() };
     model.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
     let go_on = |_: &_| ControlFlow::Continue(());
-    Exploration::of(model).run(&Limits::default(), &SingleThread, go_on).unwrap().ending
+    Exploration::of(model).run(&SearchLimits::default(), &SingleThreadedPool, go_on).unwrap().ending
 }
 
 #[test]
@@ -167,11 +172,12 @@ fn an_exploration_tries_every_disk_content_after_a_crash() {
     };
     assert_eq!(example.message, "the second sector alone");
 
-    let mut world = World::calm(1, example.end);
+    let mut world = EnvironmentSettings::calm(1, example.end);
     world.network.link.latency = Duration::from_millis(1).into();
     world.faults = example.crashes;
-    let schedule = sim_core::schedule::Schedule::new(&example.decisions);
-    let mut setup = Setup::<Writer, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
+    let schedule = sim_core::schedule::DecisionSchedule::new(&example.decisions);
+    let mut setup =
+        SimulationSetup::<TwoSectorWriter, NoClient>::new(1, world, Cluster::new(vec![EVERYTHING]));
     setup.decider = Some(std::rc::Rc::new(std::cell::RefCell::new(schedule)));
     setup.invariants.push(("in_order", Box::new(SectorOrderInvariant)));
     setup.script = Vec::<ScriptedTask<_, _>>::new();

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use crate::common::*;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
-use sim_core::world::{Endpoint, LinkSettings, World};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
 use sim_core::{Context, Duration, MachineId, NodeId};
 
 /// A handler that increments a counter and broadcasts its value every millisecond.
@@ -35,14 +35,14 @@ fn streams(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
 
 /// Runs the `streams` handler with the given link settings. Returns the numbers that node 1 received, in order of
 /// arrival, together with the run's counters.
-fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::Counters) {
+fn stream(link: LinkSettings) -> (Vec<u64>, sim_core::counters::RunCounters) {
     let world = with_link(world(2, Duration::ZERO, 1_000), link);
     let (run, _) = simulate(test_setup(1, &world, streams));
     (run.process(MachineId(1)).unwrap().memory.clone(), run.counters().clone())
 }
 
 /// Runs `streams`, and returns each message's latency in nanoseconds.
-fn latencies(latency: Delay) -> Vec<u64> {
+fn latencies(latency: DelayDistribution) -> Vec<u64> {
     let world = with_link(
         world(2, Duration::ZERO, 1_000),
         LinkSettings { latency, ..LinkSettings::default() },
@@ -54,7 +54,7 @@ fn latencies(latency: Delay) -> Vec<u64> {
 }
 
 /// Returns the (sender, receiver) pairs for which a message arrives between `from` and `to` milliseconds.
-fn links(world: &World, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
+fn links(world: &EnvironmentSettings, from: u64, to: u64) -> BTreeSet<(u32, u32)> {
     let log = log_of(1, world, heartbeats);
     let mut seen = BTreeSet::new();
     for (time, line) in log.lines() {
@@ -84,17 +84,18 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
     };
     let (shortest, longest) = (us(500).as_nanos(), ms(3).as_nanos());
     assert!(lasting(ms(3).into()).iter().all(|&nanos| nanos == longest), "fixed");
-    let uniform = lasting(Delay::Uniform { from: us(500), to: ms(3) });
+    let uniform = lasting(DelayDistribution::Uniform { from: us(500), to: ms(3) });
     assert!(uniform[0] >= shortest && uniform[9_999] <= longest);
     // With 10,000 samples over a 2.5 ms range, the extremes should be within 10 µs of the bounds.
     assert!(uniform[0] < shortest + 10_000 && uniform[9_999] > longest - 10_000);
-    let exponential = lasting(Delay::Exponential { mean: us(500), max: ms(3) });
+    let exponential = lasting(DelayDistribution::Exponential { mean: us(500), max: ms(3) });
     assert_eq!(exponential[9_999], longest, "limited to the maximum");
     let mean = exponential.iter().sum::<u64>() / 10_000;
     // Latencies are capped at six times the 500 µs mean, so their expected mean is 500 µs · (1 − e⁻⁶) = 498.8 µs. Allow
     // five standard errors of 5 µs each.
     assert!((473_800..523_800).contains(&mean), "a mean of {mean} ns");
-    let log_normal = lasting(Delay::LogNormal { median: us(500), p99: ms(2), max: ms(3) });
+    let log_normal =
+        lasting(DelayDistribution::LogNormal { median: us(500), p99: ms(2), max: ms(3) });
     // The sample median should be within five standard errors of 500 µs. The standard error is 500 µs · 1.253 · σ /
     // √10,000 = 3.7 µs, where σ = ln 4 / 2.326 is the shape parameter of the log-normal distribution.
     assert!((481_000..519_000).contains(&log_normal[5_000]), "{} ns", log_normal[5_000]);
@@ -104,7 +105,7 @@ fn a_latency_lies_within_the_bounds_of_its_model() {
 #[test]
 fn the_share_of_messages_lost_is_what_the_link_says() {
     let (received, counted) =
-        stream(LinkSettings { loss: Chance::from_percent(20), ..LinkSettings::default() });
+        stream(LinkSettings { loss: Probability::from_percent(20), ..LinkSettings::default() });
     // With 20% loss, about 8,000 of the 10,000 messages should arrive. Allow five standard deviations (σ = 40).
     assert!((7_800..8_200).contains(&received.len()), "{} of 10,000", received.len());
     assert_eq!(counted.lost as usize + received.len(), 10_000);
@@ -113,7 +114,7 @@ fn the_share_of_messages_lost_is_what_the_link_says() {
 
 #[test]
 fn the_share_of_duplicated_messages_is_what_the_link_says() {
-    let link = LinkSettings { duplicate: Chance::from_percent(20), ..LinkSettings::default() };
+    let link = LinkSettings { duplicate: Probability::from_percent(20), ..LinkSettings::default() };
     let (received, counted) = stream(link);
     let different: BTreeSet<u64> = received.iter().copied().collect();
     assert_eq!(different.len(), 10_000, "nothing is lost");
@@ -124,7 +125,7 @@ fn the_share_of_duplicated_messages_is_what_the_link_says() {
 
 #[test]
 fn a_reordered_message_takes_ten_times_as_long_and_others_overtake_it() {
-    let some = Chance::from_percent(10);
+    let some = Probability::from_percent(10);
     let (received, _) =
         stream(LinkSettings { latency: ms(1).into(), reorder: some, ..LinkSettings::default() });
     assert_eq!(received.len(), 10_000);
@@ -242,7 +243,7 @@ fn latencies_between_regions_come_from_their_matrix() {
 
 #[test]
 fn a_link_fault_changes_how_messages_travel_and_ends() {
-    let lossy = LinkSettings { loss: Chance::ALWAYS, ..LinkSettings::default() };
+    let lossy = LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() };
     let slow = LinkSettings { latency: us(700).into(), ..LinkSettings::default() };
     let from_to = |link| FaultKind::Link { from: seats(&[0]), to: seats(&[1]), link };
     let world = with_fault(world(2, us(100), 60), 10, 40, from_to(slow));
@@ -266,7 +267,7 @@ fn healing_ends_every_fault_of_the_network() {
         FaultKind::Link {
             from: seats(&[2]),
             to: seats(&[1]),
-            link: LinkSettings { loss: Chance::ALWAYS, ..LinkSettings::default() },
+            link: LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() },
         },
     ];
     let faulty = faults

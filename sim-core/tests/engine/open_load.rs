@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use crate::common::*;
 use sim_core::check::builtin;
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup, SingleReplyClient};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, SingleReplyClient};
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
-use sim_core::world::{RequestPacing, World};
-use sim_core::{Context, NodeId, Setup, Simulation, Time};
+use sim_core::world::{EnvironmentSettings, RequestPacing};
+use sim_core::{Context, NodeId, Simulation, SimulationSetup, Time};
 
 /// A handler that replies to a request for `n` with `n + 1`.
 fn answers(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -41,9 +41,9 @@ impl Client<TestNode> for SequentialClient {
         cx: &mut ClientContext<TestNode, Self>,
         _: NodeId,
         _: RequestId,
-        answer: Answer<u64>,
+        answer: NodeResponse<u64>,
     ) {
-        let Answer::Reply(told) = answer else { panic!("no node redirects") };
+        let NodeResponse::Reply(told) = answer else { panic!("no node redirects") };
         cx.complete(Outcome::Ok(told));
     }
 
@@ -52,19 +52,19 @@ impl Client<TestNode> for SequentialClient {
 
 /// Sets up one node and one client, with a latency of 50 ms between them. The client gets a new request every 10 ms on
 /// average.
-fn busy<C: Client<TestNode, Task = u64>>() -> Setup<TestNode, C> {
-    let mut far: World = world(1, ms(50), 10_000);
+fn busy<C: Client<TestNode, Task = u64>>() -> SimulationSetup<TestNode, C> {
+    let mut far: EnvironmentSettings = world(1, ms(50), 10_000);
     far.clients.count = 1;
     far.clients.pace = RequestPacing::Open { every: ms(10) };
     far.clients.timeout = ms(5_000);
     far.clients.retry = ms(5_000);
     let like = test_setup(1, &far, answers);
-    let mut setup = Setup::new(1, like.world, like.cluster);
+    let mut setup = SimulationSetup::new(1, like.world, like.cluster);
     setup.workload = Some(Rc::new(|id, _| u64::from(id.number)));
     setup
 }
 
-fn ran<C: Client<TestNode>>(setup: Setup<TestNode, C>) -> Simulation<TestNode, C> {
+fn ran<C: Client<TestNode>>(setup: SimulationSetup<TestNode, C>) -> Simulation<TestNode, C> {
     let mut run = Simulation::new(setup);
     run.run();
     run

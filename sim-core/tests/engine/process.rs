@@ -11,13 +11,13 @@ use crate::common::{
 };
 use futures_util::future::{join, join_all};
 use futures_util::{FutureExt, join, select, select_biased};
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::check::builtin;
 use sim_core::client::{ScriptedTask, SingleReplyClient};
 use sim_core::fault::DiskFault;
-use sim_core::process::{DiskFailed, Either, Node, Process, Program, channel, race};
-use sim_core::world::World;
-use sim_core::{Cluster, MachineId, NodeId, Setup, Simulation};
+use sim_core::process::{Either, Node, Process, Program, SyncError, channel, race};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Cluster, MachineId, NodeId, Simulation, SimulationSetup};
 
 type BoxedFuture = Pin<Box<dyn Future<Output = ()>>>;
 
@@ -51,15 +51,15 @@ type Run = Simulation<Process<TestProgram>, SingleReplyClient<Process<TestProgra
 
 fn setup(
     seed: u64,
-    world: World,
+    world: EnvironmentSettings,
     act: fn(Node<TestProgram>) -> BoxedFuture,
-) -> Setup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>> {
+) -> SimulationSetup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>> {
     let cluster = Cluster::new(vec![ProgramFn(act); world.nodes as usize]);
-    Setup::new(seed, world, cluster)
+    SimulationSetup::new(seed, world, cluster)
 }
 
 fn finished(
-    setup: Setup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>>,
+    setup: SimulationSetup<Process<TestProgram>, SingleReplyClient<Process<TestProgram>>>,
 ) -> (Run, EventLog) {
     let mut run = Simulation::new(setup);
     let log = EventLog::default();
@@ -69,7 +69,11 @@ fn finished(
 }
 
 /// Runs a program and asserts that there is no violation.
-fn play(seed: u64, world: World, act: fn(Node<TestProgram>) -> BoxedFuture) -> (Run, EventLog) {
+fn play(
+    seed: u64,
+    world: EnvironmentSettings,
+    act: fn(Node<TestProgram>) -> BoxedFuture,
+) -> (Run, EventLog) {
     let (run, log) = finished(setup(seed, world, act));
     assert_eq!(run.violation(), None, "{log:?}");
     (run, log)
@@ -90,7 +94,7 @@ fn everything(node: Node<TestProgram>) -> BoxedFuture {
                 beats.sleep(ms(5)..=ms(20)).await;
                 let some = beats.sample(2);
                 beats.multicast(some, beat);
-                if beats.chance(Chance::from_percent(30)) {
+                if beats.chance(Probability::from_percent(30)) {
                     sender.send(beat);
                 }
             }
@@ -125,9 +129,9 @@ fn everything(node: Node<TestProgram>) -> BoxedFuture {
 fn a_run_of_one_seed_is_the_same_twice() {
     let staged = |seed| {
         let mut world = world(3, ms(2), 500);
-        world.network.link.loss = Chance::from_percent(5);
+        world.network.link.loss = Probability::from_percent(5);
         world.disk.fsync = (ms(0)..=ms(10)).into();
-        world.disk.lose_unsynced = Chance::from_percent(50);
+        world.disk.lose_unsynced = Probability::from_percent(50);
         world.clocks.drift_ppm = (0, 10_000);
         let world = with_fault(world, 100, 150, crash_mid_step(1));
         let mut setup = setup(seed, with_fault(world, 200, 210, crash(0)), everything);
@@ -149,21 +153,21 @@ fn a_run_of_one_seed_is_the_same_twice() {
 }
 
 thread_local! {
-    /// The number of live `Guard`s.
+    /// The number of live `SendOnDrop`s.
     static ALIVE: Cell<i64> = const { Cell::new(0) };
 }
 
 /// A value that tests hold across `.await` points. When it is dropped, it tries to send a message and spawn a task.
-struct Guard(Node<TestProgram>);
+struct SendOnDrop(Node<TestProgram>);
 
-impl Guard {
+impl SendOnDrop {
     fn new(node: &Node<TestProgram>) -> Self {
         ALIVE.set(ALIVE.get() + 1);
         Self(node.clone())
     }
 }
 
-impl Drop for Guard {
+impl Drop for SendOnDrop {
     fn drop(&mut self) {
         ALIVE.set(ALIVE.get() - 1);
         let now = self.0.now().as_nanos();
@@ -175,13 +179,13 @@ impl Drop for Guard {
 /// Writes 1, 2, 3, …, and publishes each number once it is durable.
 fn durable_log(node: Node<TestProgram>) -> BoxedFuture {
     Box::pin(async move {
-        let _guard = Guard::new(&node);
+        let _guard = SendOnDrop::new(&node);
         let found: Vec<u64> = node.recover().records().collect();
         let next = found.last().map_or(1, |last| last + 1);
         node.publish(found);
         let beside = node.clone();
         node.spawn(async move {
-            let _guard = Guard::new(&beside);
+            let _guard = SendOnDrop::new(&beside);
             beside.receive().await;
         });
         for number in next.. {
@@ -199,7 +203,7 @@ fn a_crash_at_any_await_drops_the_program_and_keeps_only_what_was_durable() {
     for micros in 0..200 {
         let mut world = world(2, ms(1), 40);
         world.disk.fsync = us(700).into();
-        world.disk.lose_unsynced = Chance::ALWAYS;
+        world.disk.lose_unsynced = Probability::ALWAYS;
         let mut world = with_fault(world, 5, 20, crash(0));
         world.faults[0].at = at(5) + us(micros * 17);
         let mut run: Run = Simulation::new(setup(micros, world, durable_log));
@@ -429,7 +433,7 @@ fn on_a_failing_disk_sync_returns_an_error_and_persist_crashes() {
             node.sleep(ms(10)).await;
             if node.me() == NodeId(0) {
                 node.write(2);
-                assert_eq!(node.sync().await, Err(DiskFailed));
+                assert_eq!(node.sync().await, Err(SyncError));
                 node.publish(vec![2]);
                 return;
             }

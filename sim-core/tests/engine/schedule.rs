@@ -4,13 +4,13 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::chance::{Chance, Delay};
-use sim_core::decide::{Decider, MidStepCrash, SurvivingWrites, TrafficHeader, TrafficKind};
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::decide::{DecisionHook, MidStepCrash, PacketHeader, PacketKind, SurvivingWrites};
 use sim_core::fault::FaultKind;
 use sim_core::id::ClientId;
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::{Schedule, ScheduledDecision, ScheduledDelivery, StepName};
-use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
+use sim_core::schedule::{DecisionSchedule, ScheduledDecision, ScheduledDelivery, StepKind};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 use sim_core::{Context, DeliveryOutcome, Duration, MachineId, NodeId};
 
 /// n0 sends a random number to n1 about every ten milliseconds; n1 persists it and sends it back.
@@ -20,7 +20,7 @@ fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         Input::Timer(_) => {
             let said = cx.choose(1_000);
             cx.send(NodeId(1), said);
-            cx.set_timer(1, Delay::Uniform { from: ms(10), to: ms(12) });
+            cx.set_timer(1, DelayDistribution::Uniform { from: ms(10), to: ms(12) });
         }
         Input::Message(_, received) => {
             cx.persist(received);
@@ -31,16 +31,16 @@ fn beats(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two() -> World {
-    let latency = Delay::Uniform { from: ms(1), to: ms(2) };
+fn two() -> EnvironmentSettings {
+    let latency = DelayDistribution::Uniform { from: ms(1), to: ms(2) };
     with_link(world(2, ms(1), 100), LinkSettings { latency, ..LinkSettings::default() })
 }
 
 fn scheduled(
-    world: &World,
+    world: &EnvironmentSettings,
     decisions: &[ScheduledDecision],
 ) -> (TestSimulation, EventLog, Vec<bool>) {
-    let schedule = Rc::new(RefCell::new(Schedule::new(decisions)));
+    let schedule = Rc::new(RefCell::new(DecisionSchedule::new(decisions)));
     let mut setup = test_setup(3, world, beats);
     setup.decider = Some(schedule.clone());
     let (run, log) = simulate(setup);
@@ -51,7 +51,7 @@ fn scheduled(
 fn message(nth: u64, fate: ScheduledDelivery) -> ScheduledDecision {
     let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(1)));
     ScheduledDecision::Message {
-        sent: TrafficHeader { from, to, what: TrafficKind::Message(MessageKindId(0)) },
+        sent: PacketHeader { from, to, what: PacketKind::Message(MessageKindId(0)) },
         nth,
         fate,
     }
@@ -94,7 +94,7 @@ fn a_decision_loses_delays_or_duplicates_one_message_and_no_other() {
 #[test]
 fn a_decision_delivers_a_message_that_was_drawn_as_lost() {
     let mut world = two();
-    world.network.link.loss = Chance::ALWAYS;
+    world.network.link.loss = Probability::ALWAYS;
     let arrives = ScheduledDelivery::Arrives { after: Some(ms(3)), copy: None };
     let copied = ScheduledDelivery::Arrives { after: None, copy: Some(ms(4)) };
     let (_, log, taken) = scheduled(&world, &[message(1, arrives), message(2, copied)]);
@@ -141,7 +141,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
     world.clients.pace = RequestPacing::Open { every: ms(10) };
     let gap = |nth, is| ScheduledDecision::Gap { client: ClientId(0), nth, is };
     let decisions = [gap(1, ms(30)), gap(2, ms(7)), gap(3, Duration::MAX)];
-    let schedule = Rc::new(RefCell::new(Schedule::new(&decisions)));
+    let schedule = Rc::new(RefCell::new(DecisionSchedule::new(&decisions)));
     let mut setup = test_setup(3, &world, beats);
     setup.workload = Some(Rc::new(|_, draw| draw.below(100)));
     setup.decider = Some(schedule.clone());
@@ -155,7 +155,7 @@ fn the_nth_sync_and_the_nth_gap_are_as_chosen() {
 fn a_crash_happens_between_the_chosen_effects() {
     let crash = |after, lasting| ScheduledDecision::Crash {
         seat: MachineId(1),
-        step: StepName::Message(MessageKindId(0)),
+        step: StepKind::Message(MessageKindId(0)),
         nth: 3,
         crash: MidStepCrash { after, lasting },
     };
@@ -181,10 +181,10 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
         let goal = StoredValueChecker { what: 5, since: None, lasting: false };
         setup.goals.push(("five", ms(30), Box::new(goal)));
         let choice = ScheduledDecision::Choice { seat: MachineId(0), nth: 4, is: 5 };
-        let step = StepName::Message(MessageKindId(0));
+        let step = StepKind::Message(MessageKindId(0));
         let crash = MidStepCrash { after: 1, lasting: Some(ms(1)) };
         let crash = ScheduledDecision::Crash { seat: MachineId(1), step, nth: 2, crash };
-        let schedule = Schedule::new(&[choice, crash]);
+        let schedule = DecisionSchedule::new(&[choice, crash]);
         setup.decider = Some(Rc::new(RefCell::new(schedule)));
     };
     let mut setup = test_setup(3, &two(), beats);
@@ -202,12 +202,12 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
 /// - An fsync takes 7 ms.
 /// - A client waits 40 ms between tasks.
 #[derive(Default)]
-struct FixedDecider {
+struct FixedDecisionHook {
     seen: Vec<String>,
 }
 
-impl Decider for FixedDecider {
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for FixedDecisionHook {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         self.seen.push(format!("{sent:?}"));
         drawn
     }
@@ -250,7 +250,7 @@ fn disks_clients_and_the_point_of_a_crash_can_be_decided_too() {
     let mut world = with_fault(world(1, ms(1), 100), 45, 60, crash_mid_step(0));
     world.clients.count = 1;
     world.clients.mix = vec![1];
-    let decider = Rc::new(RefCell::new(FixedDecider::default()));
+    let decider = Rc::new(RefCell::new(FixedDecisionHook::default()));
     let mut setup = test_setup(3, &world, handler);
     setup.workload = Some(Rc::new(|_, draw| draw.below(100)));
     setup.decider = Some(decider.clone());

@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use sim_core::client::NoClient;
-use sim_core::explore::{Exploration, Limits, Model, SearchResult, SingleThread, StopReason};
-use sim_core::hash::Unordered;
+use sim_core::explore::{
+    Exploration, ExplorationModel, SearchLimits, SearchResult, SingleThreadedPool, StopReason,
+};
+use sim_core::hash::OrderInsensitive;
 use sim_core::id::NodeSet;
 use sim_core::protocol::Never;
 use sim_core::{Cluster, Context, NodeId, Protocol};
@@ -15,7 +17,7 @@ use sim_core::{Cluster, Context, NodeId, Protocol};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Responders {
     Set(NodeSet),
-    Table(Unordered<BTreeMap<NodeId, u32>>),
+    Table(OrderInsensitive<BTreeMap<NodeId, u32>>),
     /// A vector indexed by node ID. The engine cannot rename the nodes in this representation.
     Places(Vec<bool>),
 }
@@ -66,10 +68,10 @@ const ASKED: SymmetryRelation = |_, one, other| one != NodeId(0) && other != Nod
 
 /// Explores all runs of four nodes.
 fn search(notes: Responders, alike: SymmetryRelation) -> SearchResult {
-    let mut model = Model::<PollingNode, NoClient>::new(Cluster::new(vec![notes; 4]));
+    let mut model = ExplorationModel::<PollingNode, NoClient>::new(Cluster::new(vec![notes; 4]));
     model.alike = alike;
     let go_on = |_: &_| ControlFlow::Continue(());
-    let found = Exploration::of(model).run(&Limits::default(), &SingleThread, go_on);
+    let found = Exploration::of(model).run(&SearchLimits::default(), &SingleThreadedPool, go_on);
     let found = found.expect("the model is explorable");
     assert_eq!(found.ending, StopReason::Complete);
     found
@@ -85,7 +87,7 @@ const DIFFERENT: u64 = 4 + 10;
 
 #[test]
 fn states_that_differ_in_names_alone_are_searched_once() {
-    for notes in [Responders::Set(NodeSet::new()), Responders::Table(Unordered::default())] {
+    for notes in [Responders::Set(NodeSet::new()), Responders::Table(OrderInsensitive::default())] {
         let without = search(notes.clone(), |_, _, _| false);
         assert_eq!((without.states, without.stand_for, without.namings), (ALL, ALL, 1));
         let with = search(notes, ASKED);

@@ -4,15 +4,15 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::common::*;
-use sim_core::chance::{Chance, Delay};
-use sim_core::decide::Decider;
+use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::decide::DecisionHook;
 use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::protocol::MessageKindId;
-use sim_core::rng::Key;
-use sim_core::schedule::StepName;
-use sim_core::trap::{IT, RECEIVER, Tampering, Trap, TrapAction, Trigger};
-use sim_core::world::{Endpoint, World};
-use sim_core::{Context, MachineId, NodeId, Status, Time};
+use sim_core::rng::RngKey;
+use sim_core::schedule::StepKind;
+use sim_core::trap::{IT, MessageTampering, RECEIVER, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
 
 /// n0 sends a message every ten milliseconds; n1 persists it, and then answers.
 fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
@@ -31,31 +31,31 @@ fn sends(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn two() -> World {
+fn two() -> EnvironmentSettings {
     let mut world = world(2, ms(1), 100);
     world.disk.fsync = ms(2).into();
     world
 }
 
-fn crash(seats: &[MachineId]) -> TrapAction {
-    TrapAction::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
+fn crash(seats: &[MachineId]) -> TriggeredAction {
+    TriggeredAction::Fault(FaultKind::Crash { seats: seats.to_vec(), mid_step: false })
 }
 
-fn trapped(traps: &[Trap]) -> (TestSimulation, EventLog) {
+fn trapped(traps: &[TriggeredFault]) -> (TestSimulation, EventLog) {
     let mut world = two();
     world.traps = traps.to_vec();
     simulate(test_setup(3, &world, sends))
 }
 
 fn started() -> Trigger {
-    Trigger::Step(StepName::Timer("1".into()))
+    Trigger::Step(StepKind::Timer("1".into()))
 }
 
 #[test]
 fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
-    let set = Trap::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
+    let set = TriggeredFault::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
     let (after, lasting) = (ms(4).into(), Some(ms(5).into()));
-    let (run, log) = trapped(&[Trap { after, lasting, times: 1, ..set }]);
+    let (run, log) = trapped(&[TriggeredFault { after, lasting, times: 1, ..set }]);
     // The message is sent at 10 ms and received at 11 ms. The coverage point is reached when the write is durable, at
     // 13 ms.
     assert_eq!(log.when("s1! springs a trap"), [13_000]);
@@ -66,8 +66,8 @@ fn a_trap_springs_after_its_trigger_and_its_fault_ends() {
 
 #[test]
 fn a_fault_without_delay_begins_after_the_step() {
-    let set = Trap::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
-    let (_, log) = trapped(&[Trap { nth: Some(1), ..set }]);
+    let set = TriggeredFault::set(Trigger::Reached("kept"), crash(&[IT]), at(90));
+    let (_, log) = trapped(&[TriggeredFault { nth: Some(1), ..set }]);
     assert_eq!(log.when_nanos("s1! crashes"), [13_000_001]);
     assert!(log.has("s0 <- s1 2") || log.has("s1: -> n0 2"), "{log:?}");
 }
@@ -75,8 +75,10 @@ fn a_fault_without_delay_begins_after_the_step() {
 #[test]
 fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
     let cut = |when| {
-        let (_, log) =
-            trapped(&[Trap { nth: Some(1), ..Trap::set(when, TrapAction::CutStep, at(90)) }]);
+        let (_, log) = trapped(&[TriggeredFault {
+            nth: Some(1),
+            ..TriggeredFault::set(when, TriggeredAction::CutStep, at(90))
+        }]);
         log.starting("s1! crashes")
     };
     // The step has four effects: a write, a flush, a coverage point and a message.
@@ -88,9 +90,9 @@ fn a_mid_step_crash_comes_right_after_the_effect_that_triggered_it() {
 #[test]
 fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
     let crashes = |nth, until: Option<Time>| {
-        let set = Trap::set(Trigger::Role("node"), crash(&[IT]), at(90));
+        let set = TriggeredFault::set(Trigger::Role("node"), crash(&[IT]), at(90));
         let mut world = two();
-        world.traps = vec![Trap { nth, from: at(50), times: 1, ..set }];
+        world.traps = vec![TriggeredFault { nth, from: at(50), times: 1, ..set }];
         // Crash both nodes at 40 ms, and keep them down until the time given by `until`.
         let down = FaultKind::Crash { seats: vec![MachineId(0), MachineId(1)], mid_step: false };
         let down = until.map(|until| Fault { at: at(40), until: Some(until), kind: down });
@@ -105,17 +107,20 @@ fn a_trap_finds_the_node_that_has_a_role_already_or_else_the_next_to_take_it() {
 #[test]
 fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
     let with = |tampering, nth| {
-        let set =
-            Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Tamper(tampering), at(90));
-        trapped(&[Trap { nth: Some(nth), ..set }])
+        let set = TriggeredFault::set(
+            Trigger::Message(MessageKindId(0)),
+            TriggeredAction::Tamper(tampering),
+            at(90),
+        );
+        trapped(&[TriggeredFault { nth: Some(nth), ..set }])
     };
-    let (run, log) = with(Tampering::Drop, 1);
+    let (run, log) = with(MessageTampering::Drop, 1);
     assert_eq!(log.when("s1 <- s0 1")[0], 21_000, "the first is lost");
     assert_eq!(run.counters().faults[FaultCategory::Drop as usize], 1);
-    let (run, log) = with(Tampering::Delay(ms(5).into()), 1);
+    let (run, log) = with(MessageTampering::Delay(ms(5).into()), 1);
     assert_eq!(log.when("s1 <- s0 1")[0], 15_000);
     assert_eq!(run.counters().faults[FaultCategory::Delay as usize], 1);
-    let (run, log) = with(Tampering::Copy(ms(5).into()), 3);
+    let (run, log) = with(MessageTampering::Copy(ms(5).into()), 3);
     assert_eq!(log.when("s1 <- s0 1")[..3], [11_000, 21_000, 25_000]);
     assert_eq!(
         (run.counters().duplicated, run.counters().faults[FaultCategory::Copy as usize]),
@@ -125,65 +130,76 @@ fn the_message_that_triggers_a_trap_can_be_lost_delayed_or_duplicated() {
 
 #[test]
 fn a_trap_respects_its_limit_cooldown_and_window() {
-    let sprung = |trap: Trap| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
+    let sprung =
+        |trap: TriggeredFault| trapped(&[trap]).0.counters().sprung.first().copied().unwrap_or(0);
     let pause = FaultKind::Pause { seats: vec![MachineId(1)] };
-    let set = Trap::set(started(), TrapAction::Fault(pause), at(1_000));
-    let set = Trap { lasting: Some(ms(1).into()), ..set };
+    let set = TriggeredFault::set(started(), TriggeredAction::Fault(pause), at(1_000));
+    let set = TriggeredFault { lasting: Some(ms(1).into()), ..set };
     // The timer fires at 10, 20, …, 90 and 100 ms.
     assert_eq!(sprung(set.clone()), 10);
-    assert_eq!(sprung(Trap { times: 3, ..set.clone() }), 3);
-    assert_eq!(sprung(Trap { rest: ms(25), ..set.clone() }), 4, "at 10, 40, 70 and 100");
-    assert_eq!(sprung(Trap { from: at(35), until: at(75), ..set.clone() }), 4);
-    assert_eq!(sprung(Trap { chance: Chance::NEVER, ..set.clone() }), 0);
-    let late = Trap { after: ms(50).into(), until: at(75), ..set };
+    assert_eq!(sprung(TriggeredFault { times: 3, ..set.clone() }), 3);
+    assert_eq!(sprung(TriggeredFault { rest: ms(25), ..set.clone() }), 4, "at 10, 40, 70 and 100");
+    assert_eq!(sprung(TriggeredFault { from: at(35), until: at(75), ..set.clone() }), 4);
+    assert_eq!(sprung(TriggeredFault { chance: Probability::NEVER, ..set.clone() }), 0);
+    let late = TriggeredFault { after: ms(50).into(), until: at(75), ..set };
     assert_eq!(sprung(late), 2, "no fault begins after the end of its trap");
 }
 
 #[test]
 fn the_faults_of_a_trap_end_with_it() {
-    let set = Trap::set(started(), crash(&[MachineId(1)]), at(40));
-    let (_, log) = trapped(&[Trap { lasting: Some(ms(500).into()), times: 1, ..set }]);
+    let set = TriggeredFault::set(started(), crash(&[MachineId(1)]), at(40));
+    let (_, log) = trapped(&[TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..set }]);
     assert_eq!(log.when_nanos("crash ends"), [39_999_999]);
 }
 
 #[test]
 fn a_node_crashed_mid_step_restarts_before_the_next_fault_begins() {
-    let cut = Trap::set(Trigger::Reached("kept"), TrapAction::CutStep, at(40));
+    let cut = TriggeredFault::set(Trigger::Reached("kept"), TriggeredAction::CutStep, at(40));
     let mut world = two();
-    world.traps = vec![Trap { lasting: Some(ms(500).into()), times: 1, ..cut }];
+    world.traps = vec![TriggeredFault { lasting: Some(ms(500).into()), times: 1, ..cut }];
     let kind = FaultKind::Pause { seats: vec![MachineId(1)] };
     world.faults = vec![Fault { at: at(40), until: None, kind }];
     let (run, log) = simulate(test_setup(3, &world, sends));
     assert_eq!(log.starting("s1! crashes").len(), 1);
-    assert_eq!(run.status(MachineId(1)), Status::Paused, "the fault is permanent");
+    assert_eq!(run.status(MachineId(1)), ProcessStatus::Paused, "the fault is permanent");
 }
 
 #[test]
 fn a_trap_can_affect_the_receiver_of_the_message() {
     let ends = |seat| vec![Endpoint::Seat(seat)];
     let cut = FaultKind::Cut { from: ends(RECEIVER), to: ends(IT) };
-    let set = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(cut), at(90));
-    let (run, log) = trapped(&[Trap { nth: Some(1), ..set }]);
+    let set = TriggeredFault::set(
+        Trigger::Message(MessageKindId(0)),
+        TriggeredAction::Fault(cut),
+        at(90),
+    );
+    let (run, log) = trapped(&[TriggeredFault { nth: Some(1), ..set }]);
     assert_eq!(log.when("s0 <- s1 2").len(), 0);
     assert_eq!(run.counters().faults[FaultCategory::Cut as usize], 1);
 }
 
 #[test]
 fn a_trap_changes_nothing_that_it_does_not_touch() {
-    let set = Trap::set(started(), crash(&[IT]), at(1_000));
-    let never = trapped(&[Trap { nth: Some(1_000), ..set }]).1;
+    let set = TriggeredFault::set(started(), crash(&[IT]), at(1_000));
+    let never = trapped(&[TriggeredFault { nth: Some(1_000), ..set }]).1;
     assert_eq!(never.lines(), trapped(&[]).1.lines());
 }
 
 #[test]
 fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
     let mut world = world(2, ms(1), 100);
-    let latency = Delay::Uniform { from: ms(1), to: ms(7) };
+    let latency = DelayDistribution::Uniform { from: ms(1), to: ms(7) };
     world.network.link.latency = latency;
     let pause = FaultKind::Pause { seats: vec![IT] };
-    let set = Trap::set(Trigger::Message(MessageKindId(0)), TrapAction::Fault(pause), at(90));
-    let (after, lasting) = (Delay::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
-    world.traps = vec![Trap { after, lasting, chance: Chance::from_percent(60), ..set }];
+    let set = TriggeredFault::set(
+        Trigger::Message(MessageKindId(0)),
+        TriggeredAction::Fault(pause),
+        at(90),
+    );
+    let (after, lasting) =
+        (DelayDistribution::Uniform { from: ms(0), to: ms(9) }, Some(ms(3).into()));
+    world.traps =
+        vec![TriggeredFault { after, lasting, chance: Probability::from_percent(60), ..set }];
     let (run, trapped) = simulate(test_setup(3, &world, sends));
     let faults: Vec<Fault> = run.world().faults.clone();
     assert!(faults.len() > 1, "{faults:?}");
@@ -202,24 +218,24 @@ fn the_faults_of_a_trap_give_the_same_run_when_they_are_planned() {
 #[test]
 fn a_decider_sees_and_replaces_the_draws_of_a_trap() {
     /// Records the trap's random keys, and replaces them with a constant.
-    struct FixedKeyDecider(Vec<Key>);
+    struct FixedRngKeyHook(Vec<RngKey>);
 
-    impl Decider for FixedKeyDecider {
-        fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+    impl DecisionHook for FixedRngKeyHook {
+        fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
             assert_eq!(trap, 0);
             self.0.push(drawn);
-            Key::new(7)
+            RngKey::new(7)
         }
     }
 
     let mut world = two();
-    let set = Trap::set(started(), crash(&[MachineId(1)]), at(90));
-    world.traps = vec![Trap { chance: Chance::from_percent(50), ..set }];
+    let set = TriggeredFault::set(started(), crash(&[MachineId(1)]), at(90));
+    world.traps = vec![TriggeredFault { chance: Probability::from_percent(50), ..set }];
     let mut setup = test_setup(3, &world, sends);
-    let decider = Rc::new(RefCell::new(FixedKeyDecider(Vec::new())));
+    let decider = Rc::new(RefCell::new(FixedRngKeyHook(Vec::new())));
     setup.decider = Some(decider.clone());
     let (run, _) = simulate(setup);
-    let likely = Key::new(7).draw().chance(Chance::from_percent(50));
+    let likely = RngKey::new(7).draw().chance(Probability::from_percent(50));
     let sprung = run.counters().sprung.first().copied().unwrap_or(0);
     assert_eq!(sprung, if likely { 8 } else { 0 });
     assert_eq!(decider.borrow().0.len(), 8);

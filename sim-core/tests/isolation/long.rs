@@ -7,7 +7,7 @@ fn appends(length: u64) -> Vec<Transaction> {
     let transaction = |position: u64| {
         let (list, from) = (list(position), 20 * (position / 10) + position % 10);
         let operations = vec![Operation::Append(list, position)];
-        Transaction { operations, end: Completion::Committed, from, to: from + 10 }
+        Transaction { operations, end: TransactionOutcome::Committed, from, to: from + 10 }
     };
     (0..length).map(transaction).collect()
 }

@@ -11,7 +11,7 @@ mod randomised;
 mod reference;
 mod text;
 
-use sim_core::check::isolation::{Isolation, IsolationLevel};
+use sim_core::check::isolation::{IsolationChecker, IsolationLevel};
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 
 use reference::*;
@@ -26,5 +26,5 @@ const LEVELS: [IsolationLevel; 4] = [
 
 /// Runs the checker under test.
 fn check(level: IsolationLevel, transactions: &[Transaction]) -> HistoryVerdict {
-    Isolation::new(level, reading).judge(&history(transactions))
+    IsolationChecker::new(level, reading).judge(&history(transactions))
 }

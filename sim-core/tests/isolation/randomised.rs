@@ -1,6 +1,6 @@
 //! Compares the checker with the reference checker on thousands of small random histories.
 
-use sim_core::rng::{Key, KeyedRng};
+use sim_core::rng::{KeyedRng, RngKey};
 
 use super::*;
 
@@ -24,7 +24,8 @@ fn random_transactions(draw: &mut KeyedRng, shape: HistoryParameters) -> Vec<Tra
     let many = shape.transactions;
     let mut lists = [vec![], vec![], vec![]];
     let mut snapshots = vec![None; many];
-    let blank = Transaction { operations: Vec::new(), end: Completion::Committed, from: 0, to: 0 };
+    let blank =
+        Transaction { operations: Vec::new(), end: TransactionOutcome::Committed, from: 0, to: 0 };
     let mut transactions = vec![blank; many];
     let mut time = 0;
     while transactions.iter().any(|transaction| transaction.to == 0) {
@@ -41,10 +42,10 @@ fn random_transactions(draw: &mut KeyedRng, shape: HistoryParameters) -> Vec<Tra
         }
         transaction.to = time;
         transaction.end = match below(12) {
-            0 => Completion::Refused,
-            1 => Completion::Declined,
-            2 | 3 => Completion::Unknown,
-            _ => Completion::Committed,
+            0 => TransactionOutcome::Refused,
+            1 => TransactionOutcome::Declined,
+            2 | 3 => TransactionOutcome::Unknown,
+            _ => TransactionOutcome::Committed,
         };
         let mut seen: [Vec<u64>; 3] = if below(6) == 0 { lists.clone() } else { snapshot };
         for serial in 1..=1 + below(shape.operations) {
@@ -59,9 +60,9 @@ fn random_transactions(draw: &mut KeyedRng, shape: HistoryParameters) -> Vec<Tra
             }
         }
         let takes_effect = match transaction.end {
-            Completion::Committed => below(12) > 0,
-            Completion::Unknown => below(2) == 0,
-            Completion::Refused | Completion::Declined => below(6) == 0,
+            TransactionOutcome::Committed => below(12) > 0,
+            TransactionOutcome::Unknown => below(2) == 0,
+            TransactionOutcome::Refused | TransactionOutcome::Declined => below(6) == 0,
         };
         if takes_effect {
             for operation in &transaction.operations {
@@ -114,7 +115,7 @@ fn garble(transactions: &mut [Transaction], below: &mut impl FnMut(usize) -> usi
 
 #[test]
 fn the_checker_agrees_with_the_definition_of_each_level() {
-    let mut draw = Key::new(7).draw();
+    let mut draw = RngKey::new(7).draw();
     let mut verdicts = [[0; 2]; 4];
     let shapes = [(2, 3, 5), (3, 2, 3), (3, 3, 4), (4, 2, 3)];
     for (transactions, lists, operations) in shapes.into_iter().cycle().take(10_000) {

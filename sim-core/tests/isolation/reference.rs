@@ -23,6 +23,7 @@ pub(crate) fn allows(level: IsolationLevel, transactions: &[Transaction]) -> boo
     Search { level, transactions, phases, committed: Vec::new() }.can_go_on()
 }
 
+/// A brute-force search for an execution that explains the history.
 struct Search<'a> {
     level: IsolationLevel,
     transactions: &'a [Transaction],
@@ -31,6 +32,7 @@ struct Search<'a> {
     committed: Vec<usize>,
 }
 
+/// The progress of one transaction in the search.
 #[derive(Clone, Copy, PartialEq)]
 enum Phase {
     Waiting,
@@ -42,7 +44,7 @@ enum Phase {
 impl Search<'_> {
     fn can_go_on(&mut self) -> bool {
         let must_commit = |(transaction, phase): (&Transaction, &Phase)| {
-            transaction.end == Completion::Committed && *phase != Phase::Committed
+            transaction.end == TransactionOutcome::Committed && *phase != Phase::Committed
         };
         if !self.transactions.iter().zip(&self.phases).any(must_commit) {
             return true;
@@ -69,12 +71,14 @@ impl Search<'_> {
     fn may_start(&self, one: usize) -> bool {
         let Transaction { end, from, .. } = self.transactions[one];
         let in_time = self.transactions.iter().zip(&self.phases).all(|(other, phase)| {
-            *phase == Phase::Committed || other.end != Completion::Committed || other.to >= from
+            *phase == Phase::Committed
+                || other.end != TransactionOutcome::Committed
+                || other.to >= from
         });
         let alone = !self.phases.iter().any(|phase| matches!(phase, Phase::Started(_)));
         match end {
-            Completion::Refused | Completion::Declined => false,
-            Completion::Unknown | Completion::Committed => {
+            TransactionOutcome::Refused | TransactionOutcome::Declined => false,
+            TransactionOutcome::Unknown | TransactionOutcome::Committed => {
                 (in_time
                     || matches!(
                         self.level,
@@ -85,7 +89,7 @@ impl Search<'_> {
                             self.level,
                             IsolationLevel::Snapshot | IsolationLevel::StrongSnapshot
                         ))
-                    && (end == Completion::Unknown || self.reads_the_snapshot(one))
+                    && (end == TransactionOutcome::Unknown || self.reads_the_snapshot(one))
             }
         }
     }

@@ -15,7 +15,7 @@ pub(crate) enum Operation {
 
 /// How a transaction ended.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Completion {
+pub(crate) enum TransactionOutcome {
     Committed,
     /// The client was told that the transaction did not run.
     Refused,
@@ -28,7 +28,7 @@ pub(crate) enum Completion {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Transaction {
     pub(crate) operations: Vec<Operation>,
-    pub(crate) end: Completion,
+    pub(crate) end: TransactionOutcome,
     /// The invocation and return times.
     pub(crate) from: u64,
     pub(crate) to: u64,
@@ -42,8 +42,12 @@ pub(crate) fn parse(text: &str) -> Vec<Transaction> {
 }
 
 fn transaction(text: &str) -> Transaction {
-    let mut found =
-        Transaction { operations: Vec::new(), end: Completion::Committed, from: 0, to: 1_000 };
+    let mut found = Transaction {
+        operations: Vec::new(),
+        end: TransactionOutcome::Committed,
+        from: 0,
+        to: 1_000,
+    };
     let mut words = text.split([' ', ',', '\n']).filter(|word| !word.is_empty());
     let list = |word: Option<&str>| word.and_then(|word| word.chars().next()).expect("a list");
     while let Some(word) = words.next() {
@@ -66,9 +70,9 @@ fn transaction(text: &str) -> Transaction {
                     .operations
                     .push(Operation::Append(list, number(words.next().expect("a value"))));
             }
-            "refused" => found.end = Completion::Refused,
-            "declined" => found.end = Completion::Declined,
-            "unknown" => found.end = Completion::Unknown,
+            "refused" => found.end = TransactionOutcome::Refused,
+            "declined" => found.end = TransactionOutcome::Declined,
+            "unknown" => found.end = TransactionOutcome::Unknown,
             _ => {
                 let (from, to) = word.split_once("..").expect("an interval");
                 (found.from, found.to) = (number(from), number(to));
@@ -110,10 +114,10 @@ pub(crate) fn history(transactions: &[Transaction]) -> History<Request, Reply> {
             Operation::Append(..) => None,
         });
         let outcome = match end {
-            Completion::Committed => Outcome::Ok(Some(seen.collect())),
-            Completion::Declined => Outcome::Ok(None),
-            Completion::Refused => Outcome::Refused,
-            Completion::Unknown => Outcome::Unknown,
+            TransactionOutcome::Committed => Outcome::Ok(Some(seen.collect())),
+            TransactionOutcome::Declined => Outcome::Ok(None),
+            TransactionOutcome::Refused => Outcome::Refused,
+            TransactionOutcome::Unknown => Outcome::Unknown,
         };
         history.complete(client, outcome, time);
     }
@@ -160,7 +164,7 @@ impl fmt::Display for Transaction {
             }
         }
         match self.end {
-            Completion::Committed => Ok(()),
+            TransactionOutcome::Committed => Ok(()),
             end => write!(f, " {}", format!("{end:?}").to_lowercase()),
         }
     }

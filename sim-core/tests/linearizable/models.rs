@@ -19,9 +19,9 @@ pub(crate) enum Reply {
 }
 
 /// A map of registers.
-pub(crate) struct Registers;
+pub(crate) struct RegisterModel;
 
-impl Model for Registers {
+impl Model for RegisterModel {
     type Operation = Request;
     type Result = Reply;
     type Key = char;
@@ -59,25 +59,25 @@ impl Model for Registers {
     }
 }
 
-/// Like `Registers`, but does not implement the optional `Model` methods that speed up the checker's search.
-pub(crate) struct UnhintedRegisters;
+/// Like `RegisterModel`, but does not implement the optional `Model` methods that speed up the checker's search.
+pub(crate) struct RegisterModelWithoutHints;
 
-impl Model for UnhintedRegisters {
+impl Model for RegisterModelWithoutHints {
     type Operation = Request;
     type Result = Reply;
     type Key = char;
     type State = Option<u64>;
 
     fn key(operation: &Request) -> char {
-        Registers::key(operation)
+        RegisterModel::key(operation)
     }
 
     fn initial(key: &char) -> Option<u64> {
-        Registers::initial(key)
+        RegisterModel::initial(key)
     }
 
     fn apply(state: &Option<u64>, operation: &Request) -> (Option<u64>, Reply) {
-        Registers::apply(state, operation)
+        RegisterModel::apply(state, operation)
     }
 }
 

@@ -183,15 +183,15 @@ where
 
 #[test]
 fn the_checker_agrees_with_the_definition() {
-    let (good, bad) = compare::<Registers>(shapes(), 600, |_, _| ());
+    let (good, bad) = compare::<RegisterModel>(shapes(), 600, |_, _| ());
     assert!(good > 10_000, "{good} good histories");
     assert!(bad > 5_000, "{bad} bad histories");
 }
 
 #[test]
 fn the_checker_agrees_with_the_definition_without_hints() {
-    let mut hinted = Checker::<Registers>::new(BUDGET);
-    let (good, bad) = compare::<UnhintedRegisters>(shapes(), 300, |history, verdict| {
+    let mut hinted = Checker::<RegisterModel>::new(BUDGET);
+    let (good, bad) = compare::<RegisterModelWithoutHints>(shapes(), 300, |history, verdict| {
         let same = hinted.check(history);
         let violated = |verdict: &Verdict| matches!(verdict, Verdict::Violated(_));
         assert_eq!(violated(&same), violated(verdict), "{history:#?}");
@@ -219,18 +219,21 @@ fn a_window_is_contradictory_and_minimal() {
         failures: 30,
     };
     let unique = HistoryParameters { unique: true, ..calm };
-    compare::<Registers>([shapes(), vec![calm, unique]].concat(), 300, |history, verdict| {
+    compare::<RegisterModel>([shapes(), vec![calm, unique]].concat(), 300, |history, verdict| {
         let Verdict::Violated(found) = verdict else { return };
         let end = found.stuck.ended.expect("the stuck operation returned").order;
         let key = found.key.chars().nth(1).expect("a quoted character");
         let window = window(history, found);
         *sizes.entry(window.len()).or_insert(0) += 1;
         assert!(found.window.contains(&found.stuck), "{found}\n{history:#?}");
-        assert!(contradictory::<Registers>(history, &key, &window, end), "{found}\n{history:#?}");
+        assert!(
+            contradictory::<RegisterModel>(history, &key, &window, end),
+            "{found}\n{history:#?}"
+        );
         for place in 0..window.len() {
             let mut fewer = window.clone();
             fewer.remove(place);
-            let still = contradictory::<Registers>(history, &key, &fewer, end);
+            let still = contradictory::<RegisterModel>(history, &key, &fewer, end);
             assert!(!still, "{place}: {found}\n{history:#?}");
         }
     });
@@ -248,11 +251,13 @@ fn long_histories_of_correct_systems_are_linearizable() {
         wrong_results: None,
         failures: 20,
     };
-    let mut checker = Checker::<Registers>::new(BUDGET);
+    let mut checker = Checker::<RegisterModel>::new(BUDGET);
     for seed in 1..=50 {
         for unique in [true, false] {
-            let history =
-                random::<Registers>(&mut XorShiftRng(seed), HistoryParameters { unique, ..shape });
+            let history = random::<RegisterModel>(
+                &mut XorShiftRng(seed),
+                HistoryParameters { unique, ..shape },
+            );
             assert_eq!(checker.check(&history), Verdict::Linearizable, "seed {seed}");
         }
     }
@@ -268,9 +273,9 @@ fn the_explanation_of_a_long_history_is_short() {
         wrong_results: Some(100),
         failures: 20,
     };
-    let mut checker = Checker::<Registers>::new(BUDGET);
+    let mut checker = Checker::<RegisterModel>::new(BUDGET);
     for seed in 1..=50 {
-        let history = random::<Registers>(&mut XorShiftRng(seed), shape);
+        let history = random::<RegisterModel>(&mut XorShiftRng(seed), shape);
         let verdict = checker.check(&history);
         let Verdict::Violated(found) = verdict else { panic!("seed {seed}: {verdict:?}") };
         let text = found.to_string();

@@ -2,6 +2,7 @@
 
 use super::*;
 
+/// An operation and the interval in which it may have taken effect.
 pub(crate) struct OperationInterval<'a, M: Model> {
     asked: &'a M::Operation,
     /// The operation's result, if known.

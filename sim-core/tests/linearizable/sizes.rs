@@ -11,10 +11,10 @@ fn a_search_that_runs_out_of_budget_says_so() {
          5..6   c3  get x      1",
     );
     for budget in 0..2 {
-        let verdict = Checker::<Registers>::new(budget).check(&history);
+        let verdict = Checker::<RegisterModel>::new(budget).check(&history);
         assert_eq!(verdict, Verdict::Unknown { explored: budget });
     }
-    assert_eq!(Checker::<Registers>::new(10).check(&history), Verdict::Linearizable);
+    assert_eq!(Checker::<RegisterModel>::new(10).check(&history), Verdict::Linearizable);
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn a_violation_of_one_key_outweighs_an_unknown_verdict_on_another() {
          2..9   c2  put a 2    ok
          3..4   c3  get z      2",
     );
-    let verdict = Checker::<Registers>::new(0).check(&history);
+    let verdict = Checker::<RegisterModel>::new(0).check(&history);
     assert!(matches!(verdict, Verdict::Violated(_)), "{verdict:?}");
 }
 
@@ -40,7 +40,7 @@ fn dozens_of_unknown_writes_do_not_hide_a_violation() {
     }
     let fine = history(&text);
     let violated = history(&format!("{text} 910..911 c4 get x 590 \n 912..913 c4 get x 589"));
-    let mut checker = Checker::<Registers>::new(20_000);
+    let mut checker = Checker::<RegisterModel>::new(20_000);
     assert_eq!(checker.check(&fine), Verdict::Linearizable);
     let verdict = checker.check(&violated);
     let Verdict::Violated(found) = verdict else { panic!("{verdict:?}") };
@@ -60,7 +60,7 @@ fn dozens_of_unread_writes_may_explain_a_failed_compare_and_set() {
     }
     let fine = history(&text);
     let violated = history(&format!("{text} 300..301 c2 put x 2 ok \n 302..303 c2 get x 3"));
-    let mut checker = Checker::<Registers>::new(20_000);
+    let mut checker = Checker::<RegisterModel>::new(20_000);
     assert_eq!(checker.check(&fine), Verdict::Linearizable);
     let verdict = checker.check(&violated);
     assert!(matches!(verdict, Verdict::Violated(_)), "{verdict:?}");

@@ -75,16 +75,16 @@ pub(crate) fn check<M: Model>(history: &History<M::Operation, M::Result>) -> Ver
 
 pub(crate) fn good(text: &str) {
     let history = history(text);
-    assert!(linearizable::<Registers>(&history), "the reference disagrees with the test");
-    assert_eq!(check::<Registers>(&history), Verdict::Linearizable);
-    assert_eq!(check::<UnhintedRegisters>(&history), Verdict::Linearizable);
+    assert!(linearizable::<RegisterModel>(&history), "the reference disagrees with the test");
+    assert_eq!(check::<RegisterModel>(&history), Verdict::Linearizable);
+    assert_eq!(check::<RegisterModelWithoutHints>(&history), Verdict::Linearizable);
 }
 
 /// Asserts that a history is not linearizable. `expected` lists the IDs of the conflicting operations.
 pub(crate) fn bad(text: &str, expected: &str) -> Counterexample {
     let history = history(text);
-    assert!(!linearizable::<Registers>(&history), "the reference disagrees with the test");
-    let Verdict::Violated(found) = check::<Registers>(&history) else {
+    assert!(!linearizable::<RegisterModel>(&history), "the reference disagrees with the test");
+    let Verdict::Violated(found) = check::<RegisterModel>(&history) else {
         panic!("the checker missed the violation");
     };
     let ids: Vec<_> = found.window.iter().map(|entry| entry.id.to_string()).collect();

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::wire::{BinaryValue, Message};
-use super::{BenOr, Timer};
+use super::{BenOrNode, Timer};
 
 /// `agreement`: no two nodes decide different values.
 #[derive(Clone, Default, Hash, Debug, Described)]
@@ -12,9 +12,9 @@ pub struct Agreement {
     first: Option<(NodeId, BinaryValue)>,
 }
 
-impl Invariant<BenOr> for Agreement {
-    fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
-        let Some(value) = step.state.and_then(BenOr::decided) else { return Ok(()) };
+impl Invariant<BenOrNode> for Agreement {
+    fn observe(&mut self, step: &Step<'_, BenOrNode>) -> Result<(), String> {
+        let Some(value) = step.state.and_then(BenOrNode::decided) else { return Ok(()) };
         let (first, other) = *self.first.get_or_insert((step.node, value));
         if other == value {
             return Ok(());
@@ -29,8 +29,8 @@ pub struct Validity {
     proposed: Vec<BinaryValue>,
 }
 
-impl Invariant<BenOr> for Validity {
-    fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
+impl Invariant<BenOrNode> for Validity {
+    fn observe(&mut self, step: &Step<'_, BenOrNode>) -> Result<(), String> {
         match step.state {
             Some(state) => {
                 self.proposed.extend(state.told().filter(|value| !self.proposed.contains(value)))
@@ -40,7 +40,7 @@ impl Invariant<BenOr> for Validity {
             // though possibly to a different node.
             None => self.proposed.extend(step.messages().filter_map(first_report)),
         }
-        match step.state.and_then(BenOr::decided) {
+        match step.state.and_then(BenOrNode::decided) {
             Some(value) if !self.proposed.contains(&value) => {
                 Err(format!("{} decided {value}, which no client proposed", step.node))
             }
@@ -58,12 +58,12 @@ const fn first_report(message: &Message) -> Option<BinaryValue> {
 
 /// `one_vote`: no two nodes vote for different values in a round.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct OneVotedValuePerRound {
+pub struct NoConflictingVotes {
     first: BTreeMap<u32, (NodeId, BinaryValue)>,
 }
 
-impl Invariant<BenOr> for OneVotedValuePerRound {
-    fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
+impl Invariant<BenOrNode> for NoConflictingVotes {
+    fn observe(&mut self, step: &Step<'_, BenOrNode>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Vote { round, value: Some(value) } = *message else { continue };
             let (first, other) = *self.first.entry(round).or_insert((step.node, value));
@@ -85,8 +85,8 @@ pub struct Termination {
     has_proposal: bool,
 }
 
-impl LivenessChecker<BenOr> for Termination {
-    fn observe(&mut self, step: &Step<'_, BenOr>) {
+impl LivenessChecker<BenOrNode> for Termination {
+    fn observe(&mut self, step: &Step<'_, BenOrNode>) {
         let Some(state) = step.state else { return };
         self.has_proposal |= state.value.is_some();
         self.undecided.see(step.time, step.node, state.decided().is_none().then_some(()));
@@ -125,8 +125,8 @@ pub(super) struct AdaptiveTimeoutCheck {
     timeouts: BTreeMap<(NodeId, NodeId), (Duration, bool)>,
 }
 
-impl Invariant<BenOr> for AdaptiveTimeoutCheck {
-    fn observe(&mut self, step: &Step<'_, BenOr>) -> Result<(), String> {
+impl Invariant<BenOrNode> for AdaptiveTimeoutCheck {
+    fn observe(&mut self, step: &Step<'_, BenOrNode>) -> Result<(), String> {
         let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
         for effect in step.effects {
             let Effect::SetTimer { timer: Timer::Silence(other), delay } = effect else { continue };
@@ -161,11 +161,11 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing;
 
-    type StepResult = (BenOr, Vec<Effect<BenOr>>);
+    type StepResult = (BenOrNode, Vec<Effect<BenOrNode>>);
 
     /// Delivers `messages` to a node in a three-node cluster, and returns its state and effects.
     fn after_receiving(me: u32, messages: &[Message]) -> StepResult {
-        let mut node = BenOr::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]));
+        let mut node = BenOrNode::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]));
         let mut cx = Context::bare(NodeId(me), 3);
         for message in messages {
             node.on_message(&mut cx, NodeId((me + 1) % 3), message.clone());
@@ -173,7 +173,7 @@ mod tests {
         (node, cx.take_effects())
     }
 
-    fn step(time: u64, me: u32, result: &StepResult) -> Step<'_, BenOr> {
+    fn step(time: u64, me: u32, result: &StepResult) -> Step<'_, BenOrNode> {
         Step { time: Time::from_nanos(time), ..testing::step(me, &result.0, &result.1) }
     }
 
@@ -193,7 +193,7 @@ mod tests {
     #[test]
     fn a_round_has_votes_for_one_value() {
         let votes = |me, value| after_receiving(me, &[Message::Report { round: 1, value }]);
-        let mut check = OneVotedValuePerRound::default();
+        let mut check = NoConflictingVotes::default();
         assert_eq!(check.observe(&step(1, 0, &votes(0, BinaryValue::Zero))), Ok(()));
         let error = check.observe(&step(1, 1, &votes(1, BinaryValue::One)));
         assert_eq!(error, Err("in round 1, n0 voted for 0, but n1 voted for 1".into()));

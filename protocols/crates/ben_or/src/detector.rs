@@ -4,15 +4,15 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::Message;
-use super::{BenOr, Timer};
+use super::{BenOrNode, Timer};
 
 /// A failure detector, which tracks whether each node is suspected of having crashed.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct FailureDetector(Vec<NodeStatus>);
+pub(super) struct FailureDetector(Vec<PeerSuspicionState>);
 
 /// The failure detector's state for one monitored node.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct NodeStatus {
+struct PeerSuspicionState {
     suspected: bool,
     /// How long the node may be silent before it is suspected.
     timeout: Duration,
@@ -20,7 +20,7 @@ struct NodeStatus {
 
 impl FailureDetector {
     pub(super) fn new(nodes: usize, timeout: Duration) -> Self {
-        Self(vec![NodeStatus { suspected: false, timeout }; nodes])
+        Self(vec![PeerSuspicionState { suspected: false, timeout }; nodes])
     }
 
     /// Iterates over the nodes that are not suspected of having crashed.
@@ -29,7 +29,7 @@ impl FailureDetector {
     }
 }
 
-impl BenOr {
+impl BenOrNode {
     /// Starts sending heartbeats, and starts monitoring each peer for missed heartbeats.
     pub(super) fn start_failure_detector(&mut self, cx: &mut Context<Self>) {
         for node in cx.peers() {

@@ -55,12 +55,12 @@ use sim_protocol_parts::prelude::*;
 use self::detector::FailureDetector;
 use self::rounds::PhaseMessages;
 
-pub use self::checks::{Agreement, OneVotedValuePerRound, Termination, Validity};
-pub use self::released::{Decides, Escape, Flaw, OneVote, Value};
-pub use self::subject::BinaryConsensus;
+pub use self::checks::{Agreement, NoConflictingVotes, Termination, Validity};
+pub use self::released::{BenOr, BinaryConsensus, Decides, Escape, Flaw, OneVote, Value};
+pub use self::subject::BenOrSubject;
 pub use self::wire::{BinaryValue, Message, Phase, Request};
 
-sim_protocol_parts::engine!(BinaryConsensus);
+sim_protocol_parts::engine!(BenOrSubject);
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]
@@ -114,7 +114,7 @@ pub enum Timer {
 
 /// A node that runs Ben-Or's consensus protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct BenOr {
+pub struct BenOrNode {
     me: NodeId,
     nodes: usize,
     config: Config,
@@ -136,7 +136,7 @@ pub struct BenOr {
     waiting: BTreeSet<RequestId>,
 }
 
-impl Protocol for BenOr {
+impl Protocol for BenOrNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -202,7 +202,7 @@ impl Protocol for BenOr {
 }
 
 /// Accessors for invariants and tests.
-impl BenOr {
+impl BenOrNode {
     /// Returns the first value that a client proposed to this node.
     #[must_use]
     pub const fn told(&self) -> Option<BinaryValue> {
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn any_quorum_includes_one_of_enough_votes() {
         for nodes in 1..200 {
-            let node = BenOr::new(NodeId(0), &Cluster::new(vec![Config::default(); nodes]));
+            let node = BenOrNode::new(NodeId(0), &Cluster::new(vec![Config::default(); nodes]));
             assert!(node.messages_needed() + node.votes_to_decide() > nodes, "{nodes} nodes");
             assert!(
                 2 * node.messages_needed() > nodes,

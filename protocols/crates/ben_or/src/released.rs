@@ -1,9 +1,13 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`BenOrNode`](crate::BenOrNode), kept for backward compatibility.
+pub use crate::BenOrNode as BenOr;
+/// The former name of [`BenOrSubject`](crate::BenOrSubject), kept for backward compatibility.
+pub use crate::BenOrSubject as BinaryConsensus;
 /// The former name of [`BinaryValue`](crate::BinaryValue), kept for backward compatibility.
 pub use crate::BinaryValue as Value;
-/// The former name of [`OneVotedValuePerRound`](crate::OneVotedValuePerRound), kept for backward compatibility.
-pub use crate::OneVotedValuePerRound as OneVote;
+/// The former name of [`NoConflictingVotes`](crate::NoConflictingVotes), kept for backward compatibility.
+pub use crate::NoConflictingVotes as OneVote;
 /// The former name of [`Termination`](crate::Termination), kept for backward compatibility.
 pub use crate::Termination as Decides;
 /// The former name of [`TerminationStrategy`](crate::TerminationStrategy), kept for backward compatibility.

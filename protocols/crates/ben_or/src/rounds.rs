@@ -4,12 +4,12 @@ use sim_protocol_parts::prelude::*;
 
 use super::rules::receive;
 use super::wire::{BinaryValue, Message, Phase};
-use super::{BenOr, TerminationStrategy, Timer};
+use super::{BenOrNode, TerminationStrategy, Timer};
 
 /// The value that each node sent in one phase, or `None` if the node abstained.
 pub(super) type PhaseMessages = BTreeMap<NodeId, Option<BinaryValue>>;
 
-impl BenOr {
+impl BenOrNode {
     /// Handles a client's proposal, which is answered once the node decides. The node adopts only the first value that
     /// it receives.
     pub(super) fn on_proposal(
@@ -187,9 +187,9 @@ mod tests {
 
     /// Returns node 0 of a five-node cluster, with the initial value 0. It waits for three messages in each phase, and
     /// needs three votes to decide.
-    fn node(escape: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOr> {
+    fn node(escape: TerminationStrategy, flaw: Option<Flaw>) -> TestNode<BenOrNode> {
         let config = Config { escape, ..Config::default() };
-        let mut node = TestNode::<BenOr>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
+        let mut node = TestNode::<BenOrNode>::flawed(0, 5, config, flaw.map(|flaw| flaw.name()));
         node.call_handler(|node, cx| node.begin(cx, BinaryValue::Zero));
         node
     }

@@ -8,9 +8,9 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::rounds::{PhaseMessages, count};
 use super::wire::{BinaryValue, Phase};
-use super::{BenOr, TerminationStrategy, quorum};
+use super::{BenOrNode, TerminationStrategy, quorum};
 
-impl BenOr {
+impl BenOrNode {
     /// Starts the node with no initial value. The node must not report a value until it has received one from a client
     /// or a peer.
     #[track_caller]

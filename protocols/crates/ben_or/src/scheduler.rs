@@ -2,15 +2,15 @@
 //! that such a schedule exists for any deterministic consensus protocol.
 
 use sim_core::scheduler::DueMessage;
-use sim_core::subject::Scheduler;
+use sim_core::subject::AdversarialScheduler;
 use sim_protocol_parts::prelude::*;
 
-use super::subject::BinaryConsensus;
+use super::subject::BenOrSubject;
 use super::wire::{BinaryValue, Message, Phase};
-use super::{BenOr, quorum};
+use super::{BenOrNode, quorum};
 
 /// The schedulers that a scenario can select by name.
-pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
+pub(super) const SCHEDULERS: &[AdversarialScheduler<BenOrSubject>] = &[AdversarialScheduler {
     name: "keep_undecided",
     about: "lets only one node see a majority and delays its vote, so that no node can decide",
     puts_off: keep_undecided,
@@ -24,7 +24,7 @@ pub(super) const SCHEDULERS: &[Scheduler<BinaryConsensus>] = &[Scheduler {
 /// The larger group then receives the single vote and keeps its value, because one vote is not enough to decide. The
 /// smaller group does not receive the vote, and guesses. If it guesses its previous value, the round has changed
 /// nothing.
-fn keep_undecided(due: &DueMessage<'_, BenOr>) -> bool {
+fn keep_undecided(due: &DueMessage<'_, BenOrNode>) -> bool {
     let phase = match due.message {
         Message::Report { .. } => Phase::Report,
         Message::Vote { .. } => Phase::Vote,
@@ -33,18 +33,18 @@ fn keep_undecided(due: &DueMessage<'_, BenOr>) -> bool {
         Message::Decided(_) => return false,
     };
     let has_value =
-        |value: BinaryValue| move |(_, node): &(NodeId, &BenOr)| node.value() == Some(value);
+        |value: BinaryValue| move |(_, node): &(NodeId, &BenOrNode)| node.value() == Some(value);
     let size = |value: &BinaryValue| due.processes().filter(has_value(*value)).count();
     let Some(larger) = BinaryValue::BOTH.into_iter().max_by_key(size) else { return false };
     let voter = due.processes().find(has_value(larger)).map(|(node, _)| node);
     let Some((_, receiver)) = due.processes().find(|(node, _)| *node == due.to) else {
         return false;
     };
-    let is_chosen = |from: NodeId, node: &BenOr| match phase {
+    let is_chosen = |from: NodeId, node: &BenOrNode| match phase {
         Phase::Report => (node.value() == Some(larger)) == (Some(due.to) == voter),
         Phase::Vote => (Some(from) == voter) == (receiver.value() == Some(larger)),
     };
-    let priority = |(from, node): (NodeId, &BenOr)| (!is_chosen(from, node), from);
+    let priority = |(from, node): (NodeId, &BenOrNode)| (!is_chosen(from, node), from);
     let others = || due.processes().filter(|(node, _)| *node != due.to);
     let Some(own) = others().find(|(node, _)| *node == due.from).map(priority) else {
         return false;
@@ -57,8 +57,8 @@ fn keep_undecided(due: &DueMessage<'_, BenOr>) -> bool {
 mod tests {
     use sim_core::client::{ScriptedTask, SingleReplyClient};
     use sim_core::protocol::Cluster;
-    use sim_core::world::World;
-    use sim_core::{Duration, MachineId, Setup, Simulation, Time};
+    use sim_core::world::EnvironmentSettings;
+    use sim_core::{Duration, MachineId, Simulation, SimulationSetup, Time};
 
     use super::super::wire::Request;
     use super::super::{Config, TerminationStrategy};
@@ -69,9 +69,10 @@ mod tests {
     fn decides(nodes: u32, escape: TerminationStrategy, seed: u64) -> bool {
         let ms = Duration::from_millis;
         let config = Config { escape, timeout: ms(5), ..Config::default() };
-        let world = World::calm(nodes, Time::ZERO + ms(500));
+        let world = EnvironmentSettings::calm(nodes, Time::ZERO + ms(500));
         let cluster = Cluster::new(vec![config; nodes as usize]);
-        let mut setup = Setup::<BenOr, SingleReplyClient<BenOr>>::new(seed, world, cluster);
+        let mut setup =
+            SimulationSetup::<BenOrNode, SingleReplyClient<BenOrNode>>::new(seed, world, cluster);
         setup.world.network.link.latency = (ms(1)..=ms(2)).into();
         setup.world.network.scheduler = Some(("keep_undecided", ms(10)));
         setup.schedulers = vec![("keep_undecided", keep_undecided)];

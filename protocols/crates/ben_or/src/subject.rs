@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `ben_or` scenarios can use.
 
-use sim_core::subject::Scheduler;
+use sim_core::subject::AdversarialScheduler;
 use sim_protocol_parts::prelude::*;
 
 use super::checks::AdaptiveTimeoutCheck;
@@ -9,16 +9,16 @@ use super::released::MUTANTS;
 use super::scheduler::SCHEDULERS;
 use super::wire::{BinaryValue, Message, Request};
 use super::{
-    Agreement, BenOr, Config, OneVotedValuePerRound, Termination, Timer, Validity, quorum,
+    Agreement, BenOrNode, Config, NoConflictingVotes, Termination, Timer, Validity, quorum,
 };
 
 /// Registers Ben-Or's binary consensus with the simulator, as `protocol: ben_or`.
 #[derive(Clone, Copy, Debug)]
-pub struct BinaryConsensus;
+pub struct BenOrSubject;
 
-impl Subject for BinaryConsensus {
-    type Protocol = BenOr;
-    type Client = SingleReplyClient<BenOr>;
+impl Subject for BenOrSubject {
+    type Protocol = BenOrNode;
+    type Client = SingleReplyClient<BenOrNode>;
 
     const NAME: &'static str = "ben_or";
     const PROMISE: &'static str =
@@ -27,13 +27,13 @@ impl Subject for BinaryConsensus {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["undecided", "decided"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const SCHEDULERS: &'static [Scheduler<Self>] = SCHEDULERS;
+    const SCHEDULERS: &'static [AdversarialScheduler<Self>] = SCHEDULERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        .without(&[Hazard::MessageLoss, Hazard::Partitions, Hazard::Restarts])
+        .without(&[FaultClass::MessageLoss, FaultClass::Partitions, FaultClass::Restarts])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .latency_up_to(Duration::from_millis(20))
         .recovers_within(Duration::from_secs(4))
         .answers_within(Duration::from_secs(3));
@@ -54,7 +54,7 @@ fn value(text: &str) -> Option<BinaryValue> {
     }
 }
 
-const OPERATIONS: OperationsOf<BinaryConsensus> = Operations {
+const OPERATIONS: OperationsOf<BenOrSubject> = OperationTable {
     names: &["propose"],
     draw: |_, _, _, draw| Request(BinaryValue::BOTH[usize::from(draw.below(2) == 1)]),
     parse: |text, _| {
@@ -64,10 +64,10 @@ const OPERATIONS: OperationsOf<BinaryConsensus> = Operations {
     parse_told: |text| {
         value(text).ok_or_else(|| "the decision is 0 or 1: write `value 0` or `value 1`".into())
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("decided", "a node decided"),
     point("joined", "a node without a proposal adopted a value that it received"),
     point("no_majority", "a node finished the first phase without a majority for either value"),
@@ -81,8 +81,8 @@ const POINTS: &[Point] = &[
     point("wrongly_suspected", "a node received a heartbeat from a node that it suspected"),
 ];
 
-const PROPERTIES: &[Property<BinaryConsensus>] = &[
-    Property::invariant::<OneVotedValuePerRound>(),
+const PROPERTIES: &[Property<BenOrSubject>] = &[
+    Property::invariant::<NoConflictingVotes>(),
     Property::invariant::<Agreement>(),
     Property::invariant::<Validity>(),
     Property::invariant::<AdaptiveTimeoutCheck>(),

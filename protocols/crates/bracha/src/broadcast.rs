@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Bracha;
+use super::BrachaNode;
 use super::rules::count;
 use super::wire::{BroadcastId, Message, Value};
 
@@ -64,7 +64,7 @@ impl BroadcastState {
     /// thresholds.
     fn advance(
         &mut self,
-        cx: &mut Context<Bracha>,
+        cx: &mut Context<BrachaNode>,
         thresholds: QuorumThresholds,
         id: BroadcastId,
         value: Value,
@@ -92,7 +92,7 @@ impl BroadcastState {
     }
 }
 
-impl Bracha {
+impl BrachaNode {
     pub(super) fn begin(&mut self, cx: &mut Context<Self>, request: RequestId, value: Value) {
         self.begun += 1;
         let id = BroadcastId { origin: self.me, number: self.begun };
@@ -189,7 +189,7 @@ mod tests {
     const ID: BroadcastId = BroadcastId { origin: NodeId(1), number: 1 };
 
     /// Returns node 0 of a four-node cluster.
-    fn node(flaw: Option<Flaw>) -> TestNode<Bracha> {
+    fn node(flaw: Option<Flaw>) -> TestNode<BrachaNode> {
         TestNode::flawed(0, 4, Config::default(), flaw.map(|flaw| flaw.name()))
     }
 

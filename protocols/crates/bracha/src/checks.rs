@@ -4,15 +4,15 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{BroadcastId, Message, Value};
-use super::{Bracha, BroadcastState};
+use super::{BrachaNode, BroadcastState};
 
 /// Returns the broadcasts for which the node sent a message or delivered a value during `step`. No other broadcasts
 /// need to be rechecked after this step.
 fn changed_broadcasts<'a>(
-    step: &'a Step<'_, Bracha>,
+    step: &'a Step<'_, BrachaNode>,
 ) -> impl Iterator<Item = (BroadcastId, Option<&'a BroadcastState>)> + 'a {
     let is_delivery =
-        |effect: &Effect<Bracha>| matches!(effect, Effect::Reached { point: "delivered" });
+        |effect: &Effect<BrachaNode>| matches!(effect, Effect::Reached { point: "delivered" });
     let delivers = step.effects.iter().any(is_delivery);
     let delivered = step.state.filter(|_| delivers).and_then(|node| *node.last_delivered);
     let ids = step.messages().map(id_of).chain(delivered);
@@ -31,8 +31,8 @@ pub struct Agreement {
     delivered: BTreeMap<BroadcastId, (NodeId, Value)>,
 }
 
-impl Invariant<Bracha> for Agreement {
-    fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
+impl Invariant<BrachaNode> for Agreement {
+    fn observe(&mut self, step: &Step<'_, BrachaNode>) -> Result<(), String> {
         if step.effects.is_empty() {
             return Ok(());
         }
@@ -62,8 +62,8 @@ pub struct ReadyValueAgreement {
     ready: BTreeMap<BroadcastId, (NodeId, Value)>,
 }
 
-impl Invariant<Bracha> for ReadyValueAgreement {
-    fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
+impl Invariant<BrachaNode> for ReadyValueAgreement {
+    fn observe(&mut self, step: &Step<'_, BrachaNode>) -> Result<(), String> {
         for message in step.messages() {
             let Message::Ready { id, value } = message else { continue };
             let (first, other) = *self.ready.entry(*id).or_insert((step.node, *value));
@@ -92,8 +92,8 @@ pub struct Integrity {
     byzantine: NodeSet,
 }
 
-impl Invariant<Bracha> for Integrity {
-    fn observe(&mut self, step: &Step<'_, Bracha>) -> Result<(), String> {
+impl Invariant<BrachaNode> for Integrity {
+    fn observe(&mut self, step: &Step<'_, BrachaNode>) -> Result<(), String> {
         if step.effects.is_empty() {
             return Ok(());
         }
@@ -146,7 +146,7 @@ struct DeliveryTracker {
 impl DeliveryTracker {
     fn update(
         &mut self,
-        step: &Step<'_, Bracha>,
+        step: &Step<'_, BrachaNode>,
         is_required: impl Fn(BroadcastId, &BroadcastState) -> bool,
     ) {
         if !self.running.contains(step.node) {
@@ -216,8 +216,8 @@ impl DeliveryTracker {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct Totality(DeliveryTracker);
 
-impl LivenessChecker<Bracha> for Totality {
-    fn observe(&mut self, step: &Step<'_, Bracha>) {
+impl LivenessChecker<BrachaNode> for Totality {
+    fn observe(&mut self, step: &Step<'_, BrachaNode>) {
         self.0.update(step, |_, broadcast| broadcast.delivered().is_some());
     }
 
@@ -244,8 +244,8 @@ pub struct Validity {
     deliveries: DeliveryTracker,
 }
 
-impl LivenessChecker<Bracha> for Validity {
-    fn observe(&mut self, step: &Step<'_, Bracha>) {
+impl LivenessChecker<BrachaNode> for Validity {
+    fn observe(&mut self, step: &Step<'_, BrachaNode>) {
         // Require delivery only if this node really sent the `Initial` message. A Byzantine node can make up a
         // broadcast and claim that it came from this node.
         let begun = |id: BroadcastId| {
@@ -285,8 +285,8 @@ mod tests {
 
     /// Returns the state and effects of a node that has delivered `value` for n1's first broadcast, in a four-node
     /// cluster.
-    fn delivered(me: u32, value: u32) -> (Bracha, Vec<Effect<Bracha>>) {
-        let mut node = Bracha::new(NodeId(me), &Cluster::new(vec![Config::default(); 4]));
+    fn delivered(me: u32, value: u32) -> (BrachaNode, Vec<Effect<BrachaNode>>) {
+        let mut node = BrachaNode::new(NodeId(me), &Cluster::new(vec![Config::default(); 4]));
         let mut cx = Context::bare(NodeId(me), 4);
         for from in (0..4).filter(|from| *from != me) {
             node.on_message(&mut cx, NodeId(from), Message::Ready { id: ID, value: Value(value) });
@@ -294,13 +294,17 @@ mod tests {
         (node, cx.take_effects())
     }
 
-    fn step<'a>(time: u64, me: u32, result: &'a (Bracha, Vec<Effect<Bracha>>)) -> Step<'a, Bracha> {
+    fn step<'a>(
+        time: u64,
+        me: u32,
+        result: &'a (BrachaNode, Vec<Effect<BrachaNode>>),
+    ) -> Step<'a, BrachaNode> {
         Step { time: Time::from_nanos(time), ..testing::step(me, &result.0, &result.1) }
     }
 
     /// Returns the state and effects of n1 after a client has asked it to broadcast 7.
-    fn begun() -> (Bracha, Vec<Effect<Bracha>>) {
-        let mut node = Bracha::new(NodeId(1), &Cluster::new(vec![Config::default(); 4]));
+    fn begun() -> (BrachaNode, Vec<Effect<BrachaNode>>) {
+        let mut node = BrachaNode::new(NodeId(1), &Cluster::new(vec![Config::default(); 4]));
         let mut cx = Context::bare(NodeId(1), 4);
         node.on_request(&mut cx, testing::request(1), Request(Value(7)));
         (node, cx.take_effects())

@@ -7,9 +7,9 @@ use sim_protocol_parts::flaws::count_silent;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{Bracha, BroadcastId, tolerated};
+use super::{BrachaNode, BroadcastId, tolerated};
 
-impl Bracha {
+impl BrachaNode {
     /// Returns whether `from` may start the broadcast `id`. A node must not start a broadcast on behalf of another
     /// node.
     pub(super) fn may_begin(&self, from: NodeId, id: BroadcastId) -> bool {

@@ -7,28 +7,28 @@ use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Request, Value};
 use super::{
-    Agreement, Bracha, Config, Integrity, ReadyValueAgreement, Totality, Validity, tolerated,
+    Agreement, BrachaNode, Config, Integrity, ReadyValueAgreement, Totality, Validity, tolerated,
 };
 
 /// Registers Bracha's reliable broadcast with the simulator, as `protocol: bracha`.
 #[derive(Clone, Copy, Debug)]
-pub struct ReliableBroadcast;
+pub struct BrachaSubject;
 
-impl Subject for ReliableBroadcast {
-    type Protocol = Bracha;
-    type Client = SingleReplyClient<Bracha>;
+impl Subject for BrachaSubject {
+    type Protocol = BrachaNode;
+    type Client = SingleReplyClient<BrachaNode>;
 
     const NAME: &'static str = "bracha";
     const PROMISE: &'static str =
         "all honest nodes deliver the same broadcasts, if fewer than a third are Byzantine";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        .without(&[Hazard::MessageLoss, Hazard::Partitions, Hazard::Restarts])
-        .with(&[Hazard::Byzantine])
+        .without(&[FaultClass::MessageLoss, FaultClass::Partitions, FaultClass::Restarts])
+        .with(&[FaultClass::Byzantine])
         .cluster_sizes(&[4, 5, 6, 7, 10]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
@@ -43,7 +43,7 @@ impl Subject for ReliableBroadcast {
     }
 }
 
-const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
+const OPERATIONS: OperationsOf<BrachaSubject> = OperationTable {
     names: &["broadcast"],
     // Give each request a distinct value (this works for up to 4,294 clients). Real values are multiples of 10, and a
     // value is forged by flipping its lowest bit, so a forged value never equals a real value.
@@ -56,10 +56,10 @@ const OPERATIONS: OperationsOf<ReliableBroadcast> = Operations {
         value.map(Value).map(Request).ok_or_else(|| "write `broadcast 7`".into())
     },
     parse_told: |_| Err("a broadcast returns no value: write `ok`".into()),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("delivered", "a node delivered a broadcast"),
     point(
         "joined_the_ready",
@@ -74,7 +74,7 @@ const POINTS: &[Point] = &[
     point("copied_echo", "a node received the same `Echo` message twice"),
 ];
 
-const PROPERTIES: &[Property<ReliableBroadcast>] = &[
+const PROPERTIES: &[Property<BrachaSubject>] = &[
     Property::invariant::<ReadyValueAgreement>(),
     Property::invariant::<Agreement>(),
     Property::invariant::<Integrity>(),

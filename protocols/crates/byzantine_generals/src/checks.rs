@@ -4,14 +4,14 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
-use super::{COMMANDER, General, Message, Order};
+use super::{BattleOrder, COMMANDER, General, Message};
 
 /// `same_order`: all loyal lieutenants obey the same order.
 ///
 /// This is the first interactive consistency condition (IC1) of Lamport, Shostak and Pease (1982).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LieutenantAgreement {
-    first: Option<(NodeId, Order)>,
+    first: Option<(NodeId, BattleOrder)>,
 }
 
 impl Invariant<General> for LieutenantAgreement {
@@ -34,7 +34,7 @@ impl Invariant<General> for LieutenantAgreement {
 /// This is the second interactive consistency condition (IC2) of Lamport, Shostak and Pease (1982).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LoyalCommanderValidity {
-    ordered: Option<Order>,
+    ordered: Option<BattleOrder>,
 }
 
 impl Invariant<General> for LoyalCommanderValidity {
@@ -58,7 +58,7 @@ impl Invariant<General> for LoyalCommanderValidity {
 }
 
 /// Returns the order that the node has decided to obey after `step`, if the node is a lieutenant.
-fn obeyed(step: &Step<'_, General>) -> Option<Order> {
+fn obeyed(step: &Step<'_, General>) -> Option<BattleOrder> {
     step.state.filter(|_| step.node != COMMANDER).and_then(General::obeys)
 }
 
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{TestNode, step};
 
-    fn obeying(order: Option<Order>) -> TestNode<General> {
+    fn obeying(order: Option<BattleOrder>) -> TestNode<General> {
         let mut general = in_round(2, config(MessageModel::Oral, 1));
         general.obeys = order;
         general
@@ -134,7 +134,8 @@ mod tests {
 
     #[test]
     fn all_lieutenants_must_obey_the_same_order() {
-        let (attacks, retreats) = (obeying(Some(Order::Attack)), obeying(Some(Order::Retreat)));
+        let (attacks, retreats) =
+            (obeying(Some(BattleOrder::Attack)), obeying(Some(BattleOrder::Retreat)));
         let mut check = LieutenantAgreement::default();
         assert_eq!(
             check.observe(&step(0, &retreats, &[])),
@@ -151,8 +152,8 @@ mod tests {
     #[test]
     fn a_loyal_commander_is_obeyed() {
         let mut commander = obeying(None);
-        commander.order = Some(Order::Attack);
-        let retreats = obeying(Some(Order::Retreat));
+        commander.order = Some(BattleOrder::Attack);
+        let retreats = obeying(Some(BattleOrder::Retreat));
         let mut check = LoyalCommanderValidity::default();
         assert_eq!(check.observe(&step(0, &commander, &[])), Ok(()));
         let error =
@@ -177,7 +178,7 @@ mod tests {
             let sends = [Effect::Send { to: Destination::Others, message }];
             ValidRelayPaths.observe(&step(1, &obeying(None), &sends))
         };
-        let order = Order::Attack;
+        let order = BattleOrder::Attack;
         let oral = |path: [u32; 3]| relays(Message::Oral { path: path.map(NodeId).into(), order });
         assert_eq!(oral([0, 2, 1]), Ok(()));
         assert_eq!(

@@ -2,27 +2,27 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::subject::ByzantineGenerals;
+use super::subject::ByzantineGeneralsSubject;
 use super::{General, Message};
 
 /// The kinds of message forgery that a scenario can assign to traitors.
-pub(super) const FORGERIES: &[Forgery<ByzantineGenerals>] = &[
-    Forgery {
+pub(super) const FORGERIES: &[MessageForgery<ByzantineGeneralsSubject>] = &[
+    MessageForgery {
         name: "another_order",
         about: "gives or relays the opposite order",
         forge: another_order,
     },
-    Forgery {
+    MessageForgery {
         name: "in_anothers_name",
         about: "relays the opposite order under the name of another general",
         forge: in_anothers_name,
     },
-    Forgery {
+    MessageForgery {
         name: "unsigned",
         about: "relays a signed order without signing it",
         forge: unsigned,
     },
-    Forgery {
+    MessageForgery {
         name: "false_path",
         about: "relays an order with an impossible path or an invalid signature",
         forge: false_path,
@@ -78,20 +78,20 @@ fn false_path(cx: &mut Context<General>, message: &Message) -> Option<Message> {
 mod tests {
     use sim_core::id::NodeId;
 
-    use super::super::Order;
+    use super::super::BattleOrder;
     use super::super::testing::signed;
     use super::*;
 
     #[test]
     fn an_order_that_another_general_signed_cannot_be_changed() {
         let mut cx = Context::bare(NodeId(0), 4);
-        let gives = another_order(&mut cx, &Message::Written(signed(&[0], Order::Attack)));
-        assert_eq!(gives, Some(Message::Written(signed(&[0], Order::Retreat))));
-        let relayed = Message::Written(signed(&[0, 2], Order::Attack));
+        let gives = another_order(&mut cx, &Message::Written(signed(&[0], BattleOrder::Attack)));
+        assert_eq!(gives, Some(Message::Written(signed(&[0], BattleOrder::Retreat))));
+        let relayed = Message::Written(signed(&[0, 2], BattleOrder::Attack));
         assert_eq!(another_order(&mut cx, &relayed), None);
         assert_eq!(
             unsigned(&mut cx, &relayed),
-            Some(Message::Written(signed(&[0], Order::Attack)))
+            Some(Message::Written(signed(&[0], BattleOrder::Attack)))
         );
     }
 }

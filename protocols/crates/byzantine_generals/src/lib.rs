@@ -59,11 +59,13 @@ use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};
-pub use self::released::{Decided, Flaw, LoyalCommanderObeyed, Messages, SameOrder};
-pub use self::subject::ByzantineGenerals;
-pub use self::wire::{Message, Order, Request, Timer};
+pub use self::released::{
+    ByzantineGenerals, Decided, Flaw, LoyalCommanderObeyed, Messages, Order, SameOrder,
+};
+pub use self::subject::ByzantineGeneralsSubject;
+pub use self::wire::{BattleOrder, Message, Request, Timer};
 
-sim_protocol_parts::engine!(ByzantineGenerals);
+sim_protocol_parts::engine!(ByzantineGeneralsSubject);
 
 /// The ID of the commander, which is always the first node. All other nodes are lieutenants.
 pub const COMMANDER: NodeId = NodeId(0);
@@ -110,13 +112,13 @@ pub struct General {
     /// The current round, starting at 1. It is 0 until the commander sends his order.
     round: u32,
     /// The order that the commander gives, once a client has requested it.
-    order: Option<Order>,
+    order: Option<BattleOrder>,
     /// The oral orders received, keyed by the path along which they were relayed.
-    received: BTreeMap<Vec<NodeId>, Order>,
+    received: BTreeMap<Vec<NodeId>, BattleOrder>,
     /// The orders signed by the commander, each with the signatures from the first message that carried it.
-    signed_orders: BTreeMap<Order, Vec<Signed<Order>>>,
+    signed_orders: BTreeMap<BattleOrder, Vec<Signed<BattleOrder>>>,
     /// The order that this general has decided to obey.
-    obeys: Option<Order>,
+    obeys: Option<BattleOrder>,
     /// The client requests that are waiting for the decision.
     waiting: Vec<RequestId>,
 }
@@ -126,7 +128,7 @@ impl Protocol for General {
     type Message = Message;
     type Timer = Timer;
     type Request = Request;
-    type Reply = Order;
+    type Reply = BattleOrder;
     type Record = Never;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
@@ -197,7 +199,7 @@ impl Protocol for General {
 
 impl General {
     fn command(&mut self, cx: &mut Context<Self>) {
-        let order = *self.order.get_or_insert(Order::Retreat);
+        let order = *self.order.get_or_insert(BattleOrder::Retreat);
         cx.broadcast(match self.config.messages {
             MessageModel::Oral => Message::Oral { path: vec![self.me], order },
             MessageModel::Signed => Message::Written(vec![cx.sign(order)]),
@@ -211,7 +213,7 @@ impl General {
             (None, MessageModel::Signed) => self.single_signed_order(cx),
         };
         self.obeys = Some(order);
-        cx.reached(if order == Order::Attack { "attacked" } else { "retreated" });
+        cx.reached(if order == BattleOrder::Attack { "attacked" } else { "retreated" });
         for request in std::mem::take(&mut self.waiting) {
             cx.reply(request, order);
         }
@@ -222,13 +224,13 @@ impl General {
 impl General {
     /// Returns the order that this general gave, if he is the commander and has sent it.
     #[must_use]
-    pub fn ordered(&self) -> Option<Order> {
+    pub fn ordered(&self) -> Option<BattleOrder> {
         self.order.filter(|_| self.round > 0)
     }
 
     /// Returns the order that this general has decided to obey, if any.
     #[must_use]
-    pub const fn obeys(&self) -> Option<Order> {
+    pub const fn obeys(&self) -> Option<BattleOrder> {
         self.obeys
     }
 }

@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{COMMANDER, General, Message, Order};
+use super::{BattleOrder, COMMANDER, General, Message};
 
 impl General {
     /// Handles an order that was relayed by the generals in `path`. Only the first message for each path is accepted,
@@ -14,7 +14,7 @@ impl General {
         cx: &mut Context<Self>,
         from: NodeId,
         path: Vec<NodeId>,
-        order: Order,
+        order: BattleOrder,
     ) {
         if !self.is_relayed_by(from, &path) {
             return cx.reached("false_name");
@@ -48,20 +48,20 @@ impl General {
 
     /// Infers which order was sent by the last general in `path`. The result is a majority vote over the order that
     /// this lieutenant received from that general and the orders that the other lieutenants report having received.
-    pub(super) fn majority_order(&self, path: &mut Vec<NodeId>) -> Order {
-        let received = self.received.get(path).copied().unwrap_or(Order::Retreat);
+    pub(super) fn majority_order(&self, path: &mut Vec<NodeId>) -> BattleOrder {
+        let received = self.received.get(path).copied().unwrap_or(BattleOrder::Retreat);
         if path.len() >= self.longest_path() {
             return received;
         }
         let others = self.others(path);
-        let mut attack = usize::from(received == Order::Attack);
+        let mut attack = usize::from(received == BattleOrder::Attack);
         for other in others.iter().filter(|other| *other != self.me) {
             path.push(other);
-            attack += usize::from(self.majority_order(path) == Order::Attack);
+            attack += usize::from(self.majority_order(path) == BattleOrder::Attack);
             path.pop();
         }
         // `others` includes this lieutenant, whose vote is the order that he received directly.
-        if 2 * attack > others.len() { Order::Attack } else { Order::Retreat }
+        if 2 * attack > others.len() { BattleOrder::Attack } else { BattleOrder::Retreat }
     }
 
     /// Returns the generals who are not on `path`.
@@ -77,29 +77,32 @@ mod tests {
     use super::super::testing::{CompletedRun, config, in_round};
     use super::*;
 
-    fn oral(path: &[u32], order: Order) -> Message {
+    fn oral(path: &[u32], order: BattleOrder) -> Message {
         Message::Oral { path: path.iter().copied().map(NodeId).collect(), order }
     }
 
     #[test]
     fn messages_with_the_wrong_round_or_sender_are_ignored() {
         let mut general = in_round(2, config(MessageModel::Oral, 1));
-        assert!(general.deliver_message(2, oral(&[0, 2], Order::Attack)).is_empty());
-        assert_eq!(general.deliver_message(0, oral(&[0], Order::Attack)), ["reached out_of_time"]);
+        assert!(general.deliver_message(2, oral(&[0, 2], BattleOrder::Attack)).is_empty());
         assert_eq!(
-            general.deliver_message(2, oral(&[0, 3], Order::Attack)),
+            general.deliver_message(0, oral(&[0], BattleOrder::Attack)),
+            ["reached out_of_time"]
+        );
+        assert_eq!(
+            general.deliver_message(2, oral(&[0, 3], BattleOrder::Attack)),
             ["reached false_name"]
         );
         assert!(
-            general.deliver_message(2, oral(&[0, 2], Order::Retreat)).is_empty(),
+            general.deliver_message(2, oral(&[0, 2], BattleOrder::Retreat)).is_empty(),
             "the path is already known"
         );
         general.round = 3;
         assert!(
-            general.deliver_message(2, oral(&[0, 1, 2], Order::Attack)).is_empty(),
+            general.deliver_message(2, oral(&[0, 1, 2], BattleOrder::Attack)).is_empty(),
             "the path includes the receiver"
         );
-        assert_eq!(general.received.values().collect::<Vec<_>>(), [&Order::Attack]);
+        assert_eq!(general.received.values().collect::<Vec<_>>(), [&BattleOrder::Attack]);
     }
 
     #[test]
@@ -116,7 +119,7 @@ mod tests {
             let run =
                 CompletedRun::simulate(nodes, config(MessageModel::Oral, traitors), |_, _, _| None);
             assert_eq!(run.messages, expected, "OM({traitors}) with {nodes}");
-            assert!(run.decisions().iter().all(|order| *order == Order::Attack));
+            assert!(run.decisions().iter().all(|order| *order == BattleOrder::Attack));
         }
     }
 
@@ -134,16 +137,19 @@ mod tests {
                         }
                         sent += 1;
                         let order = if forges >> (sent - 1) & 1 == 1 {
-                            Order::Attack
+                            BattleOrder::Attack
                         } else {
-                            Order::Retreat
+                            BattleOrder::Retreat
                         };
                         Some(Message::Oral { path: path.clone(), order })
                     });
-                let loyal: Vec<Order> =
+                let loyal: Vec<BattleOrder> =
                     (1..4).filter(|node| *node != traitor).map(|node| run.obeys(node)).collect();
                 assert!(loyal.iter().all(|order| *order == loyal[0]), "IC1: {traitor} {forges:b}");
-                assert!(traitor == 0 || loyal[0] == Order::Attack, "IC2: {traitor} {forges:b}");
+                assert!(
+                    traitor == 0 || loyal[0] == BattleOrder::Attack,
+                    "IC2: {traitor} {forges:b}"
+                );
             }
         }
     }
@@ -157,7 +163,11 @@ mod tests {
             _ => None,
         };
         let run = CompletedRun::simulate(3, config(MessageModel::Oral, 1), forged);
-        assert_eq!(run.obeys(1), Order::Retreat, "he cannot tell which of the two is the traitor");
+        assert_eq!(
+            run.obeys(1),
+            BattleOrder::Retreat,
+            "he cannot tell which of the two is the traitor"
+        );
     }
 
     #[test]
@@ -168,11 +178,11 @@ mod tests {
             general
         };
         let mut unchecked = flawed(Flaw::SenderNotChecked);
-        assert!(unchecked.deliver_message(2, oral(&[0, 3], Order::Attack)).is_empty());
+        assert!(unchecked.deliver_message(2, oral(&[0, 3], BattleOrder::Attack)).is_empty());
         let mut overwriting = flawed(Flaw::OverwritesRelays);
-        overwriting.deliver_message(2, oral(&[0, 2], Order::Attack));
+        overwriting.deliver_message(2, oral(&[0, 2], BattleOrder::Attack));
         overwriting.round = 3;
-        overwriting.deliver_message(2, oral(&[0, 3, 2], Order::Retreat));
-        assert_eq!(overwriting.received.values().collect::<Vec<_>>(), [&Order::Retreat]);
+        overwriting.deliver_message(2, oral(&[0, 3, 2], BattleOrder::Retreat));
+        assert_eq!(overwriting.received.values().collect::<Vec<_>>(), [&BattleOrder::Retreat]);
     }
 }

@@ -1,5 +1,9 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`BattleOrder`](crate::BattleOrder), kept for backward compatibility.
+pub use crate::BattleOrder as Order;
+/// The former name of [`ByzantineGeneralsSubject`](crate::ByzantineGeneralsSubject), kept for backward compatibility.
+pub use crate::ByzantineGeneralsSubject as ByzantineGenerals;
 /// The former name of [`LieutenantAgreement`](crate::LieutenantAgreement), kept for backward compatibility.
 pub use crate::LieutenantAgreement as SameOrder;
 /// The former name of [`LoyalCommanderValidity`](crate::LoyalCommanderValidity), kept for backward compatibility.

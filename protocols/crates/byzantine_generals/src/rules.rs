@@ -6,7 +6,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
-use super::{COMMANDER, General, Order};
+use super::{BattleOrder, COMMANDER, General};
 
 impl General {
     /// Returns the number of rounds, which is one more than the number of traitors to tolerate. This ensures that an
@@ -30,7 +30,7 @@ impl General {
     /// Stores an order under the path along which it was relayed, unless that path already has an order. Orders that
     /// arrive along different paths must be stored separately, even if the same general sent them, because each is a
     /// separate piece of evidence.
-    pub(super) fn record_order(&mut self, from: NodeId, path: Vec<NodeId>, order: Order) {
+    pub(super) fn record_order(&mut self, from: NodeId, path: Vec<NodeId>, order: BattleOrder) {
         if self.flaw != Some(Flaw::OverwritesRelays) || path.len() <= 2 {
             self.received.entry(path).or_insert(order);
         } else {

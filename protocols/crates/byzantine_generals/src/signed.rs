@@ -4,11 +4,15 @@
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
-use super::{COMMANDER, General, Message, Order};
+use super::{BattleOrder, COMMANDER, General, Message};
 
 impl General {
     /// Handles an order that is signed by everyone who relayed it.
-    pub(super) fn on_signed(&mut self, cx: &mut Context<Self>, signatures: Vec<Signed<Order>>) {
+    pub(super) fn on_signed(
+        &mut self,
+        cx: &mut Context<Self>,
+        signatures: Vec<Signed<BattleOrder>>,
+    ) {
         let Some(&first) = signatures.first().filter(|first| first.by() == COMMANDER) else {
             return;
         };
@@ -43,12 +47,12 @@ impl General {
     }
 
     /// Returns the commander's order if he signed exactly one, and `Retreat` otherwise.
-    pub(super) fn single_signed_order(&self, cx: &mut Context<Self>) -> Order {
+    pub(super) fn single_signed_order(&self, cx: &mut Context<Self>) -> BattleOrder {
         match self.signed_orders.keys().at_most_one() {
-            Ok(order) => order.copied().unwrap_or(Order::Retreat),
+            Ok(order) => order.copied().unwrap_or(BattleOrder::Retreat),
             Err(_) => {
                 cx.reached("traitor_proven");
-                Order::Retreat
+                BattleOrder::Retreat
             }
         }
     }
@@ -66,7 +70,7 @@ mod tests {
     #[test]
     fn an_order_needs_the_signatures_of_the_commander_and_enough_others() {
         let mut general = in_round(2, config(MessageModel::Signed, 1));
-        let by = |nodes: &[u32]| Message::Written(signed(nodes, Order::Attack));
+        let by = |nodes: &[u32]| Message::Written(signed(nodes, BattleOrder::Attack));
         assert!(general.deliver_message(2, by(&[2, 3])).is_empty(), "not the commander's");
         assert_eq!(general.deliver_message(2, by(&[0])), ["reached too_few_signatures"]);
         assert!(general.deliver_message(2, by(&[0, 0])).is_empty());
@@ -88,7 +92,7 @@ mod tests {
                 });
             let relayed = if traitors > 0 { (nodes - 1) * (nodes - 2) } else { 0 };
             assert_eq!(run.messages, nodes - 1 + relayed, "SM({traitors}) with {nodes}");
-            assert!(run.decisions().iter().all(|order| *order == Order::Attack));
+            assert!(run.decisions().iter().all(|order| *order == BattleOrder::Attack));
         }
     }
 
@@ -96,11 +100,11 @@ mod tests {
     fn two_signed_orders_prove_that_the_commander_is_a_traitor() {
         let forged = |from: NodeId, to: NodeId, _: &Message| {
             let forges = from == COMMANDER && to == NodeId(2);
-            forges.then(|| Message::Written(signed(&[0], Order::Retreat)))
+            forges.then(|| Message::Written(signed(&[0], BattleOrder::Retreat)))
         };
         let run = CompletedRun::simulate(3, config(MessageModel::Signed, 1), forged);
-        assert_eq!((run.obeys(1), run.obeys(2)), (Order::Retreat, Order::Retreat));
+        assert_eq!((run.obeys(1), run.obeys(2)), (BattleOrder::Retreat, BattleOrder::Retreat));
         let run = CompletedRun::simulate(3, config(MessageModel::Signed, 0), forged);
-        assert_eq!((run.obeys(1), run.obeys(2)), (Order::Attack, Order::Retreat));
+        assert_eq!((run.obeys(1), run.obeys(2)), (BattleOrder::Attack, BattleOrder::Retreat));
     }
 }

@@ -8,15 +8,15 @@ use super::forge::FORGERIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    COMMANDER, Config, General, LieutenantAgreement, LoyalCommanderValidity, MessageModel, Order,
-    Request, Termination,
+    BattleOrder, COMMANDER, Config, General, LieutenantAgreement, LoyalCommanderValidity,
+    MessageModel, Request, Termination,
 };
 
 /// Registers the Byzantine generals protocol with the simulator, as `protocol: byzantine_generals`.
 #[derive(Clone, Copy, Debug)]
-pub struct ByzantineGenerals;
+pub struct ByzantineGeneralsSubject;
 
-impl Subject for ByzantineGenerals {
+impl Subject for ByzantineGeneralsSubject {
     type Protocol = General;
     type Client = SingleReplyClient<General>;
 
@@ -27,20 +27,20 @@ impl Subject for ByzantineGenerals {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["commander", "lieutenant"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // The protocol is synchronous, so exclude every fault that could keep a message from arriving within its round.
         .without(&[
-            Hazard::MessageLoss,
-            Hazard::LongDelays,
-            Hazard::Partitions,
-            Hazard::Restarts,
-            Hazard::Pauses,
-            Hazard::StoppedClocks,
+            FaultClass::MessageLoss,
+            FaultClass::LongDelays,
+            FaultClass::Partitions,
+            FaultClass::Restarts,
+            FaultClass::Pauses,
+            FaultClass::StoppedClocks,
         ])
-        .with(&[Hazard::Byzantine])
+        .with(&[FaultClass::Byzantine])
         .cluster_sizes(&[7, 8])
         .configured(&[("traitors", "2")])
         .varies(&[("messages", &["signed"])])
@@ -60,30 +60,32 @@ impl Subject for ByzantineGenerals {
         }
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("messages", |config| config.messages);
         review.shared("traitors", |config| config.traitors);
         review.shared("round", |config| config.round);
     }
 }
 
-const OPERATIONS: OperationsOf<ByzantineGenerals> = Operations {
+const OPERATIONS: OperationsOf<ByzantineGeneralsSubject> = OperationTable {
     names: &["order"],
-    draw: |_, _, _, draw| Request(if draw.below(2) == 0 { Order::Retreat } else { Order::Attack }),
+    draw: |_, _, _, draw| {
+        Request(if draw.below(2) == 0 { BattleOrder::Retreat } else { BattleOrder::Attack })
+    },
     parse: |text, _| order(text.strip_prefix("order ").ok_or("write `order attack`")?).map(Request),
     parse_told: order,
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-fn order(text: &str) -> Result<Order, String> {
+fn order(text: &str) -> Result<BattleOrder, String> {
     match text.trim() {
-        "attack" => Ok(Order::Attack),
-        "retreat" => Ok(Order::Retreat),
+        "attack" => Ok(BattleOrder::Attack),
+        "retreat" => Ok(BattleOrder::Retreat),
         _ => Err("an order is `attack` or `retreat`".into()),
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("attacked", "a general attacked"),
     point("retreated", "a general retreated"),
     point("false_name", "a general rejected an order that was relayed under a false name"),
@@ -96,7 +98,7 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const PROPERTIES: &[Property<ByzantineGenerals>] = &[
+const PROPERTIES: &[Property<ByzantineGeneralsSubject>] = &[
     Property::invariant::<LoyalCommanderValidity>(),
     Property::invariant::<LieutenantAgreement>(),
     Property::invariant::<ValidRelayPaths>(),

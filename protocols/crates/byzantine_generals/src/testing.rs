@@ -4,7 +4,7 @@ use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
-use super::{COMMANDER, Config, General, Message, MessageModel, Order, Request, Timer};
+use super::{BattleOrder, COMMANDER, Config, General, Message, MessageModel, Request, Timer};
 
 pub(super) fn config(messages: MessageModel, traitors: u32) -> Config {
     Config { messages, traitors, ..Config::default() }
@@ -18,7 +18,7 @@ pub(super) fn in_round(round: u32, config: Config) -> TestNode<General> {
 }
 
 /// Returns `order` signed by each of `nodes`.
-pub(super) fn signed(nodes: &[u32], order: Order) -> Vec<Signed<Order>> {
+pub(super) fn signed(nodes: &[u32], order: BattleOrder) -> Vec<Signed<BattleOrder>> {
     let sign = |node: &u32| Context::<General>::bare(NodeId(*node), 4).sign(order);
     nodes.iter().map(sign).collect()
 }
@@ -42,7 +42,7 @@ impl CompletedRun {
         let generals = (0..nodes).map(|node| General::new(NodeId(node), &cluster)).collect();
         let mut run = Self { generals, messages: 0 };
         let mut cx = Context::bare(COMMANDER, nodes);
-        run.generals[0].on_request(&mut cx, request(1), Request(Order::Attack));
+        run.generals[0].on_request(&mut cx, request(1), Request(BattleOrder::Attack));
         for _ in 0..config.traitors + 2 {
             let mut sent = Vec::new();
             for general in &mut run.generals {
@@ -68,11 +68,11 @@ impl CompletedRun {
         run
     }
 
-    pub(super) fn obeys(&self, node: u32) -> Order {
+    pub(super) fn obeys(&self, node: u32) -> BattleOrder {
         self.generals[node as usize].obeys().expect("all rounds are over")
     }
 
-    pub(super) fn decisions(&self) -> Vec<Order> {
+    pub(super) fn decisions(&self) -> Vec<BattleOrder> {
         (0..self.generals.len() as u32).map(|node| self.obeys(node)).collect()
     }
 }

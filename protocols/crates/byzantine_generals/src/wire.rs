@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 /// The order on which the generals must agree: attack or retreat.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
 #[display("{self:?}")]
-pub enum Order {
+pub enum BattleOrder {
     /// Retreat. This is also the default when no order arrives.
     #[debug("retreat")]
     Retreat,
@@ -15,7 +15,7 @@ pub enum Order {
     Attack,
 }
 
-impl Order {
+impl BattleOrder {
     /// Returns the opposite order.
     pub(super) const fn other(self) -> Self {
         match self {
@@ -28,7 +28,7 @@ impl Order {
 /// A client's request that the commander give this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("order {_0}")]
-pub struct Request(pub Order);
+pub struct Request(pub BattleOrder);
 
 /// The timers of a general.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
@@ -45,10 +45,10 @@ pub enum Message {
         /// The generals who relayed the order, from the commander to the sender.
         path: Vec<NodeId>,
         /// The order being relayed.
-        order: Order,
+        order: BattleOrder,
     },
     /// An order signed by everyone who relayed it, from the commander to the sender.
-    Written(Vec<Signed<Order>>),
+    Written(Vec<Signed<BattleOrder>>),
 }
 
 impl fmt::Debug for Message {

@@ -5,15 +5,15 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
 use super::ring::HashRing;
-use super::{Cache, Config, DATABASE, Entry, Lease, Message, Row};
+use super::{CacheClusterNode, Config, DATABASE, Entry, Lease, Message, Row};
 
 /// Returns the cached row that a cache node served in `step`, if any.
-fn served(step: &Step<'_, Cache>) -> Option<(Key, Row)> {
-    if let Some(Cache::Node(node)) = step.state { node.served } else { None }
+fn served(step: &Step<'_, CacheClusterNode>) -> Option<(Key, Row)> {
+    if let Some(CacheClusterNode::Node(node)) = step.state { node.served } else { None }
 }
 
 /// Returns the rows that the database sent in `step`.
-fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
+fn sent(step: &Step<'_, CacheClusterNode>) -> impl Iterator<Item = (Key, Row)> {
     step.messages().filter_map(|message| match *message {
         Message::Row(_, key, row, _) => Some((key, row)),
         _ => None,
@@ -24,10 +24,10 @@ fn sent(step: &Step<'_, Cache>) -> impl Iterator<Item = (Key, Row)> {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoExpiredReads(BTreeMap<(Key, u64), Time>);
 
-impl Invariant<Cache> for NoExpiredReads {
-    fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
+impl Invariant<CacheClusterNode> for NoExpiredReads {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), step.time)));
-        if let Some(Cache::Node(node)) = step.state
+        if let Some(CacheClusterNode::Node(node)) = step.state
             && let Some((key, row)) = node.served
             && let Some(sent) = self.0.get(&(key, row.version))
         {
@@ -50,8 +50,8 @@ impl Invariant<Cache> for NoExpiredReads {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoUncommittedReads(BTreeMap<(Key, u64), Option<u64>>);
 
-impl Invariant<Cache> for NoUncommittedReads {
-    fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
+impl Invariant<CacheClusterNode> for NoUncommittedReads {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) -> Result<(), String> {
         self.0.extend(sent(step).map(|(key, row)| ((key, row.version), row.value)));
         let is_known =
             |(key, row): &(Key, Row)| self.0.get(&(*key, row.version)) == Some(&row.value);
@@ -69,8 +69,8 @@ impl Invariant<Cache> for NoUncommittedReads {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoInvalidatedReads(BTreeMap<(NodeId, Key), u64>);
 
-impl Invariant<Cache> for NoInvalidatedReads {
-    fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
+impl Invariant<CacheClusterNode> for NoInvalidatedReads {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) -> Result<(), String> {
         let node = step.node;
         if let Some((key, row)) = served(step)
             && let Some(version) =
@@ -98,9 +98,9 @@ impl Invariant<Cache> for NoInvalidatedReads {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseUniqueness(SortedMap<NodeId, (u32, Lease)>);
 
-impl Invariant<Cache> for LeaseUniqueness {
-    fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
-        let Some(Cache::Node(node)) = step.state else { return Ok(()) };
+impl Invariant<CacheClusterNode> for LeaseUniqueness {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) -> Result<(), String> {
+        let Some(CacheClusterNode::Node(node)) = step.state else { return Ok(()) };
         let before = self.0.insert(step.node, (step.incarnation, node.lease));
         let issued = before.filter(|(incarnation, _)| *incarnation != step.incarnation);
         match issued.filter(|(_, issued)| issued.0 > node.lease.0) {
@@ -132,8 +132,8 @@ impl CorrectKeyPlacement {
     }
 }
 
-impl Invariant<Cache> for CorrectKeyPlacement {
-    fn observe(&mut self, step: &Step<'_, Cache>) -> Result<(), String> {
+impl Invariant<CacheClusterNode> for CorrectKeyPlacement {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) -> Result<(), String> {
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(to), message } = effect
                 && let Message::Get(_, key)
@@ -176,17 +176,17 @@ impl CacheConvergence {
     }
 }
 
-impl LivenessChecker<Cache> for CacheConvergence {
-    fn observe(&mut self, step: &Step<'_, Cache>) {
+impl LivenessChecker<CacheClusterNode> for CacheConvergence {
+    fn observe(&mut self, step: &Step<'_, CacheClusterNode>) {
         match step.state {
-            Some(Cache::Database(database)) => {
+            Some(CacheClusterNode::Database(database)) => {
                 if self.rows != database.rows {
                     self.rows.clone_from(&database.rows);
                 } else if self.since.is_some() {
                     return;
                 }
             }
-            Some(Cache::Node(node)) => {
+            Some(CacheClusterNode::Node(node)) => {
                 let copy = |(key, entry): (&Key, &Entry)| Some((*key, entry.row?));
                 let copies = node.entries.iter().filter_map(copy);
                 let known = self.copies.get(&step.node);
@@ -244,7 +244,7 @@ mod tests {
         node
     }
 
-    fn sends(message: Message) -> [Effect<Cache>; 1] {
+    fn sends(message: Message) -> [Effect<CacheClusterNode>; 1] {
         [Effect::Send { to: Destination::Others, message }]
     }
 
@@ -292,7 +292,7 @@ mod tests {
     #[test]
     fn the_goal_is_met_when_no_copy_differs_from_the_database() {
         let (mut database, node) = (node(0, None), serves(None));
-        let goal: &mut dyn LivenessChecker<Cache> = &mut CacheConvergence::default();
+        let goal: &mut dyn LivenessChecker<CacheClusterNode> = &mut CacheConvergence::default();
         goal.observe(&step(1, &node, &[]));
         assert_eq!(goal.waiting_for(), "n1 still caches x = 7 (version 1)");
         database.deliver_message(1, Message::Write(request(1), PUT));

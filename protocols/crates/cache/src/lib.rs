@@ -79,22 +79,22 @@ pub use self::config::{CacheConsistency, Config};
 pub use self::database::Database;
 pub use self::entries::Entry;
 pub use self::released::{
-    CopiesAgree, Flaw, InvalidationIsFinal, LeasesAreNew, Level, OnItsReplicas, ServedInTime,
-    ServedIsCommitted,
+    Cache, CopiesAgree, DistributedCache, Flaw, InvalidationIsFinal, LeasesAreNew, Level,
+    OnItsReplicas, ServedInTime, ServedIsCommitted,
 };
-pub use self::subject::DistributedCache;
+pub use self::subject::CacheSubject;
 pub use self::wire::{Lease, Leases, Message, Record, Row, Timer};
 
-sim_protocol_parts::engine!(DistributedCache);
+sim_protocol_parts::engine!(CacheSubject);
 
 /// The ID of the database, which is always the first node. All other nodes are cache nodes.
 pub const DATABASE: NodeId = NodeId(0);
 
-type Cx = Context<Cache>;
+type Cx = Context<CacheClusterNode>;
 
 /// A node: the database or a cache node.
 #[derive(Clone, Debug)]
-pub enum Cache {
+pub enum CacheClusterNode {
     /// The database, which stores every key on disk.
     Database(Database),
     /// A node that caches rows in memory.
@@ -171,7 +171,7 @@ impl CacheNode {
     }
 }
 
-impl Protocol for Cache {
+impl Protocol for CacheClusterNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

@@ -1,9 +1,13 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of [`CacheClusterNode`](crate::CacheClusterNode), kept for backward compatibility.
+pub use crate::CacheClusterNode as Cache;
 /// The former name of [`CacheConsistency`](crate::CacheConsistency), kept for backward compatibility.
 pub use crate::CacheConsistency as Level;
 /// The former name of [`CacheConvergence`](crate::CacheConvergence), kept for backward compatibility.
 pub use crate::CacheConvergence as CopiesAgree;
+/// The former name of [`CacheSubject`](crate::CacheSubject), kept for backward compatibility.
+pub use crate::CacheSubject as DistributedCache;
 /// The former name of [`CorrectKeyPlacement`](crate::CorrectKeyPlacement), kept for backward compatibility.
 pub use crate::CorrectKeyPlacement as OnItsReplicas;
 /// The former name of [`LeaseUniqueness`](crate::LeaseUniqueness), kept for backward compatibility.

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Cache, CacheNode, DistributedCache};
+use super::{CacheClusterNode, CacheNode, CacheSubject};
 
 /// The counters of a cache node.
 #[derive(Clone, Copy, Default, Debug)]
@@ -44,41 +44,43 @@ impl LruOrder {
 
 pub(super) const NUMBERS: &[&str] = &["keys"];
 
-pub(super) const QUANTITIES: &[Quantity<DistributedCache>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<CacheSubject>] = &[
+    MetricDefinition {
         name: "hit_rate",
         about: "the fraction of reads that are served without querying the database",
-        gauge: Gauge::Share(|run| sum(run, |node| (node.statistics.hits, node.statistics.reads))),
+        gauge: MeasurementFn::Share(|run| {
+            sum(run, |node| (node.statistics.hits, node.statistics.reads))
+        }),
     },
-    Quantity {
+    MetricDefinition {
         name: "keys",
         about: "the number of keys on each cache node at the end of the run",
-        gauge: Gauge::Lengths(|run| {
+        gauge: MeasurementFn::Lengths(|run| {
             nodes(run).map(|node| Duration::from_secs(copies(node))).collect()
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "memory",
         about: "the fraction of the cache capacity in use at the end of the run",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             sum(run, |node| {
                 node.config.capacity.map_or((0, 0), |all| (copies(node), all.get() as u64))
             })
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "evictions",
         about: "the fraction of cached copies that were evicted because memory was full",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             sum(run, |node| (node.statistics.evicted, node.statistics.filled))
         }),
     },
 ];
 
-fn nodes(run: &RunOf<DistributedCache>) -> impl Iterator<Item = &CacheNode> {
+fn nodes(run: &RunOf<CacheSubject>) -> impl Iterator<Item = &CacheNode> {
     run.processes().filter_map(|node| match node {
-        Cache::Node(node) => Some(node),
-        Cache::Database(_) => None,
+        CacheClusterNode::Node(node) => Some(node),
+        CacheClusterNode::Database(_) => None,
     })
 }
 
@@ -89,7 +91,7 @@ fn copies(node: &CacheNode) -> u64 {
 
 /// Computes a cluster-wide ratio. `share` returns one node's numerator and denominator, and each of them is summed over
 /// all cache nodes.
-fn sum(run: &RunOf<DistributedCache>, share: impl Fn(&CacheNode) -> (u64, u64)) -> (u64, u64) {
+fn sum(run: &RunOf<CacheSubject>, share: impl Fn(&CacheNode) -> (u64, u64)) -> (u64, u64) {
     nodes(run).map(share).fold((0, 0), |sum, share| (sum.0 + share.0, sum.1 + share.1))
 }
 

@@ -9,17 +9,17 @@ use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    Cache, CacheConvergence, Config, CorrectKeyPlacement, LeaseUniqueness, NoExpiredReads,
-    NoInvalidatedReads, NoUncommittedReads,
+    CacheClusterNode, CacheConvergence, Config, CorrectKeyPlacement, LeaseUniqueness,
+    NoExpiredReads, NoInvalidatedReads, NoUncommittedReads,
 };
 
 /// Makes the distributed cache available to scenarios as `protocol: cache`.
 #[derive(Clone, Copy, Debug)]
-pub struct DistributedCache;
+pub struct CacheSubject;
 
-impl Subject for DistributedCache {
-    type Protocol = Cache;
-    type Client = SingleReplyClient<Cache>;
+impl Subject for CacheSubject {
+    type Protocol = CacheClusterNode;
+    type Client = SingleReplyClient<CacheClusterNode>;
 
     const NAME: &'static str = "cache";
     const PROMISE: &'static str = "a linearizable cache in front of a database, available while \
@@ -28,14 +28,14 @@ impl Subject for DistributedCache {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["database", "cache"];
     const OPERATIONS: OperationsOf<Self> =
-        Operations { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
-    const POINTS: &'static [Point] = POINTS;
+        OperationTable { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Stopped clocks are excluded because lease numbers and expiry times depend on the clock advancing.
-        .without(&[Hazard::StoppedClocks])
+        .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[4, 5, 6, 8])
         .varies(&[
             ("ttl", &["100ms", "2s"]),
@@ -46,7 +46,7 @@ impl Subject for DistributedCache {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let caches = review.cluster().size() - 1;
         if caches > 0 {
             let reason = "each replica needs a node of its own, and the first node is the database";
@@ -57,7 +57,7 @@ impl Subject for DistributedCache {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("hit", "a read was served without querying the database"),
     point("invalidated", "a replica dropped a copy or a lease because a newer version existed"),
     point("late_fill", "a replica received a cache fill whose lease was no longer valid"),
@@ -66,15 +66,15 @@ const POINTS: &[Point] = &[
     point("written_before", "a client retried a write that the database had already executed"),
 ];
 
-const PROPERTIES: &[Property<DistributedCache>] = &[
+const PROPERTIES: &[Property<CacheSubject>] = &[
     Property::invariant::<NoExpiredReads>(),
     Property::invariant::<NoUncommittedReads>(),
     Property::invariant::<NoInvalidatedReads>(),
     Property::invariant::<LeaseUniqueness>(),
-    Property::of::<CorrectKeyPlacement>(Check::Invariant(|cluster| {
+    Property::of::<CorrectKeyPlacement>(CheckerFactory::Invariant(|cluster| {
         Box::new(CorrectKeyPlacement::new(cluster))
     })),
     kv::linearizability(Kv::linearizable),
     Property::goal::<CacheConvergence>(),
-    Property::invariant::<StateDurability<Cache>>(),
+    Property::invariant::<StateDurability<CacheClusterNode>>(),
 ];

@@ -5,9 +5,9 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
-use super::{Cache, Config, Row};
+use super::{CacheClusterNode, Config, Row};
 
-pub(super) type Node = TestNode<Cache>;
+pub(super) type Node = TestNode<CacheClusterNode>;
 
 pub(super) const X: Key = Key(0);
 pub(super) const GET: Command = Command::Get { key: X };

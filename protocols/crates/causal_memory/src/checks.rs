@@ -4,10 +4,10 @@ use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::{CausalMemory, Siblings, Write};
+use super::{CausalMemoryNode, Siblings, Write};
 
 /// Returns the writes that the node applied in `step`.
-fn writes<'a>(step: &Step<'a, CausalMemory>) -> impl Iterator<Item = &'a Write> + use<'a> {
+fn writes<'a>(step: &Step<'a, CausalMemoryNode>) -> impl Iterator<Item = &'a Write> + use<'a> {
     step.records().filter_map(|record| record.write().map(AsRef::as_ref))
 }
 
@@ -32,7 +32,7 @@ struct AppliedWrites {
 
 impl AppliedWrites {
     /// Returns the writes that the node had applied before `step`.
-    fn before(&mut self, step: &Step<'_, CausalMemory>) -> &mut VersionVector {
+    fn before(&mut self, step: &Step<'_, CausalMemoryNode>) -> &mut VersionVector {
         let (incarnation, known) = self.nodes.entry(step.node).or_default();
         if let Some(state) = step.state
             && *incarnation != step.incarnation
@@ -56,8 +56,8 @@ pub struct CausalVisibility {
     applied: AppliedWrites,
 }
 
-impl Invariant<CausalMemory> for CausalVisibility {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for CausalVisibility {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         let known = self.applied.before(step);
         for write in writes(step) {
             let Dot { number, by } = write.dot;
@@ -90,7 +90,7 @@ impl SiblingModel {
     /// node's actual values. Returns the first difference found.
     fn find_difference(
         &mut self,
-        step: &Step<'_, CausalMemory>,
+        step: &Step<'_, CausalMemoryNode>,
         find: fn(&SortedSet<Dot>, &Siblings) -> Option<Dot>,
     ) -> Option<(Key, Dot)> {
         let state = step.state?;
@@ -124,8 +124,8 @@ pub struct NoLostUpdates {
     model: SiblingModel,
 }
 
-impl Invariant<CausalMemory> for NoLostUpdates {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for NoLostUpdates {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         let lost = |model: &SortedSet<Dot>, siblings: &Siblings| {
             model.iter().copied().find(|dot| !siblings.has(*dot))
         };
@@ -147,8 +147,8 @@ pub struct NoObsoleteSiblings {
     model: SiblingModel,
 }
 
-impl Invariant<CausalMemory> for NoObsoleteSiblings {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for NoObsoleteSiblings {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         let left = |model: &SortedSet<Dot>, siblings: &Siblings| {
             siblings.iter().map(|write| write.dot).find(|dot| !model.contains(dot))
         };
@@ -167,8 +167,8 @@ pub struct UniqueWriteIds {
     requests: RequestsByWriteId,
 }
 
-impl Invariant<CausalMemory> for UniqueWriteIds {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for UniqueWriteIds {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         for write in writes(step) {
             let first = self.requests.first(write);
             if first != write.id {
@@ -189,8 +189,8 @@ pub struct AtMostOnceWrites {
     requests: BTreeSet<RequestId>,
 }
 
-impl Invariant<CausalMemory> for AtMostOnceWrites {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for AtMostOnceWrites {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         for write in writes(step).filter(|write| write.dot.by == step.node) {
             if !self.requests.insert(write.id) {
                 return Err(format!("{} executed write {} a second time", step.node, write.id));
@@ -206,8 +206,8 @@ pub struct WriteDurability {
     nodes: SortedMap<NodeId, (u32, VersionVector)>,
 }
 
-impl Invariant<CausalMemory> for WriteDurability {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for WriteDurability {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();
         if *incarnation != step.incarnation {
@@ -236,8 +236,8 @@ pub struct HandoffCompleteness {
     retired: NodeSet,
 }
 
-impl Invariant<CausalMemory> for HandoffCompleteness {
-    fn observe(&mut self, step: &Step<'_, CausalMemory>) -> Result<(), String> {
+impl Invariant<CausalMemoryNode> for HandoffCompleteness {
+    fn observe(&mut self, step: &Step<'_, CausalMemoryNode>) -> Result<(), String> {
         let known = self.applied.before(step);
         writes(step).for_each(|write| known.insert(write.dot));
         let Some(state) = step.state else { return Ok(()) };
@@ -271,7 +271,7 @@ mod tests {
     use sim_protocol_parts::testing::step;
 
     /// Executes a client's command on `node`, and checks the step with `invariant`.
-    fn execute<I: Invariant<CausalMemory>>(
+    fn execute<I: Invariant<CausalMemoryNode>>(
         invariant: &mut I,
         node: &mut Node,
         client: &mut TestClient,
@@ -283,7 +283,9 @@ mod tests {
 
     /// Checks invariant `I` in a scenario where two clients write the same key concurrently, and the first client then
     /// overwrites its own value.
-    fn conflict<I: Invariant<CausalMemory> + Default>(flaw: Option<Flaw>) -> Result<(), String> {
+    fn conflict<I: Invariant<CausalMemoryNode> + Default>(
+        flaw: Option<Flaw>,
+    ) -> Result<(), String> {
         let (mut invariant, mut node) = (I::default(), node(0, flaw));
         let [mut ann, mut bob] = [(); 2].map(|()| TestClient::default());
         execute(&mut invariant, &mut node, &mut ann, "put x 1")?;

@@ -12,7 +12,7 @@ pub struct Config {
     /// How concurrent writes are resolved.
     pub resolve: ConflictResolution,
     /// How often a node compares its writes with a random peer's.
-    pub anti_entropy: Delay,
+    pub anti_entropy: DelayDistribution,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }

@@ -5,7 +5,7 @@
 //! its dependencies.
 
 use sim_core::check::consistency::{
-    Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict,
+    Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict,
 };
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -32,7 +32,7 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
         for (operation, index) in operations.iter().zip(0..) {
             indices.entry(operation.id.client).or_default().insert(operation.id.number, index);
         }
-        let mut transactions = Transactions::default();
+        let mut transactions = TransactionHistory::default();
         for (operation, index) in operations.iter().zip(0..) {
             let command = operation.asked.command;
             let (fate, result) = match &operation.outcome {
@@ -81,11 +81,11 @@ mod tests {
     use sim_core::context::{Destination, Effect};
     use sim_core::id::{ClientId, NodeId};
     use sim_core::protocol::Protocol as _;
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
     use sim_core::time::Time;
 
     use super::super::testing::{node, parsed};
-    use super::super::{CausalMemory, CausalPast, CausalVisibility, Flaw, Message};
+    use super::super::{CausalMemoryNode, CausalPast, CausalVisibility, Flaw, Message};
     use super::*;
     use sim_protocol_parts::client::Session as _;
     use sim_protocol_parts::testing::step;
@@ -93,7 +93,7 @@ mod tests {
     /// Simulates three nodes with one client each. Messages arrive in random order, and clients occasionally switch
     /// nodes. Returns the results of the invariant and of the history checker.
     fn check_run(seed: u64, flaw: Option<Flaw>) -> (Result<(), String>, HistoryVerdict) {
-        let mut draw = Key::new(seed).draw();
+        let mut draw = RngKey::new(seed).draw();
         let mut below =
             |all: usize| usize::try_from(draw.below(all as u64)).expect("the number is small");
         let mut nodes = [0, 1, 2].map(|me| node(me, flaw));
@@ -105,7 +105,7 @@ mod tests {
         for number in 1..100 {
             let client = below(3);
             let is_free = asked[client].is_none();
-            let (to, mut cx): (usize, Context<CausalMemory>) = if is_free && below(4) > 0 {
+            let (to, mut cx): (usize, Context<CausalMemoryNode>) = if is_free && below(4) > 0 {
                 let to = if below(8) == 0 { below(3) } else { client };
                 let key = ["x", "y"][below(2)];
                 let command = match below(4) {

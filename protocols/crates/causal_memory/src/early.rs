@@ -1,11 +1,11 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector};
 
-use super::CausalMemory;
+use super::CausalMemoryNode;
 
-impl DurableProtocol for CausalMemory {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for CausalMemoryNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("version vector", &self.known);
         state.part("copies", &self.copies);
         state.part("client sessions", &self.written);

@@ -87,7 +87,7 @@ pub use self::checks::{
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::released::{
-    AnsweredIsKept, CausallyConsistent, CausesFirst, HandedOver, NothingUnseenIsLost,
+    AnsweredIsKept, CausalMemory, CausallyConsistent, CausesFirst, HandedOver, NothingUnseenIsLost,
     OneWritePerDot, Past, Resolve, SeenIsReplaced, Told, WrittenOnce,
 };
 pub use self::resolve::ConflictResolution;
@@ -100,7 +100,7 @@ sim_protocol_parts::engine!(CausalMemorySubject);
 
 /// A node of the store, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct CausalMemory {
+pub struct CausalMemoryNode {
     me: NodeId,
     config: Config,
     /// The version vector of the writes that this node has applied and stored.
@@ -124,7 +124,7 @@ pub struct CausalMemory {
     metrics: UnhashedMetrics<WriteMetrics>,
 }
 
-impl CausalMemory {
+impl CausalMemoryNode {
     /// Returns the version vector of the writes that this node has applied.
     #[must_use]
     pub const fn known(&self) -> &VersionVector {
@@ -169,7 +169,7 @@ impl CausalMemory {
     }
 }
 
-impl ConvergentReplica for CausalMemory {
+impl ConvergentReplica for CausalMemoryNode {
     type Copy = BTreeMap<Key, Siblings>;
 
     fn copy(&self) -> BTreeMap<Key, Siblings> {
@@ -177,7 +177,7 @@ impl ConvergentReplica for CausalMemory {
     }
 }
 
-impl Protocol for CausalMemory {
+impl Protocol for CausalMemoryNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

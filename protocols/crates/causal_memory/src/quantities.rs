@@ -4,7 +4,7 @@
 use sim_causal_store::Dot;
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalMemory, CausalMemorySubject, ConflictResolution};
+use super::{CausalMemoryNode, CausalMemorySubject, ConflictResolution};
 
 /// Records the time of each write that a node made, and which of these writes lost a conflict with a concurrent write.
 #[derive(Clone, Default, Debug)]
@@ -27,31 +27,31 @@ impl WriteMetrics {
     }
 }
 
-pub(super) const QUANTITIES: &[Quantity<CausalMemorySubject>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<CausalMemorySubject>] = &[
+    MetricDefinition {
         name: "hidden",
         about: "the fraction of writes hidden by a concurrent write; with \
              `resolve: last_writer` they are lost",
-        gauge: Gauge::Share(|run| share(run, |node| node.hidden)),
+        gauge: MeasurementFn::Share(|run| share(run, |node| node.hidden)),
     },
-    Quantity {
+    MetricDefinition {
         name: "lost",
         about: "the fraction of writes that are lost (zero unless `resolve` is `last_writer`)",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             share(run, |node| if discards_losing_writes(node) { node.hidden } else { 0 })
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "lost_to_earlier",
         about: "the fraction of writes that lose to an earlier write because of clock skew",
-        gauge: Gauge::Share(|run| share(run, |node| lost_to_earlier(run, node))),
+        gauge: MeasurementFn::Share(|run| share(run, |node| lost_to_earlier(run, node))),
     },
 ];
 
 type Run = RunOf<CausalMemorySubject>;
 
 /// Returns the sum of `count` over all nodes, and the total number of writes.
-fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
+fn share(run: &Run, count: impl Fn(&CausalMemoryNode) -> u64) -> (u64, u64) {
     run.processes().fold((0, 0), |(part, writes), node| {
         let made = node.known.latest(node.me) - u64::from(!node.accepts_writes());
         (part + count(node), writes + made)
@@ -59,11 +59,11 @@ fn share(run: &Run, count: impl Fn(&CausalMemory) -> u64) -> (u64, u64) {
 }
 
 /// Returns whether the node resolves conflicts by last-writer-wins, and therefore discards the losing write.
-fn discards_losing_writes(node: &CausalMemory) -> bool {
+fn discards_losing_writes(node: &CausalMemoryNode) -> bool {
     node.config.resolve == ConflictResolution::LastWriter
 }
 
-fn lost_to_earlier(run: &Run, node: &CausalMemory) -> u64 {
+fn lost_to_earlier(run: &Run, node: &CausalMemoryNode) -> u64 {
     let made = |by: Dot| {
         let node = run.processes().find(|node| node.me == by.by)?;
         node.metrics.made.get(&by.number)
@@ -85,8 +85,8 @@ mod tests {
     use sim_core::id::NodeId;
     use sim_core::protocol::Cluster;
     use sim_core::time::Duration;
-    use sim_core::world::{ClockError, World};
-    use sim_core::{Setup, Simulation};
+    use sim_core::world::{ClockDeviation, EnvironmentSettings};
+    use sim_core::{Simulation, SimulationSetup};
 
     use super::super::Config;
     use super::super::testing::parsed;
@@ -96,12 +96,12 @@ mod tests {
     /// milliseconds. Returns the `lost` and `lost_to_earlier` metrics.
     fn lost(resolve: ConflictResolution, ahead: i64) -> [(u64, u64); 2] {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        let mut world = World::calm(2, at(200));
+        let mut world = EnvironmentSettings::calm(2, at(200));
         world.network.link.latency = Duration::from_millis(10).into();
-        let fast = ClockError { offset_nanos: ahead * 1_000_000, drift_ppm: 0 };
+        let fast = ClockDeviation { offset_nanos: ahead * 1_000_000, drift_ppm: 0 };
         world.clocks.fixed.insert(MachineId(0), fast);
         let cluster = Cluster::new(vec![Config { resolve, ..Config::default() }; 2]);
-        let mut setup = Setup::new(1, world, cluster);
+        let mut setup = SimulationSetup::new(1, world, cluster);
         for (millis, through, write) in [(100, 0, "put x 1"), (105, 1, "put x 2")] {
             let (at, through) = (at(millis), NodeId(through));
             setup.script.push(ScriptedTask { at, through, task: parsed(write), expect: None });
@@ -109,7 +109,7 @@ mod tests {
         let mut run: Run = Simulation::new(setup);
         run.run();
         [1, 2].map(|quantity| match QUANTITIES[quantity].gauge {
-            Gauge::Share(of) => of(&run),
+            MeasurementFn::Share(of) => of(&run),
             _ => panic!("expected a `Share` gauge"),
         })
     }

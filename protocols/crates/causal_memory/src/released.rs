@@ -2,6 +2,8 @@
 
 /// The former name of [`AtMostOnceWrites`](crate::AtMostOnceWrites), kept for backward compatibility.
 pub use crate::AtMostOnceWrites as WrittenOnce;
+/// The former name of [`CausalMemoryNode`](crate::CausalMemoryNode), kept for backward compatibility.
+pub use crate::CausalMemoryNode as CausalMemory;
 /// The former name of [`CausalMemorySubject`](crate::CausalMemorySubject), kept for backward compatibility.
 pub use crate::CausalMemorySubject as CausallyConsistent;
 /// The former name of [`CausalPast`](crate::CausalPast), kept for backward compatibility.

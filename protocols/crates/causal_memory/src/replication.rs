@@ -4,9 +4,9 @@ use sim_causal_store::VersionVector;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Timer, Write};
-use super::{CausalMemory, rules};
+use super::{CausalMemoryNode, rules};
 
-impl CausalMemory {
+impl CausalMemoryNode {
     /// Starts an anti-entropy exchange by sending this node's version vector to a random peer.
     pub(super) fn start_anti_entropy(&self, cx: &mut Context<Self>) {
         let another = cx.sample(1);

@@ -3,7 +3,7 @@
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;
 
-use super::CausalMemory;
+use super::CausalMemoryNode;
 use super::wire::{Message, Record, Reply, Write};
 
 /// How far a node has got in retiring, that is, permanently leaving the cluster.
@@ -19,7 +19,7 @@ pub(super) enum RetirementStatus {
     Retired,
 }
 
-impl CausalMemory {
+impl CausalMemoryNode {
     pub(super) fn accepts_writes(&self) -> bool {
         self.retirement == RetirementStatus::Member
     }

@@ -7,7 +7,7 @@ use sim_causal_store::VersionVector;
 use sim_protocol_parts::prelude::*;
 
 use super::siblings::Siblings;
-use super::{CausalMemory, Config, Flaw, Write};
+use super::{CausalMemoryNode, Config, Flaw, Write};
 
 /// Returns the dependencies of a new write, which are all the writes that its client has seen. Other nodes must apply
 /// the dependencies before they apply the new write.
@@ -65,7 +65,7 @@ pub(super) fn keep_conflict(siblings: &mut Siblings, config: &Config) {
     }
 }
 
-impl CausalMemory {
+impl CausalMemoryNode {
     fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }

@@ -4,12 +4,12 @@ use sim_causal_store::Dot;
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 
 use super::wire::{Command, Message, Record, Reply, Request, Write};
-use super::{CausalMemory, ConflictResolution, rules};
+use super::{CausalMemoryNode, ConflictResolution, rules};
 
-impl CausalMemory {
+impl CausalMemoryNode {
     /// Executes a client request. A write that has already been executed is not executed again.
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
         let Command::Store(command) = request.command else { return self.retire(cx, id) };
@@ -114,7 +114,7 @@ impl CausalMemory {
 }
 
 /// Checks that each reply contains the value obtained by applying conflict resolution to the node's stored writes.
-impl ReplyOracle for CausalMemory {
+impl ReplyValidator for CausalMemoryNode {
     /// One step can answer several requests, because an incoming write may unblock all of them.
     const SERVES_SEVERAL: bool = true;
 

@@ -5,7 +5,7 @@ use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::client::Session;
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalMemory, Command, Reply, Request};
+use super::{CausalMemoryNode, Command, Reply, Request};
 
 /// A client's session state: the writes on which its next request causally depends.
 #[derive(Clone, Default, Hash, Debug)]
@@ -16,7 +16,7 @@ pub struct CausalPast {
     read: BTreeMap<Key, BTreeSet<Dot>>,
 }
 
-impl Session<CausalMemory, Command> for CausalPast {
+impl Session<CausalMemoryNode, Command> for CausalPast {
     type Told = OperationResult;
 
     fn ask(&self, command: &Command) -> Request {

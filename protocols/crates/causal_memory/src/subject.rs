@@ -1,10 +1,10 @@
 //! Declares the operations, properties and fault model that `causal_memory` scenarios can use.
 
-use sim_causal_store::CausalKv;
+use sim_causal_store::CausalStoreSubject;
 use sim_core::check::consistency::ConsistencyModel;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
-use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
@@ -15,7 +15,7 @@ use super::flaw::Flaw;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Timer};
 use super::{
-    AtMostOnceWrites, CausalMemory, CausalPast, CausalVisibility, Command, Config,
+    AtMostOnceWrites, CausalMemoryNode, CausalPast, CausalVisibility, Command, Config,
     HandoffCompleteness, NoLostUpdates, NoObsoleteSiblings, OperationResult, Request,
     UniqueWriteIds, WriteDurability,
 };
@@ -25,7 +25,7 @@ use super::{
 pub struct CausalMemorySubject;
 
 impl Subject for CausalMemorySubject {
-    type Protocol = CausalMemory;
+    type Protocol = CausalMemoryNode;
     type Client = StickyClient<Command, CausalPast>;
 
     const NAME: &'static str = "causal_memory";
@@ -33,7 +33,7 @@ impl Subject for CausalMemorySubject {
          without the writes that it depends on";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["put", "get", "delete", "retire"],
         orders: 1,
         draw: |operation, scope, id, draw| match operation {
@@ -42,7 +42,7 @@ impl Subject for CausalMemorySubject {
         },
         parse,
         parse_told: |text| {
-            let values = (CausalKv::OPERATIONS.parse_told)(text)?;
+            let values = (CausalStoreSubject::OPERATIONS.parse_told)(text)?;
             Ok(OperationResult { values, newest: None })
         },
         reading: |_, request, result| {
@@ -58,9 +58,9 @@ impl Subject for CausalMemorySubject {
             Some(kv::reading(command, output.as_ref()))
         },
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"]), ("resolve", &["sum", "last_writer"])])
@@ -82,7 +82,7 @@ pub(super) fn parse(text: &str, _: NodeByName<'_>) -> Result<Command, String> {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("early", "a node received a write before one of its dependencies"),
     point(
         "behind",
@@ -132,8 +132,8 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
          that causally precedes it, across all keys",
         || checker_for(ConsistencyModel::Causal),
     ),
-    Property::goal::<EventualReplicaEquality<_>>(),
-    Property::invariant::<StateDurability<CausalMemory>>(),
+    Property::goal::<ReplicaConvergence<_>>(),
+    Property::invariant::<StateDurability<CausalMemoryNode>>(),
 ];
 
 #[cfg(test)]

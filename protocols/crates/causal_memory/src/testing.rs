@@ -6,9 +6,9 @@ use sim_protocol_parts::client::Session as _;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
-use super::{CausalMemory, CausalPast, Command, Config, Flaw, Request, Write};
+use super::{CausalMemoryNode, CausalPast, Command, Config, Flaw, Request, Write};
 
-pub(super) type Node = TestNode<CausalMemory>;
+pub(super) type Node = TestNode<CausalMemoryNode>;
 
 /// Creates one node of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {
@@ -47,7 +47,11 @@ impl TestClient {
 
     /// Executes `command` on `node` and returns the resulting effects. Test clients that leave `id` at its default
     /// value all appear to the node as the same client.
-    pub(super) fn effects(&mut self, node: &mut Node, command: &str) -> Vec<Effect<CausalMemory>> {
+    pub(super) fn effects(
+        &mut self,
+        node: &mut Node,
+        command: &str,
+    ) -> Vec<Effect<CausalMemoryNode>> {
         let number = u32::try_from(node.known.len()).expect("the number is small") + 1;
         let id = RequestId { client: ClientId(9 + self.id), number };
         let mut cx = Context::bare(node.me, 3);

@@ -1,4 +1,4 @@
-//! An incremental version of [`EventualReplicaEquality`](sim_protocol_parts::copies::EventualReplicaEquality), which copies and compares only the
+//! An incremental version of [`ReplicaConvergence`](sim_protocol_parts::copies::ReplicaConvergence), which copies and compares only the
 //! keys that a step wrote.
 
 use sim_protocol_parts::prelude::*;

@@ -83,16 +83,16 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::released::{
-    AnsweredIsKept, Branch, Flaw, HasSeen, NothingUnseenIsLost, OneValuePerDot,
+    AnsweredIsKept, Branch, CausalKv, Flaw, HasSeen, NothingUnseenIsLost, OneValuePerDot,
     OverwrittenStaysAway, ShowsWhatWasSeen, SideBySide, Told, Write, WrittenOnce,
 };
 pub use self::session::{CausalContext, OperationResult};
 pub use self::siblings::{Dot, Siblings, VersionVector};
-pub use self::subject::CausalKv;
+pub use self::subject::CausalStoreSubject;
 pub use self::tree::MerkleBranch;
 pub use self::wire::{Message, Record, Request, Timer, WriteMetadata};
 
-sim_protocol_parts::engine!(CausalKv);
+sim_protocol_parts::engine!(CausalStoreSubject);
 
 /// A node of the store, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{CausalKv, CausalStore};
+use super::{CausalStore, CausalStoreSubject};
 
 /// Counters for the anti-entropy traffic that a node sends.
 #[derive(Clone, Copy, Default, Debug)]
@@ -62,29 +62,33 @@ const COPY: u64 = 100;
 /// The assumed size in bytes of a hash and its position in the tree.
 const HASH: u64 = 16;
 
-pub(super) const QUANTITIES: &[Quantity<CausalKv>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<CausalStoreSubject>] = &[
+    MetricDefinition {
         name: "copies_sent",
         about: "the number of values that anti-entropy sends, as a fraction of sending all \
                 values in every exchange",
-        gauge: Gauge::Share(|run| share(run, |node| [node.metrics.sent, node.metrics.full])),
+        gauge: MeasurementFn::Share(|run| {
+            share(run, |node| [node.metrics.sent, node.metrics.full])
+        }),
     },
-    Quantity {
+    MetricDefinition {
         name: "bytes_sent",
         about: "the bytes that anti-entropy sends, as a fraction of sending all values (16 bytes \
                 per hash, 100 per value)",
-        gauge: Gauge::Share(|run| share(run, |node| node.metrics.bytes())),
+        gauge: MeasurementFn::Share(|run| share(run, |node| node.metrics.bytes())),
     },
-    Quantity {
+    MetricDefinition {
         name: "messages_each",
         about: "the messages per anti-entropy exchange that finds a \
              difference, as a percentage (400% means four)",
-        gauge: Gauge::Share(|run| share(run, |node| [node.metrics.messages, node.metrics.unequal])),
+        gauge: MeasurementFn::Share(|run| {
+            share(run, |node| [node.metrics.messages, node.metrics.unequal])
+        }),
     },
 ];
 
 /// Computes a cluster-wide ratio. `counts` returns one node's numerator and denominator, and each of them is summed
 /// over all nodes.
-fn share(run: &RunOf<CausalKv>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
+fn share(run: &RunOf<CausalStoreSubject>, counts: fn(&CausalStore) -> [u64; 2]) -> (u64, u64) {
     run.processes().map(counts).fold((0, 0), |(part, whole), [more, of]| (part + more, whole + of))
 }

@@ -4,9 +4,11 @@
 pub use crate::AtMostOnceWrites as WrittenOnce;
 /// The former name of [`CausalContext`](crate::CausalContext), kept for backward compatibility.
 pub use crate::CausalContext as HasSeen;
-/// The former name of [`CausalKv`](crate::CausalKv), kept for backward compatibility.
+/// The former name of [`CausalStoreSubject`](crate::CausalStoreSubject), kept for backward compatibility.
 #[doc(hidden)]
-pub use crate::CausalKv as SideBySide;
+pub use crate::CausalStoreSubject as SideBySide;
+/// The former name of [`CausalStoreSubject`](crate::CausalStoreSubject), kept for backward compatibility.
+pub use crate::CausalStoreSubject as CausalKv;
 /// The former name of [`MerkleBranch`](crate::MerkleBranch), kept for backward compatibility.
 pub use crate::MerkleBranch as Branch;
 /// The former name of [`NoLostUpdates`](crate::NoLostUpdates), kept for backward compatibility.

@@ -18,9 +18,9 @@ use super::{
 
 /// Makes the store available to scenarios as `protocol: causal_store`. The store uses dotted version vectors.
 #[derive(Clone, Copy, Debug)]
-pub struct CausalKv;
+pub struct CausalStoreSubject;
 
-impl Subject for CausalKv {
+impl Subject for CausalStoreSubject {
     type Protocol = CausalStore;
     type Client = StickyClient<Command, CausalContext>;
 
@@ -29,18 +29,18 @@ impl Subject for CausalKv {
          the values that its client has seen";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: kv::OPERATIONS.names.split_at(3).0,
         draw: kv::OPERATIONS.draw,
         parse: kv::OPERATIONS.parse,
         parse_told: values,
         reading: |_, request, result| Some(reading(&request.command, result)),
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
@@ -80,7 +80,7 @@ fn reading(command: &Command, result: Option<&OperationResult>) -> GenericOperat
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[Point] = &[
+const UNJUDGED: &[CoveragePoint] = &[
     point("get", "a client that sends no causal context may receive any earlier values"),
     point("put", "the reply lists the values on one replica, which may be missing any other write"),
     point(
@@ -97,7 +97,7 @@ const UNJUDGED: &[Point] = &[
     ),
 ];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "side_by_side",
         "a write was stored alongside a concurrent value that its client had not seen",
@@ -115,7 +115,7 @@ const POINTS: &[Point] = &[
     point("asked_again", "a client retried a write that had already been executed"),
 ];
 
-const PROPERTIES: &[Property<CausalKv>] = &[
+const PROPERTIES: &[Property<CausalStoreSubject>] = &[
     Property::invariant::<NoLostUpdates>(),
     Property::invariant::<NoResurrectedValues>(),
     Property::invariant::<UniqueWriteIds>(),

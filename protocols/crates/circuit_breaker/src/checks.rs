@@ -225,14 +225,14 @@ impl Invariant<PaymentNode> for ExponentialBackoffCheck {
 /// `outcome_is_true`: a reply of `paid` means that the payment was made, and `turned_away` means
 /// that the service was never called.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ReplyAccuracy {
+pub struct ReplyMatchesOutcome {
     /// The payments that the service has confirmed.
     made: RequestTable<bool>,
     /// For each caller and request, the caller's incarnation (restart count) when it last called the service.
     called: SortedMap<NodeId, RequestTable<Option<u32>>>,
 }
 
-impl Invariant<PaymentNode> for ReplyAccuracy {
+impl Invariant<PaymentNode> for ReplyMatchesOutcome {
     fn observe(&mut self, step: &Step<'_, PaymentNode>) -> Result<(), String> {
         answered(step).for_each(|attempt| *self.made.get_mut(attempt.id) = true);
         let (node, incarnation) = (step.node, step.incarnation);

@@ -61,7 +61,7 @@ pub use self::breaker::{CircuitBreaker, CircuitState};
 pub use self::caller::Caller;
 pub use self::checks::{
     EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck, NoCallsDuringCoolDown,
-    NoCloseWithoutProbe, NoDuplicatePayments, ReplyAccuracy,
+    NoCloseWithoutProbe, NoDuplicatePayments, ReplyMatchesOutcome,
 };
 pub use self::released::{
     Attempt, BacksOff, Breaker, Circuit, ClosesWhenAnswered, Flaw, LeftAlone, OpensForAReason,
@@ -113,7 +113,7 @@ impl Default for Config {
 impl Config {
     /// Returns how long to wait before retrying, given the number of calls that have failed. The delay is random so
     /// that callers do not retry in lockstep, and its upper limit doubles with each failure.
-    fn back_off(&self, failed: u32) -> Delay {
+    fn back_off(&self, failed: u32) -> DelayDistribution {
         let longest = self.pause.as_nanos() << (failed - 1).min(16);
         (Duration::ZERO..=Duration::from_nanos(longest)).into()
     }

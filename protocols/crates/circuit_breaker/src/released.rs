@@ -28,8 +28,8 @@ pub use crate::PaymentOutcome as Outcome;
 pub use crate::PaymentRequest as Pay;
 /// The former name of [`PaymentService`](crate::PaymentService), kept for backward compatibility.
 pub use crate::PaymentService as Service;
-/// The former name of [`ReplyAccuracy`](crate::ReplyAccuracy), kept for backward compatibility.
-pub use crate::ReplyAccuracy as OutcomeIsTrue;
+/// The former name of [`ReplyMatchesOutcome`](crate::ReplyMatchesOutcome), kept for backward compatibility.
+pub use crate::ReplyMatchesOutcome as OutcomeIsTrue;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

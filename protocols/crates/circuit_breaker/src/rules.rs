@@ -55,7 +55,7 @@ impl CircuitBreaker {
 
     /// Returns how long to wait before retrying, given the number of calls that have failed. Retrying immediately would
     /// prevent an overloaded service from recovering.
-    pub(super) fn retry_delay(&self, config: &Config, failed: u32) -> Delay {
+    pub(super) fn retry_delay(&self, config: &Config, failed: u32) -> DelayDistribution {
         if self.flaw != Some(Flaw::NeverPauses) {
             return config.back_off(failed);
         }

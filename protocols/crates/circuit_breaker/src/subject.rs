@@ -9,7 +9,8 @@ use super::released::MUTANTS;
 use super::wire::{Message, PaymentOutcome, PaymentRequest, Timer};
 use super::{
     Config, EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck,
-    NoCallsDuringCoolDown, NoCloseWithoutProbe, NoDuplicatePayments, PaymentNode, ReplyAccuracy,
+    NoCallsDuringCoolDown, NoCloseWithoutProbe, NoDuplicatePayments, PaymentNode,
+    ReplyMatchesOutcome,
 };
 
 /// Makes the payment service and its circuit breakers available to scenarios as `protocol: circuit_breaker`.
@@ -27,13 +28,13 @@ impl Subject for CircuitBreakerSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
-    const SITES: &'static [Point] = &[point(
+    const POINTS: &'static [CoveragePoint] = POINTS;
+    const SITES: &'static [CoveragePoint] = &[point(
         "invalid_request",
         "a caller treats a request as invalid and does not call the service",
     )];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
@@ -45,7 +46,7 @@ impl Subject for CircuitBreakerSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.at_least(
             "attempts",
             |config| config.attempts,
@@ -61,10 +62,10 @@ impl Subject for CircuitBreakerSubject {
     }
 }
 
-const QUANTITIES: &[Quantity<CircuitBreakerSubject>] = &[Quantity {
+const QUANTITIES: &[MetricDefinition<CircuitBreakerSubject>] = &[MetricDefinition {
     name: "pause",
     about: "the time from an unanswered call to the next attempt",
-    gauge: Gauge::Lengths(retry_delays),
+    gauge: MeasurementFn::Lengths(retry_delays),
 }];
 
 fn retry_delays(run: &RunOf<CircuitBreakerSubject>) -> Vec<Duration> {
@@ -75,7 +76,7 @@ fn retry_delays(run: &RunOf<CircuitBreakerSubject>) -> Vec<Duration> {
     callers.flat_map(|caller| caller.retry_delays().iter().copied()).collect()
 }
 
-const OPERATIONS: OperationsOf<CircuitBreakerSubject> = Operations {
+const OPERATIONS: OperationsOf<CircuitBreakerSubject> = OperationTable {
     names: &["pay"],
     draw: |_, _, _, _| PaymentRequest,
     parse: |text, _| match text.trim() {
@@ -88,10 +89,10 @@ const OPERATIONS: OperationsOf<CircuitBreakerSubject> = Operations {
             &[PaymentOutcome::Paid, PaymentOutcome::TurnedAway, PaymentOutcome::Unanswered],
         )
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("opened", "a caller opened its circuit after too many consecutive failures"),
     point("spared", "a caller skipped a call because its circuit was open"),
     point("invalid", "a caller skipped a call because the request was invalid"),
@@ -110,7 +111,7 @@ const PROPERTIES: &[Property<CircuitBreakerSubject>] = &[
     Property::invariant::<FailureThresholdCheck>(),
     Property::invariant::<NoCloseWithoutProbe>(),
     Property::invariant::<ExponentialBackoffCheck>(),
-    Property::invariant::<ReplyAccuracy>(),
+    Property::invariant::<ReplyMatchesOutcome>(),
     Property::goal::<EventualRecovery>(),
     Property::invariant::<StateDurability<PaymentNode>>(),
 ];

@@ -110,10 +110,10 @@ mod tests {
     use sim_core::fault::{Fault, FaultKind};
     use sim_core::id::MachineId;
     use sim_core::protocol::{Cluster, Protocol, RecoveredRecords};
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
     use sim_core::time::{Duration, Time};
-    use sim_core::world::World;
-    use sim_core::{Setup, Simulation};
+    use sim_core::world::EnvironmentSettings;
+    use sim_core::{Simulation, SimulationSetup};
     use sim_protocol_parts::client::StickyClient;
     use sim_protocol_parts::testing::{request, step};
 
@@ -126,14 +126,15 @@ mod tests {
 
     /// Runs three nodes with skewed clocks, one of which crashes, and returns all their events.
     fn journals(seed: u64) -> Vec<Rc<Event>> {
-        let mut world = World::calm(3, at(200));
+        let mut world = EnvironmentSettings::calm(3, at(200));
         world.network.link.latency = (Duration::from_millis(1)..=Duration::from_millis(20)).into();
         world.clocks.skew = (Duration::ZERO, Duration::from_millis(50));
         let kind = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: true };
         world.faults.push(Fault { at: at(50), until: Some(at(60)), kind });
         let cluster = Cluster::new(vec![Config::default(); 3]);
-        let mut setup = Setup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);
-        let mut draw = Key::new(seed).draw();
+        let mut setup =
+            SimulationSetup::<ClockNode, StickyClient<Request>>::new(seed, world, cluster);
+        let mut draw = RngKey::new(seed).draw();
         let mut node = || NodeId([0, 1, 2][draw.below(3) as usize]);
         for step in 0..25 {
             let (through, task) = (node(), Request::Send(node()));

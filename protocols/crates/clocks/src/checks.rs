@@ -31,9 +31,9 @@ fn check_increasing<T: Copy + PartialOrd + fmt::Debug>(
 ///
 /// This is the *clock condition* of Lamport (1978).
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LamportOrder(CausalGraph<()>);
+pub struct LamportClockCondition(CausalGraph<()>);
 
-impl Invariant<ClockNode> for LamportOrder {
+impl Invariant<ClockNode> for LamportClockCondition {
     fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         check_increasing(&mut self.0, step, |stamp| stamp.lamport)
     }
@@ -50,13 +50,13 @@ impl Invariant<ClockNode> for LamportOrder {
 /// causal history, counting the event itself (Mattern 1989, theorem 10). The checker computes these counts
 /// independently of the nodes.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct VectorOrder {
+pub struct VectorClockCausality {
     causes: CausalGraph<()>,
     /// A buffer for the expected vector, reused between events.
     counts: Vec<u64>,
 }
 
-impl Invariant<ClockNode> for VectorOrder {
+impl Invariant<ClockNode> for VectorClockCausality {
     fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         let node = step.node.index();
         let counts = &mut self.counts;
@@ -99,9 +99,9 @@ impl Invariant<ClockNode> for VectorOrder {
 ///
 /// See Kulkarni et al. 2014, theorem 1.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct HybridOrder(CausalGraph<()>);
+pub struct HybridClockCausality(CausalGraph<()>);
 
-impl Invariant<ClockNode> for HybridOrder {
+impl Invariant<ClockNode> for HybridClockCausality {
     fn observe(&mut self, step: &Step<'_, ClockNode>) -> Result<(), String> {
         check_increasing(&mut self.0, step, |stamp| stamp.hybrid)
     }
@@ -295,16 +295,17 @@ mod tests {
     #[test]
     fn a_receive_event_must_be_later_than_its_send_event() {
         let right = pair(|_| {});
-        assert_eq!(check::<LamportOrder>(&right), Ok(()));
-        assert_eq!(check::<HybridOrder>(&right), Ok(()));
-        let error = check::<LamportOrder>(&pair(|stamp| stamp.lamport = LamportTimestamp(1)));
+        assert_eq!(check::<LamportClockCondition>(&right), Ok(()));
+        assert_eq!(check::<HybridClockCausality>(&right), Ok(()));
+        let error =
+            check::<LamportClockCondition>(&pair(|stamp| stamp.lamport = LamportTimestamp(1)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 1, which is not later than the timestamp \
                  of its causal predecessor n0#1 (1)"
                 .into())
         );
-        let error = check::<HybridOrder>(&pair(|stamp| stamp.hybrid.time = at(5)));
+        let error = check::<HybridClockCausality>(&pair(|stamp| stamp.hybrid.time = at(5)));
         assert_eq!(
             error,
             Err("event n1#1 was stamped 5.000ms+1, which is not later than the \
@@ -315,9 +316,11 @@ mod tests {
 
     #[test]
     fn a_vector_counts_all_causes_and_no_others() {
-        assert_eq!(check::<VectorOrder>(&pair(|_| {})), Ok(()));
+        assert_eq!(check::<VectorClockCausality>(&pair(|_| {})), Ok(()));
         for vector in [vec![0, 1], vec![2, 1], vec![1, 1, 1]] {
-            let error = check::<VectorOrder>(&pair(|stamp| stamp.vector = VectorTimestamp(vector)));
+            let error = check::<VectorClockCausality>(&pair(|stamp| {
+                stamp.vector = VectorTimestamp(vector)
+            }));
             assert!(
                 error
                     .expect_err("the vector is wrong")

@@ -2,19 +2,19 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, LogicalClocks};
+use super::{Config, LogicalClocksSubject};
 
-pub(super) const LAWS: &[TheoreticalValue<LogicalClocks>] = &[TheoreticalValue {
+pub(super) const LAWS: &[TheoreticalValue<LogicalClocksSubject>] = &[TheoreticalValue {
     of: "effect_before_cause",
     source: "the difference of two uniform errors is triangular",
     says: |world, cluster| {
         let delays = match world.network.link.latency {
-            Delay::Fixed(delay) => [delay, delay],
-            Delay::Uniform { from, to } => [from, to],
+            DelayDistribution::Fixed(delay) => [delay, delay],
+            DelayDistribution::Uniform { from, to } => [from, to],
             _ => return None,
         };
         let (_, skew) = world.clocks.skew;
@@ -45,7 +45,7 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
 
 /// Returns whether the formula's assumptions hold: skew is the only clock error, every message is accepted, and disks
 /// add no delay.
-fn assumptions_hold(world: &World, cluster: &Cluster<Config>) -> bool {
+fn assumptions_hold(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;
     let accepts_all = |node| {

@@ -81,21 +81,21 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    BoundedHybridClockDrift, HybridClockAccuracy, HybridOrder, LamportOrder, TimestampStability,
-    VectorOrder,
+    BoundedHybridClockDrift, HybridClockAccuracy, HybridClockCausality, LamportClockCondition,
+    TimestampStability, VectorClockCausality,
 };
 pub use self::flaw::Flaw;
 pub use self::hybrid::HybridTimestamp;
 pub use self::lamport::LamportTimestamp;
 pub use self::released::{
-    Clocks, FinalStamps, Hybrid, HybridIsLatestReading, HybridNearWall, Input, Lamport, Stamp,
-    Vector,
+    Clocks, FinalStamps, Hybrid, HybridIsLatestReading, HybridNearWall, HybridOrder, Input,
+    Lamport, LamportOrder, LogicalClocks, Stamp, Vector, VectorOrder,
 };
-pub use self::subject::LogicalClocks;
+pub use self::subject::LogicalClocksSubject;
 pub use self::vector::VectorTimestamp;
 pub use self::wire::{Event, EventId, EventTimestamps, EventTrigger, Message, Request};
 
-sim_protocol_parts::engine!(LogicalClocks);
+sim_protocol_parts::engine!(LogicalClocksSubject);
 
 /// The configuration of a node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Deserialize)]

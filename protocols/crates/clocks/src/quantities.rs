@@ -2,34 +2,34 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{ClockNode, Event, EventId, EventTrigger, LogicalClocks};
+use super::{ClockNode, Event, EventId, EventTrigger, LogicalClocksSubject};
 
-pub(super) const QUANTITIES: &[Quantity<LogicalClocks>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<LogicalClocksSubject>] = &[
+    MetricDefinition {
         name: "effect_before_cause",
         about: "the fraction of messages that, according to the wall \
              clocks, are received before they are sent",
-        gauge: Gauge::Share(effect_before_cause),
+        gauge: MeasurementFn::Share(effect_before_cause),
     },
-    Quantity {
+    MetricDefinition {
         name: "wrong_order",
         about: "the fraction of causally related pairs of events on different \
              nodes that wall clocks put in the wrong order",
-        gauge: Gauge::Share(wrong_order),
+        gauge: MeasurementFn::Share(wrong_order),
     },
-    Quantity {
+    MetricDefinition {
         name: "concurrent_pairs",
         about: "the fraction of pairs of events on different nodes that are concurrent",
-        gauge: Gauge::Share(concurrent_pairs),
+        gauge: MeasurementFn::Share(concurrent_pairs),
     },
-    Quantity {
+    MetricDefinition {
         name: "hybrid_ahead",
         about: "how far the hybrid time of an event is ahead of its node's wall clock",
-        gauge: Gauge::Lengths(hybrid_ahead),
+        gauge: MeasurementFn::Lengths(hybrid_ahead),
     },
 ];
 
-type Run = RunOf<LogicalClocks>;
+type Run = RunOf<LogicalClocksSubject>;
 
 /// The journals of the nodes that are up.
 struct NodeJournals<'a>(Vec<&'a [Rc<Event>]>);

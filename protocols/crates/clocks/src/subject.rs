@@ -10,15 +10,15 @@ use super::laws::LAWS;
 use super::quantities::QUANTITIES;
 use super::wire::{Message, Request};
 use super::{
-    BoundedHybridClockDrift, ClockNode, Config, HybridClockAccuracy, HybridOrder, LamportOrder,
-    TimestampStability, VectorOrder,
+    BoundedHybridClockDrift, ClockNode, Config, HybridClockAccuracy, HybridClockCausality,
+    LamportClockCondition, TimestampStability, VectorClockCausality,
 };
 
 /// Registers the Lamport, vector and hybrid logical clocks with the simulator, as `protocol: clocks`.
 #[derive(Clone, Copy, Debug)]
-pub struct LogicalClocks;
+pub struct LogicalClocksSubject;
 
-impl Subject for LogicalClocks {
+impl Subject for LogicalClocksSubject {
     type Protocol = ClockNode;
     type Client = StickyClient<Request>;
 
@@ -27,9 +27,9 @@ impl Subject for LogicalClocks {
         "timestamps that respect causal order, even if the wall clocks are wrong";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 5, 7])
@@ -41,7 +41,7 @@ impl Subject for LogicalClocks {
     }
 }
 
-const OPERATIONS: OperationsOf<LogicalClocks> = Operations {
+const OPERATIONS: OperationsOf<LogicalClocksSubject> = OperationTable {
     names: &["work", "send"],
     draw: |operation, scope, _, draw| match operation {
         0 => Request::Work,
@@ -53,10 +53,10 @@ const OPERATIONS: OperationsOf<LogicalClocks> = Operations {
         _ => Err("write `work` or `send B`".into()),
     },
     parse_told: |_| Err("the reply is a timestamp, which depends on the run: write `ok`".into()),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "effect_before_cause",
         "according to the wall clocks, a message was received before it was sent",
@@ -77,10 +77,10 @@ const POINTS: &[Point] = &[
     point("asked_again", "a client retried a request whose event had already happened"),
 ];
 
-const PROPERTIES: &[Property<LogicalClocks>] = &[
-    Property::invariant::<LamportOrder>(),
-    Property::invariant::<VectorOrder>(),
-    Property::invariant::<HybridOrder>(),
+const PROPERTIES: &[Property<LogicalClocksSubject>] = &[
+    Property::invariant::<LamportClockCondition>(),
+    Property::invariant::<VectorClockCausality>(),
+    Property::invariant::<HybridClockCausality>(),
     Property::invariant::<BoundedHybridClockDrift>(),
     Property::invariant::<HybridClockAccuracy>(),
     Property::invariant::<TimestampStability>(),

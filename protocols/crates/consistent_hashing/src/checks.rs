@@ -1,7 +1,7 @@
 //! The invariants of consistent hashing, which are checked against a sample of keys whenever the ring changes.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 
 use super::ring::{HashRing, SharedServerName};
 use super::wire::{Record, Reply, Request};
@@ -87,9 +87,9 @@ impl Invariant<RingManager> for AccurateMovedKeyCount {
 
 /// `changes_once`: a change is executed once, even if its request is duplicated or delayed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct AtMostOnceChanges(BTreeSet<RequestId>);
+pub struct AtMostOnceMembershipChanges(BTreeSet<RequestId>);
 
-impl Invariant<RingManager> for AtMostOnceChanges {
+impl Invariant<RingManager> for AtMostOnceMembershipChanges {
     fn observe(&mut self, step: &Step<'_, RingManager>) -> Result<(), String> {
         step.records()
             .find(|Record(id, _)| !self.0.insert(*id))
@@ -138,7 +138,7 @@ impl Invariant<RingManager> for MembershipDurability {
 }
 
 /// Checks that queries are answered from the current ring, and that a retried change gets its original reply.
-impl ReplyOracle for RingManager {
+impl ReplyValidator for RingManager {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let expected = match request {
             Request::Add(..) | Request::Remove(_) => self.sessions.output(id).cloned(),

@@ -44,19 +44,20 @@ use std::num::{NonZeroU16, NonZeroUsize};
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    AccurateMovedKeyCount, AtMostOnceChanges, DistinctReplicas, MembershipDurability,
+    AccurateMovedKeyCount, AtMostOnceMembershipChanges, DistinctReplicas, MembershipDurability,
     MinimalKeyMovement,
 };
 pub use self::flaw::Flaw;
 pub use self::released::{
-    ChangesAreKept, ChangesOnce, CountsTheAffected, Keeper, MovesLittle, ReplicasDiffer,
+    ChangesAreKept, ChangesOnce, ConsistentHashing, CountsTheAffected, Keeper, MovesLittle,
+    ReplicasDiffer,
 };
 use self::ring::HashRing;
-pub use self::subject::ConsistentHashing;
+pub use self::subject::ConsistentHashingSubject;
 pub use self::wire::{Record, Reply, Request, Weight};
 use sim_protocol_parts::sessions::Sessions;
 
-sim_protocol_parts::engine!(ConsistentHashing);
+sim_protocol_parts::engine!(ConsistentHashingSubject);
 
 /// The first node, which stores the ring. All other nodes redirect requests to it.
 pub const KEEPER: NodeId = NodeId(0);

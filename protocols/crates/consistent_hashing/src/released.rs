@@ -2,8 +2,10 @@
 
 /// The former name of [`AccurateMovedKeyCount`](crate::AccurateMovedKeyCount), kept for backward compatibility.
 pub use crate::AccurateMovedKeyCount as CountsTheAffected;
-/// The former name of [`AtMostOnceChanges`](crate::AtMostOnceChanges), kept for backward compatibility.
-pub use crate::AtMostOnceChanges as ChangesOnce;
+/// The former name of [`AtMostOnceMembershipChanges`](crate::AtMostOnceMembershipChanges), kept for backward compatibility.
+pub use crate::AtMostOnceMembershipChanges as ChangesOnce;
+/// The former name of [`ConsistentHashingSubject`](crate::ConsistentHashingSubject), kept for backward compatibility.
+pub use crate::ConsistentHashingSubject as ConsistentHashing;
 /// The former name of [`DistinctReplicas`](crate::DistinctReplicas), kept for backward compatibility.
 pub use crate::DistinctReplicas as ReplicasDiffer;
 /// The former name of [`MembershipDurability`](crate::MembershipDurability), kept for backward compatibility.

@@ -6,17 +6,17 @@ use super::Config;
 use super::wire::{Reply, Weight};
 
 /// A shared reference to a server's name.
-pub(super) type SharedServerName = Rc<ServerName>;
+pub(super) type SharedServerName = Rc<HashedServerName>;
 
 /// A server's name and the hash of that name. The hash is compared first, so comparing two different names is fast.
 #[derive(PartialEq, Eq, Hash, Display)]
 #[display("{name}")]
-pub(super) struct ServerName {
+pub(super) struct HashedServerName {
     hash: u64,
     name: Rc<str>,
 }
 
-impl ServerName {
+impl HashedServerName {
     fn new(name: &Rc<str>) -> Self {
         Self { hash: content(name), name: Rc::clone(name) }
     }
@@ -57,7 +57,7 @@ impl HashRing {
         let mut virtual_nodes = self.virtual_nodes.clone();
         for (name, weight) in &self.servers {
             if servers.get(name) != Some(weight) {
-                let removed = ServerName::new(name);
+                let removed = HashedServerName::new(name);
                 virtual_nodes.retain(|(_, server)| **server != removed);
             }
         }
@@ -65,7 +65,7 @@ impl HashRing {
             if self.servers.get(name) == Some(weight) {
                 continue;
             }
-            let server = Rc::new(ServerName::new(name));
+            let server = Rc::new(HashedServerName::new(name));
             let usual = u64::from(self.config.virtual_nodes.get());
             // Give every server at least one virtual node, no matter how low its weight is.
             let count = (usual * u64::from(weight.thousandths) / 1_000).max(1);
@@ -131,7 +131,7 @@ impl HashRing {
             return Reply::Empty;
         }
         let count = |name| {
-            let server = ServerName::new(name);
+            let server = HashedServerName::new(name);
             let keys = self
                 .placement
                 .iter()

@@ -6,16 +6,16 @@ use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::wire::{Request, Weight};
 use super::{
-    AccurateMovedKeyCount, AtMostOnceChanges, Config, DistinctReplicas, Flaw, MembershipDurability,
-    MinimalKeyMovement, RingManager,
+    AccurateMovedKeyCount, AtMostOnceMembershipChanges, Config, DistinctReplicas, Flaw,
+    MembershipDurability, MinimalKeyMovement, RingManager,
 };
 
 /// Registers the consistent hash ring with the simulator, as `protocol: consistent_hashing`.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct ConsistentHashing;
+pub struct ConsistentHashingSubject;
 
-impl Subject for ConsistentHashing {
+impl Subject for ConsistentHashingSubject {
     type Protocol = RingManager;
     type Client = SingleReplyClient<RingManager>;
 
@@ -23,14 +23,14 @@ impl Subject for ConsistentHashing {
     const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
                                    servers, and membership changes move few keys";
     const ROLES: &'static [&'static str] = &["keeper", "spare"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["add", "remove", "replicas", "distribution"],
         draw,
         parse: |text, _| text.parse(),
         parse_told: str::parse,
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = &[
+    const POINTS: &'static [CoveragePoint] = &[
         point("added", "a server was added to the ring"),
         point("removed", "a server was removed from the ring"),
     ];
@@ -41,7 +41,7 @@ impl Subject for ConsistentHashing {
         .configured(&[("virtual_nodes", "10"), ("keys", "50")]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.first_node_decides("keys", |config| config.keys);
         review.first_node_decides("virtual_nodes", |config| config.virtual_nodes);
         review.first_node_decides("replicas", |config| config.replicas);
@@ -59,11 +59,11 @@ fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut Keyed
     }
 }
 
-const PROPERTIES: &[Property<ConsistentHashing>] = &[
+const PROPERTIES: &[Property<ConsistentHashingSubject>] = &[
     Property::invariant::<DistinctReplicas>(),
     Property::invariant::<MinimalKeyMovement>(),
     Property::invariant::<AccurateMovedKeyCount>(),
-    Property::invariant::<AtMostOnceChanges>(),
+    Property::invariant::<AtMostOnceMembershipChanges>(),
     Property::invariant::<MembershipDurability>(),
     Property::always::<ReplyConsistency<Request>>(
         "reply_fits",

@@ -15,14 +15,14 @@ pub struct Config {
     /// Whether replicas send their full state or only deltas.
     pub spread: ReplicationMode,
     /// The delay between anti-entropy messages, each of which goes to a random peer.
-    pub anti_entropy: Delay,
+    pub anti_entropy: DelayDistribution,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
 
 impl Default for Config {
     fn default() -> Self {
-        let anti_entropy = Delay::Fixed(Duration::from_millis(200));
+        let anti_entropy = DelayDistribution::Fixed(Duration::from_millis(200));
         Self { data_type: None, spread: ReplicationMode::Delta, anti_entropy, flaw: None }
     }
 }

@@ -2,7 +2,7 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
@@ -36,21 +36,21 @@ impl NodeMetrics {
     }
 }
 
-pub(super) const QUANTITIES: &[Quantity<CrdtSubject>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<CrdtSubject>] = &[
+    MetricDefinition {
         name: "redundant",
         about: "the fraction of the replicated data that its receiver already had",
-        gauge: Gauge::Share(redundant),
+        gauge: MeasurementFn::Share(redundant),
     },
-    Quantity {
+    MetricDefinition {
         name: "spreading",
         about: "the time from the last update until every replica has received it",
-        gauge: Gauge::Lengths(spreading),
+        gauge: MeasurementFn::Lengths(spreading),
     },
-    Quantity {
+    MetricDefinition {
         name: "deltas",
         about: "the number of deltas that replicas still hold for each other at the end of the run",
-        gauge: Gauge::Lengths(|run: &Run| {
+        gauge: MeasurementFn::Lengths(|run: &Run| {
             let kept = run.processes().map(|replica| replica.changes.deltas.len() as u64);
             vec![Duration::from_secs(kept.sum())]
         }),
@@ -87,10 +87,12 @@ pub(super) const LAWS: &[TheoreticalValue<CrdtSubject>] =
 ///
 /// When `k` of the `n` replicas have the update, it takes `(n - 1) / (λ k (n - k))` on average to reach one more
 /// replica. Summing over `k` gives `2 (n - 1) H(n - 1) / (λ n)`, where `H` is the harmonic number.
-fn epidemic(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+fn epidemic(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let link = &world.network.link;
-    let is_ideal = link.latency == Delay::NONE && link.loss.is_never() && world.faults.is_empty();
-    let Delay::Exponential { mean, max } = cluster.config(NodeId(0)).anti_entropy else {
+    let is_ideal =
+        link.latency == DelayDistribution::NONE && link.loss.is_never() && world.faults.is_empty();
+    let DelayDistribution::Exponential { mean, max } = cluster.config(NodeId(0)).anti_entropy
+    else {
         return None;
     };
     // Capping delays at `max` has a negligible effect if `max` is at least ten times the mean.
@@ -112,17 +114,17 @@ mod tests {
         let cluster = |nodes, anti_entropy| {
             Cluster::new(vec![Config { anti_entropy, ..Config::default() }; nodes])
         };
-        let mut world = World::calm(3, Time::MAX);
-        let millis = |world: &World, cluster: &Cluster<Config>| {
+        let mut world = EnvironmentSettings::calm(3, Time::MAX);
+        let millis = |world: &EnvironmentSettings, cluster: &Cluster<Config>| {
             epidemic(world, cluster).map(|seconds| (seconds * 1e3).round())
         };
         // On average, the update reaches a second replica after 100 ms, because it is new to whichever peer is
         // contacted first. Reaching the third replica takes another 100 ms: there are now two senders, but each picks
         // that replica only half of the time.
-        assert_eq!(millis(&world, &cluster(3, Delay::exponential(mean))), Some(200.0));
-        assert_eq!(millis(&world, &cluster(2, Delay::exponential(mean))), Some(100.0));
+        assert_eq!(millis(&world, &cluster(3, DelayDistribution::exponential(mean))), Some(200.0));
+        assert_eq!(millis(&world, &cluster(2, DelayDistribution::exponential(mean))), Some(100.0));
         assert_eq!(millis(&world, &cluster(3, mean.into())), None);
         world.network.link.latency = mean.into();
-        assert_eq!(millis(&world, &cluster(3, Delay::exponential(mean))), None);
+        assert_eq!(millis(&world, &cluster(3, DelayDistribution::exponential(mean))), None);
     }
 }

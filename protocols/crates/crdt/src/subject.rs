@@ -32,9 +32,9 @@ impl Subject for CrdtSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -48,13 +48,13 @@ impl Subject for CrdtSubject {
     }
 }
 
-const OPERATIONS: OperationsOf<CrdtSubject> = Operations {
+const OPERATIONS: OperationsOf<CrdtSubject> = OperationTable {
     names: &["increment", "decrement", "count", "add", "remove", "members", "write", "read"],
     draw,
     parse: |text, _| command(text),
     parse_told: parse_reply,
     reading: |_, command, reply| Some(reading(command, reply)),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// Generates a random operation of the given kind. Amounts are small, and each register write has a unique value.
@@ -144,7 +144,7 @@ fn reading(command: &Command, reply: Option<&Reply>) -> GenericOperation {
     GenericOperation { function, object: Some(object), given, found, declined: false, accesses }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("asked_again", "a client retried an update that had already been applied"),
     point("refused", "a client requested an operation that the data type does not support"),
     point("heard_again", "a replica received a message with nothing new in it"),

@@ -3,7 +3,7 @@
 //! updates *delta-mutators*.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 
 use super::register::RegisterWrite;
 use super::set::OrSet;
@@ -100,7 +100,7 @@ impl Replica {
     }
 }
 
-impl ReplyOracle for Replica {
+impl ReplyValidator for Replica {
     fn account(&self, id: RequestId, command: &Command, reply: &Reply) -> Result<(), String> {
         let CrdtState { counter, set, register, .. } = &self.state;
         let is_right = match (command, reply) {

@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::place;
 
 use super::wire::{Message, SiblingsByKey};
-use super::{Dynamo, ReplicaPlacement, Siblings};
+use super::{DynamoNode, ReplicaPlacement, Siblings};
 
 /// The number of parts into which the key space is divided for anti-entropy. Each part has its own hash.
 const PARTS: usize = 64;
@@ -62,7 +62,7 @@ impl PeerDigests {
     }
 }
 
-impl Dynamo {
+impl DynamoNode {
     /// Starts an anti-entropy exchange with the next peer, in round-robin order.
     pub(super) fn start_anti_entropy(&self, cx: &mut Context<Self>) {
         let peers = cx.peers();

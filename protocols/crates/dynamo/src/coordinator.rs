@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::rules::merged;
 use super::wire::{Message, Record, Reply, Timer, WriteMetadata};
-use super::{ConsistencyLevel, Dynamo, Siblings};
+use super::{ConsistencyLevel, DynamoNode, Siblings};
 
 /// A request that this node coordinates.
 #[derive(Clone, Debug)]
@@ -45,7 +45,7 @@ pub(super) struct ClientSession {
     reply: Option<Reply>,
 }
 
-impl Dynamo {
+impl DynamoNode {
     /// Returns the writes that this node is still coordinating.
     pub(super) fn open_writes(&self) -> impl Iterator<Item = (Key, &WriteMetadata, &Siblings)> {
         self.open.values().filter_map(|open| Some((open.key, open.write.as_ref()?, &*open.copy)))

@@ -2,15 +2,15 @@
 //! are counted towards a quorum.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
 };
 use sim_protocol_parts::prelude::*;
 
-use super::Dynamo;
+use super::DynamoNode;
 use super::wire::{Message, Record};
 
-impl DurableProtocol for Dynamo {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for DynamoNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("ring", &self.placement.epoch());
         state.part("copies", &self.copies);
         state.part("version counters", &self.assigned_versions);
@@ -23,7 +23,7 @@ impl DurableProtocol for Dynamo {
     }
 }
 
-impl QuorumProtocol for Dynamo {
+impl QuorumProtocol for DynamoNode {
     /// The ring's epoch, which determines the nodes that form a quorum.
     type Round = u64;
 

@@ -5,9 +5,9 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, SiblingsByKey};
-use super::{Dynamo, Siblings};
+use super::{DynamoNode, Siblings};
 
-impl Dynamo {
+impl DynamoNode {
     /// Sends the keys that this node does not own to their replicas.
     pub(super) fn hand_over(&mut self, cx: &mut Context<Self>) {
         let mut batches: SortedMap<NodeId, SiblingsByKey> = SortedMap::new();

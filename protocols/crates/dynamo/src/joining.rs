@@ -6,7 +6,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, SiblingsByKey};
-use super::{Dynamo, ReplicaPlacement, rules};
+use super::{DynamoNode, ReplicaPlacement, rules};
 
 /// Tracks the key transfers that must finish before this node can serve requests under the new ring.
 #[derive(Clone, Default, Debug)]
@@ -28,7 +28,7 @@ impl PendingTransfers {
     }
 }
 
-impl Dynamo {
+impl DynamoNode {
     /// Requests keys from the old replicas that have not sent them yet.
     pub(super) fn fetch(&self, cx: &mut Context<Self>) {
         let PendingTransfers { sources, received } = &self.joining;

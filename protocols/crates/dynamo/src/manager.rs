@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{ClientOperation, Message, Reply};
-use super::{Config, Dynamo, KEEPER, Membership, ReplicaPlacement};
+use super::{Config, DynamoNode, KEEPER, Membership, ReplicaPlacement};
 
 /// The additional state of the node that manages ring membership.
 #[derive(Clone, Debug)]
@@ -40,7 +40,7 @@ impl MembershipManager {
     }
 }
 
-impl Dynamo {
+impl DynamoNode {
     /// Starts failure detection, and announces the initial ring if no ring exists yet. Does nothing unless this node is
     /// the membership manager.
     pub(super) fn start_manager(&mut self, cx: &mut Context<Self>) {

@@ -34,7 +34,7 @@ pub struct ReplicaPlacement {
 /// cluster of ten nodes with 150 virtual nodes each, the most loaded node would own 11.8 % of the ring instead of 11.3
 /// %.
 pub(super) fn position_of(salt: u64, node: NodeId, number: u32) -> u64 {
-    rng::Key::new(place(&(salt, node.0, number))).draw().word()
+    rng::RngKey::new(place(&(salt, node.0, number))).draw().word()
 }
 
 impl ReplicaPlacement {

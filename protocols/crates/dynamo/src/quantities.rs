@@ -4,14 +4,14 @@
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
 use sim_core::history::Outcome;
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
 use super::{
-    ClientOperation, Config, Dynamo, DynamoSubject, Membership, OperationResult, ReplicaPlacement,
-    Request,
+    ClientOperation, Config, DynamoNode, DynamoSubject, Membership, OperationResult,
+    ReplicaPlacement, Request,
 };
 
 /// Measurements of how keys move between nodes. They never affect the node's behaviour.
@@ -37,7 +37,7 @@ impl NodeMetrics {
     }
 }
 
-impl Dynamo {
+impl DynamoNode {
     /// Updates the key movement metrics if switching to the membership `later` completes a membership change.
     pub(super) fn count_moves(&mut self, later: &Membership) {
         let now = self.placement.membership();
@@ -62,47 +62,47 @@ fn metrics(run: &Run) -> impl Iterator<Item = &NodeMetrics> {
     run.processes().map(|node| &node.metrics)
 }
 
-pub(super) const QUANTITIES: &[Quantity<DynamoSubject>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<DynamoSubject>] = &[
+    MetricDefinition {
         name: "fullest",
         about: "the largest fraction of the initial ring that any one node owns",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             let ring = metrics(run).find_map(|node| node.first.as_ref()?.rings().first());
             let owned = ring.map(Places::owned).unwrap_or_default();
             (owned.into_values().max().unwrap_or(0) >> 32, 1 << 32)
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "moved",
         about: "the fraction of all copies that a membership change moves to another node",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             (metrics(run).map(|node| node.moved).sum(), metrics(run).map(|node| node.copies).sum())
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "lost_updates",
         about: "the fraction of acknowledged writes that would be lost if clients used them to \
                 increment a counter",
-        gauge: Gauge::Share(|run| {
-            let copies = run.processes().flat_map(Dynamo::copies);
+        gauge: MeasurementFn::Share(|run| {
+            let copies = run.processes().flat_map(DynamoNode::copies);
             let values =
                 copies.flat_map(|(key, copy)| copy.values().values().map(|value| (*key, *value)));
             lost_updates(run.history(), values)
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "still_open",
         about: "the fraction of requests whose coordinator still holds \
              state for them at the end of the run",
-        gauge: Gauge::Share(|run| {
-            let open = run.processes().map(|node: &Dynamo| node.open.len() as u64).sum();
+        gauge: MeasurementFn::Share(|run| {
+            let open = run.processes().map(|node: &DynamoNode| node.open.len() as u64).sum();
             (open, run.history().operations().len() as u64)
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "affected",
         about: "the fraction of keys for which a membership change moves at least one copy",
-        gauge: Gauge::Share(|run| {
+        gauge: MeasurementFn::Share(|run| {
             (metrics(run).map(|node| node.moved).sum(), metrics(run).map(|node| node.keys).sum())
         }),
     },
@@ -186,7 +186,7 @@ fn random(cluster: &Cluster<Config>) -> Option<impl Iterator<Item = &Config>> {
 
 /// Returns the cluster size if all nodes have equal weight and only one node can join or leave the ring. The size
 /// includes that node. Returns `None` for any other scenario.
-fn size_for_single_change(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+fn size_for_single_change(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let are_equal = random(cluster)?.map(Config::places_by_weight).all_equal();
     let outside = random(cluster)?.filter(|config| !config.member).count();
     (are_equal && outside <= 1 && world.faults.is_empty()).then(|| f64::from(cluster.size()))

@@ -6,6 +6,8 @@ pub use crate::CausalContext as HasSeen;
 pub use crate::ClientOperation as Ask;
 /// The former name of [`ConsistencyLevel`](crate::ConsistencyLevel), kept for backward compatibility.
 pub use crate::ConsistencyLevel as Level;
+/// The former name of [`DynamoNode`](crate::DynamoNode), kept for backward compatibility.
+pub use crate::DynamoNode as Dynamo;
 /// The former name of [`DynamoSubject`](crate::DynamoSubject), kept for backward compatibility.
 pub use crate::DynamoSubject as ReplicatedRing;
 /// The former name of [`FullReplication`](crate::FullReplication), kept for backward compatibility.

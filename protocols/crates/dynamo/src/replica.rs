@@ -5,9 +5,9 @@ use sim_protocol_parts::prelude::*;
 
 use super::rules::merged;
 use super::wire::{Message, Record};
-use super::{Dynamo, Siblings};
+use super::{DynamoNode, Siblings};
 
-impl Dynamo {
+impl DynamoNode {
     /// Returns the local copy of `key`, or an empty copy if there is none.
     pub(super) fn copy_of(&self, key: Key) -> Rc<Siblings> {
         self.copies.get(&key).cloned().unwrap_or_default()

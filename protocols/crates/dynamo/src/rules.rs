@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::ring::Places;
 
 use super::wire::{Message, Reply, SiblingsByKey};
-use super::{Config, ConsistencyLevel, Dynamo, Flaw, Membership, Siblings};
+use super::{Config, ConsistencyLevel, DynamoNode, Flaw, Membership, Siblings};
 
 /// Returns how many virtual nodes a member gets on the ring. The number is rounded up so that every member owns some
 /// keys.
@@ -81,7 +81,7 @@ impl Config {
 }
 
 /// Rules for coordinators.
-impl Dynamo {
+impl DynamoNode {
     fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
@@ -184,7 +184,7 @@ impl Dynamo {
 }
 
 /// Rules for replicas.
-impl Dynamo {
+impl DynamoNode {
     /// Returns whether a coordinator in `epoch` must be rejected because it computes quorums from an outdated ring.
     pub(super) fn is_behind(&self, epoch: u64) -> bool {
         epoch < self.placement.epoch() && !self.has_flaw(Flaw::ServesOldRings)

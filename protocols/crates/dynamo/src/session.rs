@@ -5,13 +5,13 @@ use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
 
-use super::{ClientOperation, Dynamo, Reply, Request, Siblings};
+use super::{ClientOperation, DynamoNode, Reply, Request, Siblings};
 
 /// For each key, the writes that a client has seen.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct CausalContext(BTreeMap<Key, DotSet>);
 
-impl Session<Dynamo, ClientOperation> for CausalContext {
+impl Session<DynamoNode, ClientOperation> for CausalContext {
     type Told = OperationResult;
 
     fn ask(&self, ask: &ClientOperation) -> Request {

@@ -11,7 +11,7 @@ use super::flaw::Flaw;
 use super::quantities::{LAWS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    CausalContext, ClientOperation, Config, ConsistencyLevel, Dynamo, FullReplication,
+    CausalContext, ClientOperation, Config, ConsistencyLevel, DynamoNode, FullReplication,
     MonotonicReplicaState, NoDeadMembers, NoLostUpdates, NoReadsOfRejectedWrites,
     NoStaleQuorumReads, OperationResult, RingAgreement, UniqueWriteVersions, WeightedPlacement,
     WriteDurability,
@@ -22,7 +22,7 @@ use super::{
 pub struct DynamoSubject;
 
 impl Subject for DynamoSubject {
-    type Protocol = Dynamo;
+    type Protocol = DynamoNode;
     type Client = StickyClient<ClientOperation, CausalContext>;
 
     const NAME: &'static str = "dynamo";
@@ -31,7 +31,7 @@ impl Subject for DynamoSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["member", "spare"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &[
             "put",
             "get",
@@ -54,10 +54,10 @@ impl Subject for DynamoSubject {
             ClientOperation::Add(_) | ClientOperation::Remove(_) => None,
         },
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 5, 7])
@@ -76,7 +76,7 @@ impl Subject for DynamoSubject {
         1
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let nodes = review.cluster().size();
         review.at_most(
             "replicas",
@@ -134,12 +134,12 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<ClientOperation, String> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[Point] = &[
+const UNJUDGED: &[CoveragePoint] = &[
     point("get at one", "a single replica may be missing any write"),
     point("get at one seen", "a single replica may be missing any write"),
 ];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "side_by_side",
         "a write was stored alongside a concurrent value that its client had not seen",
@@ -183,8 +183,8 @@ const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::invariant::<WeightedPlacement>(),
     Property::goal::<FullReplication>(),
     Property::goal::<NoDeadMembers>(),
-    Property::invariant::<StateDurability<Dynamo>>(),
-    Property::invariant::<NoStaleQuorumReplies<Dynamo>>(),
+    Property::invariant::<StateDurability<DynamoNode>>(),
+    Property::invariant::<NoStaleQuorumReplies<DynamoNode>>(),
 ];
 
 #[cfg(test)]
@@ -221,7 +221,7 @@ mod tests {
     fn random_operations_match_their_names() {
         let scope = OperationBounds { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
-        let mut chance = sim_core::rng::Key::new(1).draw();
+        let mut chance = sim_core::rng::RngKey::new(1).draw();
         let drawn: Vec<String> = (0..DynamoSubject::OPERATIONS.usual())
             .map(|kind| format!("{:?}", draw(kind, scope, id, &mut chance)))
             .collect();

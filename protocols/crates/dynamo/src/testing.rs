@@ -6,11 +6,11 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::{
-    ClientOperation, Config, ConsistencyLevel, Dynamo, Flaw, Membership, Message, ReplicaPlacement,
-    Request,
+    ClientOperation, Config, ConsistencyLevel, DynamoNode, Flaw, Membership, Message,
+    ReplicaPlacement, Request,
 };
 
-pub(super) type Node = TestNode<Dynamo>;
+pub(super) type Node = TestNode<DynamoNode>;
 
 pub(super) const X: Key = Key(0);
 

@@ -1,11 +1,11 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector};
 
 use super::{Record, StorageNode};
 
 impl DurableProtocol for StorageNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         // Skip objects that have no shards, because they are equivalent to objects that do not exist.
         for object in self.objects.iter().filter(|(_, object)| !object.shards.is_empty()) {
             state.part("shards", &object);

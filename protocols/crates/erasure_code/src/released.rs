@@ -1,7 +1,7 @@
 //! Names kept for compatibility with earlier releases.
 
-/// The former name of [`ErasureCodedStore`](crate::ErasureCodedStore), kept for backward compatibility.
-pub use crate::ErasureCodedStore as ErasureCode;
+/// The former name of [`ErasureCodeSubject`](crate::ErasureCodeSubject), kept for backward compatibility.
+pub use crate::ErasureCodeSubject as ErasureCode;
 /// The former name of [`ObjectRecoverability`](crate::ObjectRecoverability), kept for backward compatibility.
 pub use crate::ObjectRecoverability as Restorable;
 /// The former name of [`OperationId`](crate::OperationId), kept for backward compatibility.

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `erasure_code` scenarios can use.
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::early::StateDurability;
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
@@ -13,9 +13,9 @@ use super::{Config, ObjectRecoverability, StorageNode};
 
 /// Makes the erasure-coded object store available to scenarios as `protocol: erasure_code`.
 #[derive(Clone, Copy, Debug)]
-pub struct ErasureCodedStore;
+pub struct ErasureCodeSubject;
 
-impl Subject for ErasureCodedStore {
+impl Subject for ErasureCodeSubject {
     type Protocol = StorageNode;
     type Client = StickyClient<Command>;
 
@@ -25,8 +25,8 @@ impl Subject for ErasureCodedStore {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> =
-        Operations { names: kv::OPERATIONS.names.split_at(2).0, ..kv::OPERATIONS };
-    const POINTS: &'static [Point] = POINTS;
+        OperationTable { names: kv::OPERATIONS.names.split_at(2).0, ..kv::OPERATIONS };
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 6, 8])
@@ -38,7 +38,7 @@ impl Subject for ErasureCodedStore {
         cluster.config(NodeId(0)).quorums(cluster.len()).read
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let half = review.cluster().size() / 2;
         let parity = |config: &Config| config.parity.unwrap_or(half);
         review.at_most("parity", parity, half, "at most half of the disks hold parity");
@@ -46,7 +46,7 @@ impl Subject for ErasureCodedStore {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("restored", "a value was reconstructed from parity because data shards were missing"),
     point("healed", "a disk recovered a shard that it had lost or missed"),
     point("finished", "a read or a healing node completed an interrupted write"),
@@ -54,10 +54,10 @@ const POINTS: &[Point] = &[
     point("late_shard", "a disk received a shard of a version that had already been replaced"),
 ];
 
-const PROPERTIES: &[Property<ErasureCodedStore>] = &[
+const PROPERTIES: &[Property<ErasureCodeSubject>] = &[
     Property::invariant::<ObjectRecoverability>(),
     kv::linearizability(Kv::linearizable),
-    Property::eventually::<EventualReplicaEquality<_>>(
+    Property::eventually::<ReplicaConvergence<_>>(
         "healed",
         "every running disk has its shard of the newest version of each object",
     ),

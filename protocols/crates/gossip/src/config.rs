@@ -19,14 +19,14 @@ pub struct Config {
     pub fanout: NonZeroU32,
     /// The interval between a node's gossip rounds. With a fixed interval, nodes that start together gossip in lockstep
     /// (the synchronous model). An exponential distribution gives the asynchronous model.
-    pub round: Delay,
+    pub round: DelayDistribution,
     /// The rule that decides when a node stops spreading a rumour.
     pub stop: StoppingRule,
     /// The parameter `k` of the stopping rule: a node stops spreading a rumour after this many unnecessary contacts,
     /// exactly or on average.
     pub contacts: NonZeroU32,
     /// How often nodes that spread rumours also run anti-entropy.
-    pub anti_entropy: Delay,
+    pub anti_entropy: DelayDistribution,
     /// How long a node keeps the tombstone of a deleted key.
     pub grace: Duration,
     /// The flaw (known bug) to enable on this node, if any.

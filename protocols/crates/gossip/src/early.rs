@@ -1,11 +1,11 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector};
 
 use super::GossipNode;
 
 impl DurableProtocol for GossipNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("clock", &self.clock);
         state.part("client sessions", &self.written);
         // Leave tombstones out of the comparison. An expired tombstone is removed from memory but not from disk, so it

@@ -3,11 +3,11 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, GossipMap, GossipStrategy, StoppingRule};
+use super::{Config, GossipStrategy, GossipSubject, StoppingRule};
 
 /// Returns the expected number of rounds for an update to reach all `n` nodes, if each node contacts `fanout` peers at
 /// random times, once per round on average.
@@ -146,13 +146,13 @@ pub fn residue(k: u32, blind: bool) -> f64 {
     (0..10_000).fold(0.0, |share, _| libm::exp(-exponent * (1.0 - share)))
 }
 
-pub(super) const LAWS: &[TheoreticalValue<GossipMap>] = &[
+pub(super) const LAWS: &[TheoreticalValue<GossipSubject>] = &[
     TheoreticalValue {
         of: "time_to_all",
         source: "Janson 1999",
         says: |world, cluster| {
             let config = ideal_config(world, cluster)?;
-            let Delay::Exponential { mean, max } = config.round else { return None };
+            let DelayDistribution::Exponential { mean, max } = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             let is_cut = seconds(max) < 20.0 * seconds(mean);
             let rounds = rounds_at_random_times(cluster.size(), config.fanout.get(), push, pull);
@@ -164,7 +164,7 @@ pub(super) const LAWS: &[TheoreticalValue<GossipMap>] = &[
         source: "Karp et al. 2000",
         says: |world, cluster| {
             let config = ideal_config(world, cluster)?;
-            let Delay::Fixed(_) = config.round else { return None };
+            let DelayDistribution::Fixed(_) = config.round else { return None };
             let [push, pull] = config.spread.directions()?;
             Some(rounds_together(cluster.size(), config.fanout.get(), push, pull))
         },
@@ -180,7 +180,7 @@ pub(super) const LAWS: &[TheoreticalValue<GossipMap>] = &[
 ];
 
 /// Predicts the fraction of nodes that never receive an update, provided that updates spread only as rumours.
-fn predicted_residue(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_residue(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let config = ideal_config(world, cluster)?;
     let has_formula = match config.stop {
         StoppingRule::Coin | StoppingRule::BlindCoin | StoppingRule::BlindCounter => {
@@ -201,10 +201,13 @@ fn predicted_residue(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
 
 /// Returns the configuration that all nodes share, if the run meets the assumptions of the formulas: there are no
 /// faults, and the latency is negligible compared with the length of a gossip round.
-fn ideal_config<'a>(world: &World, cluster: &'a Cluster<Config>) -> Option<&'a Config> {
+fn ideal_config<'a>(
+    world: &EnvironmentSettings,
+    cluster: &'a Cluster<Config>,
+) -> Option<&'a Config> {
     let config = cluster.config(NodeId(0));
     let round = match config.round {
-        Delay::Exponential { mean, .. } => mean,
+        DelayDistribution::Exponential { mean, .. } => mean,
         other => other.shortest(),
     };
     let link = &world.network.link;

@@ -81,15 +81,15 @@ pub use self::config::{Config, GossipStrategy, StoppingRule};
 pub use self::copies::LocalCopy;
 pub use self::flaw::Flaw;
 pub use self::released::{
-    AnsweredIsKept, Copies, Copy, Gossip, GossipsWithOthers, Item, RumoursEnd, SameCopies, Spread,
-    Stop, Stored, VersionsNeverRegress, WrittenOnce,
+    AnsweredIsKept, Copies, Copy, Gossip, GossipMap, GossipsWithOthers, Item, RumoursEnd,
+    SameCopies, Spread, Stop, Stored, VersionsNeverRegress, WrittenOnce,
 };
-pub use self::subject::GossipMap;
+pub use self::subject::GossipSubject;
 pub use self::wire::{
     Digest, ItemKey, Message, Record, Request, Timer, Version, VersionedItems, VersionedValue,
 };
 
-sim_protocol_parts::engine!(GossipMap);
+sim_protocol_parts::engine!(GossipSubject);
 
 /// A gossip node, which replicates every key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

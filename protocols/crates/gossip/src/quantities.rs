@@ -3,53 +3,53 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{ItemKey, Message, Version};
-use super::{GossipMap, GossipNode};
+use super::{GossipNode, GossipSubject};
 
-pub(super) const QUANTITIES: &[Quantity<GossipMap>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<GossipSubject>] = &[
+    MetricDefinition {
         name: "time_to_all",
         about: "the time from a write until the last node has it, for writes that reach all nodes",
-        gauge: Gauge::Lengths(time_to_all),
+        gauge: MeasurementFn::Lengths(time_to_all),
     },
-    Quantity {
+    MetricDefinition {
         name: "rounds_to_all",
         about: "the number of gossip rounds from a write until the last node has it",
-        gauge: Gauge::Lengths(rounds_to_all),
+        gauge: MeasurementFn::Lengths(rounds_to_all),
     },
-    Quantity {
+    MetricDefinition {
         name: "residue",
         about: "the fraction of nodes that are missing a write at the end of the run",
-        gauge: Gauge::Share(residue),
+        gauge: MeasurementFn::Share(residue),
     },
-    Quantity {
+    MetricDefinition {
         name: "traffic",
         about: "the number of messages that carry values, per node and per item written",
-        gauge: Gauge::Share(traffic),
+        gauge: MeasurementFn::Share(traffic),
     },
-    Quantity {
+    MetricDefinition {
         name: "messages_to_all",
         about: "the number of messages per node until the last node has a write",
-        gauge: Gauge::Share(messages_to_all),
+        gauge: MeasurementFn::Share(messages_to_all),
     },
 ];
 
 pub(super) const NUMBERS: &[&str] = &["rounds_to_all", "traffic", "messages_to_all"];
 
-type Run = RunOf<GossipMap>;
+type Run = RunOf<GossipSubject>;
 
 /// How far the newest write of an item has spread.
-struct WriteCoverage {
+struct WritePropagation {
     version: Version,
     nodes: u64,
     first: Time,
     last: Time,
 }
 
-fn coverages(run: &Run) -> BTreeMap<ItemKey, WriteCoverage> {
-    let mut coverages: BTreeMap<ItemKey, WriteCoverage> = BTreeMap::new();
+fn coverages(run: &Run) -> BTreeMap<ItemKey, WritePropagation> {
+    let mut coverages: BTreeMap<ItemKey, WritePropagation> = BTreeMap::new();
     for (&item, copy) in run.processes().flat_map(GossipNode::copies) {
         let (version, since) = (copy.stored.version, copy.since);
-        let one = || WriteCoverage { version, nodes: 0, first: since, last: since };
+        let one = || WritePropagation { version, nodes: 0, first: since, last: since };
         let coverage = coverages.entry(item).or_insert_with(one);
         if version > coverage.version {
             *coverage = one();
@@ -77,7 +77,9 @@ fn time_to_all(run: &Run) -> Vec<Duration> {
 /// so that dividing a time by the round length gives the round number.
 fn rounds_to_all(run: &Run) -> Vec<Duration> {
     let config = run.processes().next().map(|node| node.config);
-    let Some(Delay::Fixed(round)) = config.map(|config| config.round) else { return Vec::new() };
+    let Some(DelayDistribution::Fixed(round)) = config.map(|config| config.round) else {
+        return Vec::new();
+    };
     let round = round.as_nanos().max(1);
     let begun = |time: Time| time.as_nanos() / round;
     let whole = |(first, last)| Duration::from_secs(begun(last) - begun(first));

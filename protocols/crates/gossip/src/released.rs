@@ -6,6 +6,8 @@ pub use crate::AtMostOnceWrites as WrittenOnce;
 pub use crate::GossipNode as Gossip;
 /// The former name of [`GossipStrategy`](crate::GossipStrategy), kept for backward compatibility.
 pub use crate::GossipStrategy as Spread;
+/// The former name of [`GossipSubject`](crate::GossipSubject), kept for backward compatibility.
+pub use crate::GossipSubject as GossipMap;
 /// The former name of [`ItemKey`](crate::ItemKey), kept for backward compatibility.
 pub use crate::ItemKey as Item;
 /// The former name of [`LocalCopy`](crate::LocalCopy), kept for backward compatibility.

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::kv::{Command, Output};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 
 use super::GossipNode;
 use super::wire::{ItemKey, Record, Request, Version, VersionedValue};
@@ -43,7 +43,7 @@ impl GossipNode {
     }
 }
 
-impl ReplyOracle for GossipNode {
+impl ReplyValidator for GossipNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Output) -> Result<(), String> {
         if let Request::Command(Command::Get { key }) = request {
             let copy = self.map.copies.get(&(*key).into());

@@ -19,9 +19,9 @@ use super::{
 
 /// Registers the gossip-replicated map with the simulator, as `protocol: gossip`.
 #[derive(Clone, Copy, Debug)]
-pub struct GossipMap;
+pub struct GossipSubject;
 
-impl Subject for GossipMap {
+impl Subject for GossipSubject {
     type Protocol = GossipNode;
     type Client = StickyClient<Request>;
 
@@ -30,7 +30,7 @@ impl Subject for GossipMap {
         "an eventually consistent map that any node can read and write at any time";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["put", "get", "delete", "add", "remove"],
         orders: 2,
         draw,
@@ -41,9 +41,9 @@ impl Subject for GossipMap {
             Request::Add(_) | Request::Remove(_) => None,
         },
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -57,7 +57,7 @@ impl Subject for GossipMap {
         .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn highlight(node: &GossipNode, highlights: &mut dyn subject::Highlights) {
+    fn highlight(node: &GossipNode, highlights: &mut dyn subject::StateSummaryWriter) {
         highlights.field("versions", &node.map.digest);
     }
 
@@ -65,7 +65,7 @@ impl Subject for GossipMap {
         1
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let peers = (review.cluster().size() - 1).max(1);
         review.at_most("fanout", |config| config.fanout.get(), peers, "there are no more peers");
     }
@@ -74,7 +74,7 @@ impl Subject for GossipMap {
 /// Generates a random request. A `remove` request never targets the first node, so the cluster always has at least one
 /// member.
 fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
-    match GossipMap::OPERATIONS.names[operation] {
+    match GossipSubject::OPERATIONS.names[operation] {
         "add" => Request::Add(node_after(1, scope, draw)),
         "remove" => Request::Remove(node_after(1, scope, draw)),
         _ => Request::Command(kv::draw(operation, scope, id, draw)),
@@ -92,7 +92,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("outdated", "a node received a write that was older than its own copy"),
     point("buried", "a node learned that one of its stored keys had been deleted"),
     point("tombstone_dropped", "a node dropped a tombstone after the grace period"),
@@ -101,7 +101,7 @@ const POINTS: &[Point] = &[
     point("missed", "anti-entropy found a write that no rumour had delivered"),
 ];
 
-const PROPERTIES: &[Property<GossipMap>] = &[
+const PROPERTIES: &[Property<GossipSubject>] = &[
     Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
     Property::invariant::<AtMostOnceWrites>(),

@@ -114,9 +114,9 @@ impl Invariant<HashRingNode> for MinimalKeyMovement {
 
 /// `settled`: each node stores exactly the keys that it owns.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct RebalanceCompletion(BlockedNodeTracker<NodeSet>);
+pub struct EventualRebalance(BlockedNodeTracker<NodeSet>);
 
-impl LivenessChecker<HashRingNode> for RebalanceCompletion {
+impl LivenessChecker<HashRingNode> for EventualRebalance {
     fn observe(&mut self, step: &Step<'_, HashRingNode>) {
         if let Some(state) = step.state {
             let awaited = state.awaited();

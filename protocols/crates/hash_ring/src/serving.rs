@@ -2,7 +2,7 @@
 //! key's owner.
 
 use sim_protocol_parts::kv::{Command, Output};
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{KeyEntry, Record};

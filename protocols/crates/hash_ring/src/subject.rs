@@ -11,15 +11,15 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Config, HashRingNode, KEEPER, MinimalKeyMovement, OneOwnerPerKey, Order, RebalanceCompletion,
+    Config, EventualRebalance, HashRingNode, KEEPER, MinimalKeyMovement, OneOwnerPerKey, Order,
     Request,
 };
 
 /// Registers the sharded key-value store with the simulator, as `protocol: hash_ring`.
 #[derive(Clone, Copy, Debug)]
-pub struct ShardedKv;
+pub struct HashRingSubject;
 
-impl Subject for ShardedKv {
+impl Subject for HashRingSubject {
     type Protocol = HashRingNode;
     type Client = SingleReplyClient<HashRingNode>;
 
@@ -29,14 +29,14 @@ impl Subject for ShardedKv {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["keeper", "server", "spare"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["put", "get", "delete", "cas", "add", "remove"],
         orders: 2,
         draw,
         parse,
         ..request::OPERATIONS
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 6])
@@ -46,10 +46,10 @@ impl Subject for ShardedKv {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.first_node_decides("places", |config| config.places);
         let reason = "that node manages the ring and stores no data";
-        review.remark(KEEPER, subject::Finding::Ignored { key: "member" }, reason);
+        review.remark(KEEPER, subject::ConfigDiagnosticKind::Ignored { key: "member" }, reason);
     }
 }
 
@@ -60,7 +60,7 @@ fn draw(
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> Request<Command> {
-    match ShardedKv::OPERATIONS.names[operation] {
+    match HashRingSubject::OPERATIONS.names[operation] {
         "add" => Request::Order(Order::Add(node_after(1, scope, draw))),
         "remove" => Request::Order(Order::Remove(node_after(2, scope, draw))),
         _ => Request::Command(kv::draw(operation, scope, id, draw)),
@@ -70,14 +70,14 @@ fn draw(
 /// Parses a request in a scenario's client script.
 fn parse(text: &str, node: NodeByName<'_>) -> Result<Request<Command>, String> {
     let verb = text.split_whitespace().next().unwrap_or_default();
-    if ShardedKv::OPERATIONS.names.contains(&verb) || verb == "members" {
+    if HashRingSubject::OPERATIONS.names.contains(&verb) || verb == "members" {
         return (request::OPERATIONS.parse)(text, node);
     }
     Err("write `put x 1`, `get x`, `delete x`, `cas x 1 2`, `add D`, `remove A` or `members B,C`"
         .into())
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("moved", "a membership change completed"),
     point("busy", "a request to change the ring arrived during a transfer"),
     point("on_its_way", "a client requested a key that its new owner had not received yet"),
@@ -85,11 +85,11 @@ const POINTS: &[Point] = &[
     point("asked_again", "a client retried a request that had already been executed"),
 ];
 
-const PROPERTIES: &[Property<ShardedKv>] = &[
+const PROPERTIES: &[Property<HashRingSubject>] = &[
     Property::invariant::<OneOwnerPerKey>(),
     Property::invariant::<MinimalKeyMovement>(),
     kv::linearizability(KvStoreModel::linearizable),
-    Property::goal::<RebalanceCompletion>(),
+    Property::goal::<EventualRebalance>(),
     Property::invariant::<StateDurability<HashRingNode>>(),
 ];
 

@@ -6,8 +6,8 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::flaw::Flaw;
 use super::{
-    Bucket, BucketEntry, Contact, Document, Id, Kademlia, Lookup, LookupCandidate, LookupPurpose,
-    Message, OperationId, QueryState, Reply, Request, Timer,
+    Bucket, BucketEntry, Contact, Document, KademliaId, KademliaNode, Lookup, LookupCandidate,
+    LookupPurpose, Message, OperationId, QueryState, Reply, Request, Timer,
 };
 
 /// `buckets_in_order`: a bucket holds at most k contacts, least recently seen first, and never the
@@ -15,8 +15,8 @@ use super::{
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct WellFormedBuckets;
 
-impl Invariant<Kademlia> for WellFormedBuckets {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for WellFormedBuckets {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         let is_wrong = |bucket: &&Bucket| {
             let contacts = &bucket.contacts;
@@ -48,8 +48,8 @@ impl Invariant<Kademlia> for WellFormedBuckets {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoLiveContactEviction;
 
-impl Invariant<Kademlia> for NoLiveContactEviction {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for NoLiveContactEviction {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         match step.state.and_then(|node| node.table.removed).filter(|removed| !removed.silent) {
             Some(removed) => {
                 let (node, contact) = (step.node, removed.contact.node);
@@ -61,7 +61,7 @@ impl Invariant<Kademlia> for NoLiveContactEviction {
 }
 
 /// Returns the entries of the routing table bucket to which `contact` belongs.
-fn bucket(node: &Kademlia, contact: Contact) -> &[BucketEntry] {
+fn bucket(node: &KademliaNode, contact: Contact) -> &[BucketEntry] {
     let index = node.table.bucket_index(contact.id);
     index.map_or(&[], |index| &node.table.buckets()[usize::from(index)].contacts)
 }
@@ -77,8 +77,8 @@ pub(super) struct DeadContactReplacement {
     pings: SortedMap<(NodeId, u32, u8), (Contact, BucketEntry)>,
 }
 
-impl Invariant<Kademlia> for DeadContactReplacement {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for DeadContactReplacement {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         let (Some(node), me) = (step.state, step.node) else { return Ok(()) };
         for lookup in &node.ended {
             for LookupCandidate { contact, .. } in
@@ -154,17 +154,17 @@ impl Invariant<Kademlia> for DeadContactReplacement {
 pub(super) struct CorrectLookupReplies {
     /// For each node, maps a lookup's ID to its target. A node whose clock has stopped can reuse a lookup ID. The
     /// target is then ambiguous, and is recorded as `None`.
-    targets: Vec<SortedMap<OperationId, Option<Id>>>,
+    targets: Vec<SortedMap<OperationId, Option<KademliaId>>>,
 }
 
-impl Invariant<Kademlia> for CorrectLookupReplies {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for CorrectLookupReplies {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         let me = step.node;
         for effect in step.effects {
             let Effect::Send { to: Destination::One(to), message } = effect else { continue };
             let (number, target) = match (message, step.state) {
                 (Message::FindNode(number, target), _) => (*number, *target),
-                (Message::FindValue(number, document), _) => (*number, Id::from(*document)),
+                (Message::FindValue(number, document), _) => (*number, KademliaId::from(*document)),
                 (Message::Nodes(number, named), Some(node)) => {
                     let targets = grow_to(&mut self.targets, to.index());
                     let Some(&Some(target)) = targets.get(number) else { continue };
@@ -228,8 +228,8 @@ fn by_distance(lookup: &Lookup) -> Vec<&LookupCandidate> {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct LookupCompleteness;
 
-impl Invariant<Kademlia> for LookupCompleteness {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for LookupCompleteness {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
             let mut closest = by_distance(lookup).into_iter().take(node.config.k());
@@ -248,8 +248,8 @@ impl Invariant<Kademlia> for LookupCompleteness {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct ClosestNodePlacement;
 
-impl Invariant<Kademlia> for ClosestNodePlacement {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> Result<(), String> {
+impl Invariant<KademliaNode> for ClosestNodePlacement {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> Result<(), String> {
         let Some(node) = step.state else { return Ok(()) };
         for lookup in &node.ended {
             let LookupPurpose::Store(_, document) = lookup.purpose else { continue };
@@ -311,13 +311,13 @@ impl HistoryChecker<Request, Reply> for LookupValidity {
 #[derive(Clone, Default, Debug)]
 struct ReplicaTracker {
     /// The identifier of each node, or `None` if the node is down.
-    up: Vec<Option<Id>>,
+    up: Vec<Option<KademliaId>>,
     replicas: BTreeMap<Document, NodeSet>,
 }
 
 impl ReplicaTracker {
     /// Records a step. Returns `true` if the node that took the step has just started.
-    fn observe(&mut self, step: &Step<'_, Kademlia>) -> bool {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) -> bool {
         let Some(node) = step.state else { return false };
         if let Some(document) = node.new_replica {
             self.replicas.entry(document).or_default().insert(step.node);
@@ -339,7 +339,7 @@ impl ReplicaTracker {
 
     /// Looks among the `k` nodes closest to `document` for a node that has no replica of it.
     fn lacking(&self, document: Document, k: usize) -> Option<NodeId> {
-        let key = Id::from(document);
+        let key = KademliaId::from(document);
         let mut nodes: Vec<(u64, NodeId)> = (0..)
             .zip(&self.up)
             .filter_map(|(node, &id)| Some((id?.distance(key), NodeId(node))))
@@ -381,8 +381,8 @@ impl FullReplication {
     }
 }
 
-impl LivenessChecker<Kademlia> for FullReplication {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) {
+impl LivenessChecker<KademliaNode> for FullReplication {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) {
         let Some(node) = step.state else { return };
         self.k = node.config.k();
         if self.network.observe(step) {
@@ -420,8 +420,8 @@ pub struct DocumentAvailability {
     missed: Option<(Time, Document)>,
 }
 
-impl LivenessChecker<Kademlia> for DocumentAvailability {
-    fn observe(&mut self, step: &Step<'_, Kademlia>) {
+impl LivenessChecker<KademliaNode> for DocumentAvailability {
+    fn observe(&mut self, step: &Step<'_, KademliaNode>) {
         self.network.observe(step);
         let Some(node) = step.state else { return };
         for (request, reply) in step.replies() {
@@ -509,7 +509,7 @@ mod tests {
 
     #[test]
     fn a_document_is_replicated_when_the_closest_live_nodes_have_it() {
-        let goal: &mut dyn LivenessChecker<Kademlia> = &mut FullReplication::default();
+        let goal: &mut dyn LivenessChecker<KademliaNode> = &mut FullReplication::default();
         let (mut first, other) = (node(None), node(None));
         goal.observe(&step(1, &other, &[]));
         assert!(goal.met_since().is_some(), "there is no document");
@@ -529,7 +529,7 @@ mod tests {
         holder.deliver_message(1, Message::Store(OperationId(1), document));
         goal.observe(&step(0, &*holder, &stored));
         assert!(goal.stored.contains_key(&document));
-        LivenessChecker::<Kademlia>::crashed(goal, Time::from_nanos(2), NodeId(0));
+        LivenessChecker::<KademliaNode>::crashed(goal, Time::from_nanos(2), NodeId(0));
         assert!(goal.stored.is_empty(), "no node has it");
         goal.observe(&step(1, &*node(None), &stored));
         assert!(goal.stored.is_empty(), "its holder crashed before the client was told");
@@ -562,7 +562,7 @@ mod tests {
         assert!(replaces(Some(Flaw::ReplacesTheOldest)) > 0);
     }
 
-    fn sends(to: u32, message: Message) -> Effect<Kademlia> {
+    fn sends(to: u32, message: Message) -> Effect<KademliaNode> {
         Effect::Send { to: Destination::One(NodeId(to)), message }
     }
 
@@ -570,7 +570,7 @@ mod tests {
     fn a_contact_that_leaves_a_ping_unanswered_is_replaced() {
         let (mut check, mut node) = (DeadContactReplacement::default(), node(None));
         let config = node.config;
-        node.table = RoutingTable::new(Id(0), config, None);
+        node.table = RoutingTable::new(KademliaId(0), config, None);
         for other in [1, 2, 4, 5] {
             node.table.record_contact(near(other), Time::ZERO);
         }
@@ -590,7 +590,7 @@ mod tests {
     #[test]
     fn a_queried_node_returns_the_closest_contacts_and_records_the_sender() {
         let (mut check, mut node) = (CorrectLookupReplies::default(), node(None));
-        let query = Message::FindNode(OperationId(1), Id(0));
+        let query = Message::FindNode(OperationId(1), KademliaId(0));
         assert_eq!(check.observe(&step(1, &node, &[sends(0, query.clone())])), Ok(()));
         node.deliver_message(2, Message::Pong);
         let answer = [sends(1, Message::Nodes(OperationId(1), [NodeId(2).into()].into()))];

@@ -16,7 +16,7 @@ pub struct Config {
     /// The maximum number of concurrent requests in a lookup.
     pub alpha: NonZeroU32,
     /// How long a node waits after starting before it joins the network.
-    pub join: Delay,
+    pub join: DelayDistribution,
     /// Whether the routing tables start out populated, as in a long-running network.
     pub settled: bool,
     /// How long to wait for a reply before treating a node as down.
@@ -37,7 +37,7 @@ impl Default for Config {
         Self {
             k: NonZeroU32::new(20).expect("20 is not zero"),
             alpha: NonZeroU32::new(3).expect("3 is not zero"),
-            join: Delay::NONE,
+            join: DelayDistribution::NONE,
             settled: false,
             patience: Duration::from_millis(200),
             refresh: ten_seconds,

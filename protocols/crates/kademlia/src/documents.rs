@@ -3,7 +3,8 @@
 use sim_protocol_parts::prelude::*;
 
 use super::{
-    Contact, Cx, Document, Id, Kademlia, LookupPurpose, Message, OperationId, Reply, Timer,
+    Contact, Cx, Document, KademliaId, KademliaNode, LookupPurpose, Message, OperationId, Reply,
+    Timer,
 };
 
 /// A node's copy of a document, which is either a replica or a cache entry.
@@ -26,7 +27,7 @@ pub(super) struct PendingStore {
     is_stored: bool,
 }
 
-impl Kademlia {
+impl KademliaNode {
     fn store_replica(&mut self, document: Document, now: Time) {
         let before = self.copies.insert(document, DocumentCopy::Replica(now));
         if !matches!(before, Some(DocumentCopy::Replica(_))) {
@@ -99,7 +100,7 @@ impl Kademlia {
     /// duplicates, each document is sent only by the node that was previously closest to it.
     pub(super) fn hand_over(&mut self, cx: &mut Cx, newcomer: Contact) {
         for (&document, copy) in &self.copies {
-            let key = Id::from(document);
+            let key = KademliaId::from(document);
             let is_closer = |peer: &Contact| key.distance(peer.id) < key.distance(self.me.id);
             if matches!(copy, DocumentCopy::Replica(_)) {
                 let closest = self.table.closest(key, self.config.k());
@@ -115,7 +116,7 @@ impl Kademlia {
     /// Caches a document at a peer's request. The peer chose this node because it was the closest node in the peer's
     /// lookup that did not have a copy.
     pub(super) fn on_cache(&mut self, cx: &mut Cx, document: Document) {
-        let key = Id::from(document);
+        let key = KademliaId::from(document);
         let is_closer = |peer: &&Contact| key.distance(peer.id) < key.distance(self.me.id);
         let closer = self.table.closest(key, self.config.k()).iter().filter(is_closer).count();
         // Halve the cache lifetime for each known node that is closer to the key, because a copy far from the key is
@@ -159,7 +160,7 @@ mod tests {
     /// Returns the other nodes, ordered by their distance to the document.
     fn by_distance() -> Vec<u32> {
         let mut others: Vec<u32> = (1..8).collect();
-        others.sort_by_key(|other| Id::of(NodeId(*other)).distance(SEVEN.into()));
+        others.sort_by_key(|other| KademliaId::of(NodeId(*other)).distance(SEVEN.into()));
         others
     }
 
@@ -189,8 +190,8 @@ mod tests {
             let newcomer =
                 by_distance().into_iter().find(|other| *other != 7).expect("there are other nodes");
             let effects = node.deliver_message(newcomer, Message::Ping);
-            let me_first = Id::of(NodeId(0)).distance(SEVEN.into());
-            let others_first = Id::of(NodeId(7)).distance(SEVEN.into());
+            let me_first = KademliaId::of(NodeId(0)).distance(SEVEN.into());
+            let others_first = KademliaId::of(NodeId(7)).distance(SEVEN.into());
             let expected = usize::from(flaw.is_none() && me_first < others_first);
             assert_eq!(stores(&mut node, &effects), expected);
         }

@@ -65,7 +65,7 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 use self::documents::{DocumentCopies, PendingStore};
-use self::table::TableUpdate;
+use self::table::InsertOutcome;
 
 pub use self::checks::{
     ClosestNodePlacement, DocumentAvailability, FullReplication, LookupCompleteness,
@@ -75,20 +75,20 @@ pub use self::config::Config;
 pub use self::documents::DocumentCopy;
 pub use self::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
 pub use self::released::{
-    BucketsInOrder, ClosestAreAsked, Copy, Flaw, Found, Heard, LiveAreKept, Number, Progress,
-    Purpose, Replicated, Seen, StoredAtClosest, Table,
+    BucketsInOrder, ClosestAreAsked, Copy, DistributedHashTable, Flaw, Found, Heard, Id, Kademlia,
+    LiveAreKept, Number, Progress, Purpose, Replicated, Seen, StoredAtClosest, Table,
 };
-pub use self::subject::DistributedHashTable;
+pub use self::subject::KademliaSubject;
 pub use self::table::{Bucket, BucketEntry, RoutingTable};
-pub use self::wire::{Contact, Document, Id, Message, OperationId, Reply, Request, Timer};
+pub use self::wire::{Contact, Document, KademliaId, Message, OperationId, Reply, Request, Timer};
 
-sim_protocol_parts::engine!(DistributedHashTable);
+sim_protocol_parts::engine!(KademliaSubject);
 
-type Cx = Context<Kademlia>;
+type Cx = Context<KademliaNode>;
 
 /// A node of the Kademlia distributed hash table.
 #[derive(Clone, Debug)]
-pub struct Kademlia {
+pub struct KademliaNode {
     me: Contact,
     config: Config,
     /// The known bug that is enabled on this node, if any.
@@ -112,7 +112,7 @@ pub struct Kademlia {
     hops: Vec<u32>,
 }
 
-impl Kademlia {
+impl KademliaNode {
     /// Returns the node's routing table.
     #[must_use]
     pub const fn table(&self) -> &RoutingTable {
@@ -140,9 +140,9 @@ impl Kademlia {
     /// Updates the routing table after a message from `node`.
     fn note_sender(&mut self, cx: &mut Cx, node: NodeId) {
         match self.table.record_contact(node.into(), cx.now()) {
-            TableUpdate::Unchanged => {}
-            TableUpdate::New => self.on_new_contact(cx, node.into()),
-            TableUpdate::Ping(first, index) => {
+            InsertOutcome::Unchanged => {}
+            InsertOutcome::New => self.on_new_contact(cx, node.into()),
+            InsertOutcome::Ping(first, index) => {
                 cx.reached("pinged");
                 cx.send(first, Message::Ping);
                 cx.set_timer(Timer::Ping(index), self.config.patience);
@@ -181,12 +181,12 @@ impl Kademlia {
         self.is_joined = true;
         for index in self.table.outdated(cx.now()) {
             let somewhere = 1 << index | cx.choose(1 << index);
-            self.look_up(cx, Id(self.me.id.0 ^ somewhere), LookupPurpose::Refresh);
+            self.look_up(cx, KademliaId(self.me.id.0 ^ somewhere), LookupPurpose::Refresh);
         }
     }
 }
 
-impl Protocol for Kademlia {
+impl Protocol for KademliaNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

@@ -5,13 +5,13 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rules::distance;
-use super::{Contact, Cx, Document, Id, Kademlia, Message, OperationId, Reply, Timer};
+use super::{Contact, Cx, Document, KademliaId, KademliaNode, Message, OperationId, Reply, Timer};
 
 /// A lookup of the nodes that are closest to an identifier.
 #[derive(Clone, Debug)]
 pub struct Lookup {
     /// The identifier being looked up.
-    pub target: Id,
+    pub target: KademliaId,
     /// Why the lookup was started, which determines what happens when it ends.
     pub purpose: LookupPurpose,
     /// When the lookup started, according to the local clock.
@@ -80,9 +80,9 @@ impl Lookup {
     }
 }
 
-impl Kademlia {
+impl KademliaNode {
     /// Starts a lookup from the closest known contacts.
-    pub(super) fn look_up(&mut self, cx: &mut Cx, target: Id, purpose: LookupPurpose) {
+    pub(super) fn look_up(&mut self, cx: &mut Cx, target: KademliaId, purpose: LookupPurpose) {
         let (now, flaw) = (cx.now(), self.flaw);
         let mut lookup =
             Lookup { target, purpose, began: now, candidates: SortedMap::new(), stalled: 0 };
@@ -270,12 +270,14 @@ mod tests {
     #[test]
     fn the_closest_node_still_queries_peers_and_joins_through_a_bootstrap_node() {
         let mut node = node(None);
-        (node.config.k, node.me.id) = (NonZeroU32::MIN, Id(1));
+        (node.config.k, node.me.id) = (NonZeroU32::MIN, KademliaId(1));
         node.table = RoutingTable::new(node.me.id, node.config, node.flaw);
         node.table.record_contact(near(2), Time::ZERO);
-        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), LookupPurpose::Refresh));
+        let effects =
+            node.call_handler(|node, cx| node.look_up(cx, KademliaId(0), LookupPurpose::Refresh));
         assert_eq!(asked(&effects), [2]);
-        let effects = node.call_handler(|node, cx| node.look_up(cx, Id(1), LookupPurpose::Join));
+        let effects =
+            node.call_handler(|node, cx| node.look_up(cx, KademliaId(1), LookupPurpose::Join));
         assert_eq!(asked(&effects), [1], "2 is closer");
     }
 
@@ -284,7 +286,8 @@ mod tests {
         let goes_on = |flaw| {
             let (mut node, effects) = start_lookup(flaw, &[1, 2]);
             assert_eq!(asked(&effects), [1, 2]);
-            node.table.record_contact(Contact { node: NodeId(4), id: Id(3 << 62) }, Time::ZERO);
+            node.table
+                .record_contact(Contact { node: NodeId(4), id: KademliaId(3 << 62) }, Time::ZERO);
             let effects = node.call_handler(|node, cx| {
                 cx.set_clocks(Time::from_nanos(1_000_000_000), Time::ZERO);
                 node.on_lookup_timeout(cx, OperationId(1));

@@ -2,28 +2,28 @@
 
 #![expect(clippy::float_arithmetic, reason = "expected values are real numbers")]
 
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, DistributedHashTable, Document, Id};
+use super::{Config, Document, KademliaId, KademliaSubject};
 
-pub(super) const QUANTITIES: &[Quantity<DistributedHashTable>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<KademliaSubject>] = &[
+    MetricDefinition {
         name: "hops",
         about: "the number of nodes that a lookup queries in turn to reach the closest one",
-        gauge: Gauge::Lengths(hops),
+        gauge: MeasurementFn::Lengths(hops),
     },
-    Quantity {
+    MetricDefinition {
         name: "copies",
         about: "the number of nodes with a replica or a cached copy of \
              a document at the end of the run",
-        gauge: Gauge::Lengths(copies),
+        gauge: MeasurementFn::Lengths(copies),
     },
 ];
 
 pub(super) const NUMBERS: &[&str] = &["hops", "copies"];
 
-fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
+fn copies(run: &RunOf<KademliaSubject>) -> Vec<Duration> {
     let nodes = run.processes();
     let mut copies = BTreeMap::new();
     nodes
@@ -32,16 +32,16 @@ fn copies(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
     copies.into_values().map(Duration::from_secs).collect()
 }
 
-fn hops(run: &RunOf<DistributedHashTable>) -> Vec<Duration> {
+fn hops(run: &RunOf<KademliaSubject>) -> Vec<Duration> {
     let hops = run.processes().flat_map(|node| node.hops.iter());
     hops.map(|hops| Duration::from_secs(u64::from(*hops))).collect()
 }
 
-pub(super) const LAWS: &[TheoreticalValue<DistributedHashTable>] =
+pub(super) const LAWS: &[TheoreticalValue<KademliaSubject>] =
     &[TheoreticalValue { of: "hops", source: "Cai and Devroye 2013", says: predicted_hops }];
 
 /// Predicts the number of hops, provided that lookups send one request at a time and buckets hold random contacts.
-fn predicted_hops(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
+fn predicted_hops(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> Option<f64> {
     let config = cluster.config(NodeId(0));
     let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && world.late.is_empty();
     let matches_model = config.alpha.get() == 1 && config.settled && config.flaw.is_none();
@@ -56,8 +56,8 @@ fn predicted_hops(world: &World, cluster: &Cluster<Config>) -> Option<f64> {
 /// some `m`. A node's expected hop count therefore depends only on the hop counts of nodes that are closer to the key,
 /// so the counts can be computed in order of increasing distance.
 pub(super) fn expected_hops(nodes: u32, k: usize, keys: u32) -> f64 {
-    let ids: Vec<Id> = (0..nodes).map(|node| Id::of(NodeId(node))).collect();
-    let mean = |key: Id| {
+    let ids: Vec<KademliaId> = (0..nodes).map(|node| KademliaId::of(NodeId(node))).collect();
+    let mean = |key: KademliaId| {
         let mut distances: Vec<u64> = ids.iter().map(|id| id.distance(key)).collect();
         distances.sort_unstable();
         let mut hops = vec![0.0; distances.len()];

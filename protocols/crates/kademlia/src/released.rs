@@ -10,6 +10,12 @@ pub use crate::DocumentAvailability as Found;
 pub use crate::DocumentCopy as Copy;
 /// The former name of [`FullReplication`](crate::FullReplication), kept for backward compatibility.
 pub use crate::FullReplication as Replicated;
+/// The former name of [`KademliaId`](crate::KademliaId), kept for backward compatibility.
+pub use crate::KademliaId as Id;
+/// The former name of [`KademliaNode`](crate::KademliaNode), kept for backward compatibility.
+pub use crate::KademliaNode as Kademlia;
+/// The former name of [`KademliaSubject`](crate::KademliaSubject), kept for backward compatibility.
+pub use crate::KademliaSubject as DistributedHashTable;
 /// The former name of [`LookupCandidate`](crate::LookupCandidate), kept for backward compatibility.
 pub use crate::LookupCandidate as Heard;
 /// The former name of [`LookupCompleteness`](crate::LookupCompleteness), kept for backward compatibility.

@@ -8,12 +8,12 @@ use sim_protocol_parts::prelude::*;
 use super::flaw::Flaw;
 use super::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
 use super::table::BucketEntry;
-use super::{Contact, Cx, Document, DocumentCopy, Id, Kademlia, Message};
+use super::{Contact, Cx, Document, DocumentCopy, KademliaId, KademliaNode, Message};
 
 /// Returns the XOR distance between two IDs. With this metric, IDs that share a longer prefix are closer. The routing
 /// table relies on this, because it has one bucket per prefix length. Using the numeric difference would be wrong,
 /// because two IDs can be numerically close without sharing any prefix.
-pub(super) fn distance(one: Id, other: Id, flaw: Option<Flaw>) -> u64 {
+pub(super) fn distance(one: KademliaId, other: KademliaId, flaw: Option<Flaw>) -> u64 {
     let distance = one.distance(other);
     if flaw == Some(Flaw::SubtractsIds) { one.0.abs_diff(other.0) } else { distance }
 }
@@ -42,7 +42,7 @@ pub(super) fn replaceable(contacts: &[BucketEntry], flaw: Option<Flaw>) -> Optio
 }
 
 /// Rules for lookups.
-impl Kademlia {
+impl KademliaNode {
     /// Looks up this node's own ID. As a side effect, the nodes closest to that ID learn about this node, so later
     /// lookups for the ID can find it.
     #[track_caller]
@@ -79,7 +79,7 @@ impl Kademlia {
 }
 
 /// Rules for storing and serving documents.
-impl Kademlia {
+impl KademliaNode {
     /// Returns the nodes that should store a document. These are the nodes closest to the document's key, because they
     /// are the nodes that a lookup for the key will find.
     pub(super) fn holders(&self, lookup: &Lookup) -> Vec<Contact> {
@@ -99,7 +99,8 @@ impl Kademlia {
             };
             return is_there.then_some(document);
         }
-        let distance = |other: &&Document| Id::from(document).distance(Id::from(**other));
+        let distance =
+            |other: &&Document| KademliaId::from(document).distance(KademliaId::from(**other));
         self.copies.keys().min_by_key(distance).copied()
     }
 

@@ -9,34 +9,39 @@ use super::quantities::{LAWS, NUMBERS, QUANTITIES};
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    ClosestNodePlacement, Document, DocumentAvailability, FullReplication, Kademlia,
+    ClosestNodePlacement, Document, DocumentAvailability, FullReplication, KademliaNode,
     LookupCompleteness, NoLiveContactEviction, Reply, Request, WellFormedBuckets,
 };
 
 /// Registers the Kademlia distributed hash table with the simulator, as `protocol: kademlia`.
 #[derive(Clone, Copy, Debug)]
-pub struct DistributedHashTable;
+pub struct KademliaSubject;
 
-impl Subject for DistributedHashTable {
-    type Protocol = Kademlia;
-    type Client = SingleReplyClient<Kademlia>;
+impl Subject for KademliaSubject {
+    type Protocol = KademliaNode;
+    type Client = SingleReplyClient<KademliaNode>;
 
     const NAME: &'static str = "kademlia";
     const PROMISE: &'static str =
         "a distributed hash table in which any node finds a document in O(log n) hops";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> =
-        Operations { names: &["store", "find"], draw, parse, parse_told, ..Operations::NONE };
-    const POINTS: &'static [Point] = POINTS;
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
+        names: &["store", "find"],
+        draw,
+        parse,
+        parse_told,
+        ..OperationTable::NONE
+    };
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[5, 12, 20])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .varies(&[
             ("k", &["1", "3", "20"]),
             ("alpha", &["1", "3"]),
@@ -76,12 +81,12 @@ fn document(text: &str) -> Option<Document> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[Point] = &[point(
+const UNJUDGED: &[CoveragePoint] = &[point(
     "store",
     "the reply only echoes the document, and no property compares it with the request",
 )];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("stalled", "a lookup found no closer node, so it queried all of the k closest"),
     point("silent", "a lookup continued without a node that did not answer"),
     point("pinged", "a bucket was full, and its least recently seen contact was pinged"),
@@ -96,7 +101,7 @@ const POINTS: &[Point] = &[
     point("not_found", "none of the closest nodes had the requested document"),
 ];
 
-const PROPERTIES: &[Property<DistributedHashTable>] = &[
+const PROPERTIES: &[Property<KademliaSubject>] = &[
     Property::invariant::<WellFormedBuckets>(),
     Property::invariant::<NoLiveContactEviction>(),
     Property::invariant::<LookupCompleteness>(),

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::rules::{move_to_end, replaceable};
-use super::{Config, Contact, Id};
+use super::{Config, Contact, KademliaId};
 
 /// A contact in a bucket.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -35,7 +35,7 @@ pub struct Bucket {
 
 /// The result of trying to add a contact to the routing table.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum TableUpdate {
+pub(super) enum InsertOutcome {
     /// The contact was already known, or there was no room for it.
     Unchanged,
     /// The contact was added.
@@ -48,7 +48,7 @@ pub(super) enum TableUpdate {
 /// The routing table of a node.
 #[derive(Clone)]
 pub struct RoutingTable {
-    me: Id,
+    me: KademliaId,
     config: Config,
     /// The known bug that is enabled on the node, if any.
     flaw: Option<Flaw>,
@@ -75,7 +75,7 @@ impl fmt::Debug for RoutingTable {
 }
 
 impl RoutingTable {
-    pub(super) fn new(me: Id, config: Config, flaw: Option<Flaw>) -> Self {
+    pub(super) fn new(me: KademliaId, config: Config, flaw: Option<Flaw>) -> Self {
         Self {
             me,
             config,
@@ -98,13 +98,13 @@ impl RoutingTable {
     }
 
     /// Returns the index of the bucket for `id`, or `None` for the node's own identifier.
-    pub(super) fn bucket_index(&self, id: Id) -> Option<u8> {
+    pub(super) fn bucket_index(&self, id: KademliaId) -> Option<u8> {
         self.me.distance(id).checked_ilog2().and_then(|bit| u8::try_from(bit).ok())
     }
 
     /// Records that a message from `contact` has arrived.
-    pub(super) fn record_contact(&mut self, contact: Contact, now: Time) -> TableUpdate {
-        let Some(index) = self.bucket_index(contact.id) else { return TableUpdate::Unchanged };
+    pub(super) fn record_contact(&mut self, contact: Contact, now: Time) -> InsertOutcome {
+        let Some(index) = self.bucket_index(contact.id) else { return InsertOutcome::Unchanged };
         let (k, fresh) = (self.config.k(), self.config.refresh);
         self.first_used = self.first_used.min(usize::from(index));
         let (closer, rest) = self.buckets.split_at_mut(usize::from(index));
@@ -112,31 +112,31 @@ impl RoutingTable {
         let mut seen = BucketEntry { contact, at: now, silent: false, is_neighbor: false };
         if let Some(at) = bucket.contacts.iter().position(|entry| entry.contact == contact) {
             move_to_end(&mut bucket.contacts, at, seen, self.flaw);
-            return TableUpdate::Unchanged;
+            return InsertOutcome::Unchanged;
         }
         if bucket.contacts.len() < k {
             bucket.contacts.push(seen);
-            return TableUpdate::New;
+            return InsertOutcome::New;
         }
         if let Some(at) = replaceable(&bucket.contacts, self.flaw) {
             let removed = bucket.contacts.remove(at);
             seen.is_neighbor = removed.is_neighbor;
             bucket.contacts.push(seen);
             self.removed = Some(removed);
-            return TableUpdate::New;
+            return InsertOutcome::New;
         }
         // Let the bucket exceed its capacity if the closer buckets hold fewer than `k` contacts in total. This ensures
         // that the node knows all of its near neighbours, including the nodes closest to each document that it stores.
         if closer[self.first_used..].iter().map(|bucket| bucket.contacts.len()).sum::<usize>() < k {
             bucket.contacts.push(BucketEntry { is_neighbor: true, ..seen });
-            return TableUpdate::New;
+            return InsertOutcome::New;
         }
         let first = bucket.contacts[0];
         if bucket.waiting.is_some() || now.since(first.at) < fresh {
-            return TableUpdate::Unchanged;
+            return InsertOutcome::Unchanged;
         }
         bucket.waiting = Some((seen, first.contact));
-        TableUpdate::Ping(first.contact.node, index)
+        InsertOutcome::Ping(first.contact.node, index)
     }
 
     /// Fills the buckets with random contacts, as if the network had already been running for a long time.
@@ -179,7 +179,7 @@ impl RoutingTable {
 
     /// Returns up to `count` responsive contacts that are closest to `to`, closest first.
     #[must_use]
-    pub fn closest(&self, to: Id, count: usize) -> Vec<Contact> {
+    pub fn closest(&self, to: KademliaId, count: usize) -> Vec<Contact> {
         let mut closest = Vec::with_capacity(count + self.config.k());
         // Visit the buckets in order of their distance from the target. The IDs in bucket `i` first differ from this
         // node's ID at bit `i`. If the target also differs from this node's ID at that bit, the bucket's contacts are
@@ -202,7 +202,12 @@ impl RoutingTable {
     }
 
     /// Like [`closest`](Self::closest), but excludes `node`.
-    pub(super) fn closest_except(&self, node: NodeId, to: Id, count: usize) -> Vec<Contact> {
+    pub(super) fn closest_except(
+        &self,
+        node: NodeId,
+        to: KademliaId,
+        count: usize,
+    ) -> Vec<Contact> {
         let mut closest = self.closest(to, count + 1);
         closest.retain(|peer| peer.node != node);
         closest.truncate(count);
@@ -210,7 +215,7 @@ impl RoutingTable {
     }
 
     /// Records a lookup of `id`, which postpones the refresh of its bucket.
-    pub(super) fn note_lookup(&mut self, id: Id, now: Time) {
+    pub(super) fn note_lookup(&mut self, id: KademliaId, now: Time) {
         if let Some(index) = self.bucket_index(id) {
             self.buckets[usize::from(index)].looked_up = Some(now);
         }
@@ -231,7 +236,7 @@ impl RoutingTable {
 mod tests {
     use super::*;
 
-    const ME: Id = Id(0);
+    const ME: KademliaId = KademliaId(0);
 
     fn table(flaw: Option<Flaw>) -> RoutingTable {
         let k = std::num::NonZeroU32::new(2).expect("2 is not zero");
@@ -240,7 +245,10 @@ mod tests {
 
     /// Returns a contact with this identifier.
     fn contact(id: u64) -> Contact {
-        Contact { node: NodeId(u32::try_from(id).expect("the ID fits in a u32")), id: Id(id) }
+        Contact {
+            node: NodeId(u32::try_from(id).expect("the ID fits in a u32")),
+            id: KademliaId(id),
+        }
     }
 
     fn at(seconds: u64) -> Time {
@@ -257,24 +265,24 @@ mod tests {
         for id in [1, 2] {
             table.record_contact(contact(id), at(1));
         }
-        assert_eq!(table.record_contact(contact(4), at(1)), TableUpdate::New);
-        assert_eq!(table.record_contact(contact(5), at(2)), TableUpdate::New);
-        assert_eq!(table.record_contact(contact(4), at(3)), TableUpdate::Unchanged);
+        assert_eq!(table.record_contact(contact(4), at(1)), InsertOutcome::New);
+        assert_eq!(table.record_contact(contact(5), at(2)), InsertOutcome::New);
+        assert_eq!(table.record_contact(contact(4), at(3)), InsertOutcome::Unchanged);
         assert_eq!(bucket(&table, 2), [5, 4]);
         assert_eq!(
             table.record_contact(contact(6), at(4)),
-            TableUpdate::Unchanged,
+            InsertOutcome::Unchanged,
             "5 was seen not long ago"
         );
         table.mark_unresponsive(contact(4));
-        assert_eq!(table.record_contact(contact(6), at(5)), TableUpdate::New);
+        assert_eq!(table.record_contact(contact(6), at(5)), InsertOutcome::New);
         assert_eq!(
             (bucket(&table, 2), table.removed.map(|entry| entry.contact)),
             (vec![5, 6], Some(contact(4)))
         );
         assert_eq!(
             table.record_contact(contact(0), at(6)),
-            TableUpdate::Unchanged,
+            InsertOutcome::Unchanged,
             "the node itself"
         );
     }
@@ -287,10 +295,10 @@ mod tests {
         }
         table.record_contact(contact(5), at(2));
         let mut answers = table.clone();
-        assert_eq!(table.record_contact(contact(6), at(20)), TableUpdate::Ping(NodeId(4), 2));
+        assert_eq!(table.record_contact(contact(6), at(20)), InsertOutcome::Ping(NodeId(4), 2));
         assert_eq!(
             table.record_contact(contact(7), at(21)),
-            TableUpdate::Unchanged,
+            InsertOutcome::Unchanged,
             "a ping is already pending"
         );
         table.record_contact(contact(5), at(22));
@@ -309,7 +317,7 @@ mod tests {
         for id in [1, 2, 4, 5] {
             table.record_contact(contact(id), at(1));
         }
-        assert_eq!(table.record_contact(contact(6), at(20)), TableUpdate::Ping(NodeId(4), 2));
+        assert_eq!(table.record_contact(contact(6), at(20)), InsertOutcome::Ping(NodeId(4), 2));
         table.record_contact(contact(4), at(21));
         table.record_contact(contact(5), at(22));
         assert_eq!((table.on_ping_timeout(2), bucket(&table, 2)), (None, vec![4, 5]));
@@ -337,9 +345,9 @@ mod tests {
         }
         for to in 0..64 {
             let mut all = ids.map(contact).to_vec();
-            all.sort_by_key(|peer| peer.id.distance(Id(to)));
+            all.sort_by_key(|peer| peer.id.distance(KademliaId(to)));
             all.truncate(4);
-            assert_eq!(table.closest(Id(to), 4), all, "to {to}");
+            assert_eq!(table.closest(KademliaId(to), 4), all, "to {to}");
         }
         assert_eq!(table.closest_except(NodeId(1), ME, 2), [2, 3].map(contact));
         assert_eq!(table.closest_except(NodeId(9), ME, 2), [1, 2].map(contact));
@@ -351,9 +359,9 @@ mod tests {
     fn buckets_farther_away_than_the_closest_contact_are_refreshed_from_time_to_time() {
         let mut table = table(None);
         assert!(table.outdated(at(1)).is_empty(), "an empty table needs no refresh");
-        table.record_contact(Contact { node: NodeId(1), id: Id(1 << 61) }, at(1));
+        table.record_contact(Contact { node: NodeId(1), id: KademliaId(1 << 61) }, at(1));
         assert_eq!(table.outdated(at(1)), [62, 63]);
-        table.note_lookup(Id(1 << 62), at(1));
+        table.note_lookup(KademliaId(1 << 62), at(1));
         assert_eq!((table.outdated(at(2)), table.outdated(at(11))), (vec![63], vec![62, 63]));
     }
 }

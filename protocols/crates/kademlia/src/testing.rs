@@ -6,9 +6,11 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
-use super::{Config, Contact, Id, Kademlia, LookupPurpose, Message, OperationId, RoutingTable};
+use super::{
+    Config, Contact, KademliaId, KademliaNode, LookupPurpose, Message, OperationId, RoutingTable,
+};
 
-pub(super) type Node = TestNode<Kademlia>;
+pub(super) type Node = TestNode<KademliaNode>;
 
 /// Returns node 0 of an eight-node cluster with `k` = 2.
 pub(super) fn node(flaw: Option<Flaw>) -> Node {
@@ -26,19 +28,20 @@ pub(super) fn joined(flaw: Option<Flaw>) -> Node {
 
 /// Returns a contact whose Kademlia ID equals its node number. Its distance from ID zero is therefore that number too.
 pub(super) const fn near(node: u32) -> Contact {
-    Contact { node: NodeId(node), id: Id(node as u64) }
+    Contact { node: NodeId(node), id: KademliaId(node as u64) }
 }
 
 /// Creates a node whose ID is far from zero and whose contacts are `known`, and starts a lookup of ID zero on it.
 /// Returns the node and the resulting effects.
 pub(super) fn start_lookup(flaw: Option<Flaw>, known: &[u32]) -> (Node, Vec<String>) {
     let mut node = node(flaw);
-    node.me.id = Id(1 << 63);
+    node.me.id = KademliaId(1 << 63);
     node.table = RoutingTable::new(node.me.id, node.config, flaw);
     for other in known {
         node.table.record_contact(near(*other), Time::ZERO);
     }
-    let effects = node.call_handler(|node, cx| node.look_up(cx, Id(0), LookupPurpose::Refresh));
+    let effects =
+        node.call_handler(|node, cx| node.look_up(cx, KademliaId(0), LookupPurpose::Refresh));
     (node, effects)
 }
 

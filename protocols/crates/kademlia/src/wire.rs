@@ -10,9 +10,9 @@ pub struct Document(pub u64);
 /// The identifier of a node or a document.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{:04x}…", self.0 >> 48)]
-pub struct Id(pub u64);
+pub struct KademliaId(pub u64);
 
-impl Id {
+impl KademliaId {
     /// Returns the identifier of `node`, which is pseudorandom but the same in every run.
     #[must_use]
     pub fn of(node: NodeId) -> Self {
@@ -26,7 +26,7 @@ impl Id {
     }
 }
 
-impl From<Document> for Id {
+impl From<Document> for KademliaId {
     fn from(document: Document) -> Self {
         Self(content(&("document", document)))
     }
@@ -39,12 +39,12 @@ pub struct Contact {
     /// The address to which messages for the node are sent.
     pub node: NodeId,
     /// The node's position in the identifier space.
-    pub id: Id,
+    pub id: KademliaId,
 }
 
 impl From<NodeId> for Contact {
     fn from(node: NodeId) -> Self {
-        Self { node, id: Id::of(node) }
+        Self { node, id: KademliaId::of(node) }
     }
 }
 
@@ -57,7 +57,7 @@ pub struct OperationId(pub u64);
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Named)]
 pub enum Message {
     /// Asks the receiver for the contacts in its routing table that are closest to the given identifier.
-    FindNode(OperationId, Id),
+    FindNode(OperationId, KademliaId),
     /// Asks the receiver for a document. If the receiver does not have the document, it replies with the contacts that
     /// are closest to the document's key.
     FindValue(OperationId, Document),

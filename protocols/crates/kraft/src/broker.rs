@@ -5,11 +5,11 @@ use sim_core::context::EffectAdapter;
 use sim_core::protocol::RecoveredEntry;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::Replica;
-use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLog};
+use sim_replicated_log::{CONTROLLER, DiskRecord, LeaderAndIsr, ReplicatedLogNode};
 
 use super::metadata::PartitionState;
 use super::wire::{Message, Record, Reply, Timer};
-use super::{Config, Kraft};
+use super::{Config, KraftNode};
 
 /// A node that stores the partition while it is assigned as a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -20,15 +20,15 @@ pub struct Broker {
     controller: Option<NodeId>,
     /// The latest metadata received.
     pub(super) partition: PartitionState,
-    pub(super) log: ReplicatedLog,
+    pub(super) log: ReplicatedLogNode,
 }
 
-/// Converts the effects of the embedded `ReplicatedLog` into effects of the enclosing broker. Holds a reference to the
+/// Converts the effects of the embedded `ReplicatedLogNode` into effects of the enclosing broker. Holds a reference to the
 /// broker's current metadata.
-struct LogAdapter<'a>(&'a PartitionState);
+struct LogEffectAdapter<'a>(&'a PartitionState);
 
-impl EffectAdapter<ReplicatedLog> for LogAdapter<'_> {
-    type Outer = Kraft;
+impl EffectAdapter<ReplicatedLogNode> for LogEffectAdapter<'_> {
+    type Outer = KraftNode;
 
     fn message(&mut self, message: sim_replicated_log::Message) -> Message {
         Message::Broker(message)
@@ -47,7 +47,12 @@ impl EffectAdapter<ReplicatedLog> for LogAdapter<'_> {
         }
     }
 
-    fn reply(&mut self, cx: &mut Context<Kraft>, id: RequestId, reply: sim_replicated_log::Reply) {
+    fn reply(
+        &mut self,
+        cx: &mut Context<KraftNode>,
+        id: RequestId,
+        reply: sim_replicated_log::Reply,
+    ) {
         cx.reply(id, Reply::Log(reply));
     }
 }
@@ -60,7 +65,7 @@ impl Broker {
             min_insync_replicas: config.min_insync_replicas,
             ..sim_replicated_log::Config::default()
         };
-        let log = ReplicatedLog::new(me, &Cluster::new(vec![config; nodes]));
+        let log = ReplicatedLogNode::new(me, &Cluster::new(vec![config; nodes]));
         Self { me, controllers, controller: None, partition: PartitionState::default(), log }
     }
 
@@ -94,7 +99,7 @@ impl Broker {
     /// Applies a metadata update, unless it is outdated.
     pub(super) fn on_partition(
         &mut self,
-        cx: &mut Context<Kraft>,
+        cx: &mut Context<KraftNode>,
         from: NodeId,
         next: PartitionState,
     ) {
@@ -132,14 +137,14 @@ impl Broker {
         self.log.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(stored)]));
     }
 
-    /// Runs a handler of the embedded `ReplicatedLog`. That protocol assumes that there is only one controller, so any
+    /// Runs a handler of the embedded `ReplicatedLogNode`. That protocol assumes that there is only one controller, so any
     /// message that it addresses to the controller is sent to all the controllers here.
     pub(super) fn run(
         &mut self,
-        cx: &mut Context<Kraft>,
-        run: impl FnOnce(&mut ReplicatedLog, &mut Context<ReplicatedLog>),
+        cx: &mut Context<KraftNode>,
+        run: impl FnOnce(&mut ReplicatedLogNode, &mut Context<ReplicatedLogNode>),
     ) {
-        cx.within(&mut LogAdapter(&self.partition), |inner| {
+        cx.within(&mut LogEffectAdapter(&self.partition), |inner| {
             run(&mut self.log, inner);
             for effect in inner.effects_mut() {
                 if let Effect::Send { to: to @ Destination::One(CONTROLLER), .. } = effect {
@@ -155,7 +160,7 @@ mod tests {
     use sim_core::check::Invariant;
     use sim_replicated_log::Epoch;
 
-    use super::super::checks::NoLeftoverLogs;
+    use super::super::checks::NoLogsOnFormerReplicas;
     use super::*;
     use sim_protocol_parts::testing::{TestNode, step};
 
@@ -169,7 +174,7 @@ mod tests {
 
     #[test]
     fn a_broker_fetches_only_while_it_is_a_replica() {
-        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
+        let mut node: TestNode<KraftNode> = TestNode::new(4, 5, Config::default());
         let mut fetches = |partition| {
             let effects = node.deliver_message(0, Message::Partition(partition));
             effects.iter().any(|effect| effect.starts_with("-> n3 Broker(Fetch("))
@@ -183,7 +188,7 @@ mod tests {
     fn a_deleted_log_stays_deleted_after_a_restart() {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
-        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
+        let mut node: TestNode<KraftNode> = TestNode::new(4, 5, Config::default());
         let appended = Record::Broker(DiskRecord::Appended(record));
         node.restart_from([Record::Partition(partition(1, 1, &[3, 4])), appended]);
         assert_eq!(node.held().last, 1);
@@ -196,10 +201,10 @@ mod tests {
         let id = sim_protocol_parts::testing::request(1);
         let record = sim_replicated_log::Record { offset: 0, epoch: Epoch(1), id, value: 7 };
         let appended = Record::Broker(DiskRecord::Appended(record));
-        let mut node: TestNode<Kraft> = TestNode::new(4, 5, Config::default());
+        let mut node: TestNode<KraftNode> = TestNode::new(4, 5, Config::default());
         let mut check_after = |record| {
             node.restart_from([record]);
-            NoLeftoverLogs.observe(&step(4, &node, &[]))
+            NoLogsOnFormerReplicas.observe(&step(4, &node, &[]))
         };
         assert_eq!(check_after(Record::Partition(partition(1, 1, &[3, 4]))), Ok(()));
         assert_eq!(check_after(appended.clone()), Ok(()));

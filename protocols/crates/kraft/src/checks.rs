@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogSummary, Replica};
-use sim_protocol_parts::replies::ReplyOracle;
-use sim_replicated_log::{Epoch, ReplicatedLog};
+use sim_protocol_parts::replies::ReplyValidator;
+use sim_replicated_log::{Epoch, ReplicatedLogNode};
 
-use super::Kraft;
+use super::KraftNode;
 use super::metadata::PartitionState;
 use super::wire::{Reply, Request};
 
@@ -18,9 +18,9 @@ impl<I: Described> Described for BrokerInvariant<I> {
     const ABOUT: &'static str = I::ABOUT;
 }
 
-impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for BrokerInvariant<I> {
-    fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
-        let Some(Kraft::Broker(broker)) = step.state else { return Ok(()) };
+impl<I: Invariant<ReplicatedLogNode>> Invariant<KraftNode> for BrokerInvariant<I> {
+    fn observe(&mut self, step: &Step<'_, KraftNode>) -> Result<(), String> {
+        let Some(KraftNode::Broker(broker)) = step.state else { return Ok(()) };
 
         let Step { time, seat, node, incarnation, .. } = *step;
         let state = Some(&broker.log);
@@ -33,7 +33,7 @@ impl<I: Invariant<ReplicatedLog>> Invariant<Kraft> for BrokerInvariant<I> {
 }
 
 #[inline(never)]
-fn log_replies(step: &Step<'_, Kraft>) -> Vec<Effect<ReplicatedLog>> {
+fn log_replies(step: &Step<'_, KraftNode>) -> Vec<Effect<ReplicatedLogNode>> {
     let replies = step.replies().filter_map(|(request, reply)| match *reply {
         Reply::Log(reply) => Some(Effect::Reply { request, reply }),
         _ => None,
@@ -45,12 +45,14 @@ fn log_replies(step: &Step<'_, Kraft>) -> Vec<Effect<ReplicatedLog>> {
 ///
 /// The check applies once the broker has learned that it is not a replica.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct NoLeftoverLogs;
+pub(super) struct NoLogsOnFormerReplicas;
 
-impl Invariant<Kraft> for NoLeftoverLogs {
-    fn observe(&mut self, step: &Step<'_, Kraft>) -> Result<(), String> {
+impl Invariant<KraftNode> for NoLogsOnFormerReplicas {
+    fn observe(&mut self, step: &Step<'_, KraftNode>) -> Result<(), String> {
         match step.state {
-            Some(Kraft::Broker(broker)) if !broker.is_replica() && broker.log.held().last > 0 => {
+            Some(KraftNode::Broker(broker))
+                if !broker.is_replica() && broker.log.held().last > 0 =>
+            {
                 Err(format!("{} is not a replica, but has not deleted its log", step.node))
             }
             _ => Ok(()),
@@ -60,7 +62,7 @@ impl Invariant<Kraft> for NoLeftoverLogs {
 
 /// A broker's replies must be consistent with its log. A controller's replies must be consistent with the committed
 /// metadata.
-impl ReplyOracle for Kraft {
+impl ReplyValidator for KraftNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request, reply) {
             (Self::Broker(broker), Request::Log(request), Reply::Log(reply)) => {
@@ -82,7 +84,7 @@ impl ReplyOracle for Kraft {
 }
 
 /// Enables the `stable_leader` and `same_log` liveness properties.
-impl Replica for Kraft {
+impl Replica for KraftNode {
     type Reign = Epoch;
 
     fn reign(&self) -> Epoch {
@@ -109,7 +111,7 @@ impl Replica for Kraft {
     }
 }
 
-impl Kraft {
+impl KraftNode {
     fn partition(&self) -> &PartitionState {
         match self {
             Self::Controller(controller) => &controller.metadata().partition,
@@ -129,9 +131,9 @@ pub struct AllReplicasInSync {
     since: Option<Time>,
 }
 
-impl LivenessChecker<Kraft> for AllReplicasInSync {
-    fn observe(&mut self, step: &Step<'_, Kraft>) {
-        let Some(Kraft::Controller(controller)) = step.state else { return };
+impl LivenessChecker<KraftNode> for AllReplicasInSync {
+    fn observe(&mut self, step: &Step<'_, KraftNode>) {
+        let Some(KraftNode::Controller(controller)) = step.state else { return };
         let metadata = controller.metadata();
         if metadata.partition.state.version > self.partition.state.version {
             self.partition.clone_from(&metadata.partition);

@@ -8,7 +8,7 @@ use sim_replicated_log::{Epoch, LeaderAndIsr};
 
 use super::metadata::{Metadata, MetadataChange, PartitionState};
 use super::wire::{Message, Record, Reply, Timer};
-use super::{Config, Kraft};
+use super::{Config, KraftNode};
 
 /// A member of the metadata quorum.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -71,12 +71,12 @@ impl Controller {
 
     pub(super) fn restore(&mut self, found: RecoveredRecords<Record>) {
         let disk: Vec<_> = found.into_iter().collect();
-        self.raft.restore(embed::records_of::<Kraft, _>(0, &disk));
+        self.raft.restore(embed::records_of::<KraftNode, _>(0, &disk));
     }
 
     /// Starts the controller. It initially assumes that all brokers are up, and gives each broker a full session
     /// timeout in which to send its first heartbeat.
-    pub(super) fn start(&mut self, cx: &mut Context<Kraft>) {
+    pub(super) fn start(&mut self, cx: &mut Context<KraftNode>) {
         for broker in self.brokers.iter() {
             cx.set_timer(Timer::Silence(broker), self.config.session_timeout);
         }
@@ -85,7 +85,7 @@ impl Controller {
 
     pub(super) fn on_quorum(
         &mut self,
-        cx: &mut Context<Kraft>,
+        cx: &mut Context<KraftNode>,
         from: NodeId,
         message: sim_raft::Message<Metadata>,
     ) {
@@ -100,7 +100,7 @@ impl Controller {
     /// Handles a heartbeat or an `AlterIsr` request. Brokers resend both periodically.
     pub(super) fn on_broker(
         &mut self,
-        cx: &mut Context<Kraft>,
+        cx: &mut Context<KraftNode>,
         from: NodeId,
         message: sim_replicated_log::Message,
     ) {
@@ -124,13 +124,18 @@ impl Controller {
         self.drive_metadata(cx);
     }
 
-    pub(super) fn on_session_timeout(&mut self, cx: &mut Context<Kraft>, broker: NodeId) {
+    pub(super) fn on_session_timeout(&mut self, cx: &mut Context<KraftNode>, broker: NodeId) {
         self.alive.remove(broker);
         self.drive_metadata(cx);
     }
 
     /// Handles a request to move the partition to the brokers in `target`.
-    pub(super) fn on_reassign(&mut self, cx: &mut Context<Kraft>, id: RequestId, target: NodeSet) {
+    pub(super) fn on_reassign(
+        &mut self,
+        cx: &mut Context<KraftNode>,
+        id: RequestId,
+        target: NodeSet,
+    ) {
         if !self.is_valid(&target) {
             return cx.reply(id, Reply::Invalid);
         }
@@ -158,7 +163,7 @@ impl Controller {
     /// result.
     pub(super) fn run(
         &mut self,
-        cx: &mut Context<Kraft>,
+        cx: &mut Context<KraftNode>,
         run: impl FnOnce(&mut Raft<Metadata>, &mut Context<Raft<Metadata>>),
     ) {
         embed::run(cx, 0, |inner| run(&mut self.raft, inner));
@@ -171,7 +176,7 @@ impl Controller {
     /// Performs the active controller's duties, if this node is the active controller. It announces the committed
     /// metadata to the brokers, replies to clients whose reassignments have finished, and proposes the next metadata
     /// change.
-    fn drive_metadata(&mut self, cx: &mut Context<Kraft>) {
+    fn drive_metadata(&mut self, cx: &mut Context<KraftNode>) {
         if !self.is_active() {
             return self.pending_reassignments.clear();
         }
@@ -199,7 +204,7 @@ impl Controller {
     }
 
     /// Returns the most urgent metadata change, or `None` if no change is needed.
-    fn next_change(&self, cx: &mut Context<Kraft>) -> Option<MetadataChange> {
+    fn next_change(&self, cx: &mut Context<KraftNode>) -> Option<MetadataChange> {
         let keeps_target = |partition| MetadataChange {
             partition,
             target: self.metadata().target.clone(),
@@ -234,7 +239,7 @@ impl Controller {
     /// Elects a new partition leader if the current leader has crashed or restarted. An in-sync replica is preferred.
     /// If none is up, an *eligible* replica is chosen instead, meaning a replica that has left the in-sync set but
     /// still has every committed record.
-    fn elect(&self, cx: &mut Context<Kraft>) -> Option<PartitionState> {
+    fn elect(&self, cx: &mut Context<KraftNode>) -> Option<PartitionState> {
         let PartitionState { state, eligible, .. } = &self.metadata().partition;
         if self.alive.contains(state.leader?) && self.resigned != Some(state.version) {
             return None;
@@ -264,7 +269,7 @@ impl Controller {
     ///
     /// The epoch is incremented even if the leader does not change. A removed replica may later be added back with an
     /// empty log, and the new epoch prevents its old fetch requests from counting as acknowledgements.
-    fn finish_reassignment(&self, cx: &mut Context<Kraft>) -> Option<MetadataChange> {
+    fn finish_reassignment(&self, cx: &mut Context<KraftNode>) -> Option<MetadataChange> {
         let Metadata { partition, target, .. } = self.metadata();
         let (id, target) = target.as_ref().filter(|(_, target)| self.may_finish(target))?;
         let stays = partition.state.leader.filter(|leader| target.contains(*leader));

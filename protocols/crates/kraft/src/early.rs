@@ -2,16 +2,17 @@
 //! counted towards a quorum and which timers must be running.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
-use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::embed::HostProtocol;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
-use super::{Kraft, Record, Timer};
+use super::{KraftNode, Record, Timer};
 
-impl DurableProtocol for Kraft {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for KraftNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Controller(controller) => controller.raft.must_survive(state),
             Self::Broker(broker) => {
@@ -26,7 +27,7 @@ impl DurableProtocol for Kraft {
     }
 }
 
-impl QuorumProtocol for Kraft {
+impl QuorumProtocol for KraftNode {
     type Round = (Term, u64);
 
     fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
@@ -39,7 +40,7 @@ impl QuorumProtocol for Kraft {
     }
 }
 
-impl RequiredTimers for Kraft {
+impl TimerRequirements for KraftNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Controller(controller) => {

@@ -1,12 +1,12 @@
-//! Implements `Host`, so that each controller can run an embedded Raft node.
+//! Implements `HostProtocol`, so that each controller can run an embedded Raft node.
 
-use sim_protocol_parts::embed::{self, GuestRecords, Host};
+use sim_protocol_parts::embed::{self, GuestRecords, HostProtocol};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
-use super::{Kraft, Message, Metadata, Record, Timer};
+use super::{KraftNode, Message, Metadata, Record, Timer};
 
-impl Host<Raft<Metadata>> for Kraft {
+impl HostProtocol<Raft<Metadata>> for KraftNode {
     fn guests(&self) -> impl Iterator<Item = &Raft<Metadata>> {
         match self {
             Self::Controller(controller) => Some(&controller.raft),

@@ -64,7 +64,7 @@ pub use self::checks::{AllReplicasInSync, BrokerInvariant};
 pub use self::controller::Controller;
 pub use self::flaw::Flaw;
 pub use self::metadata::{Metadata, MetadataChange, PartitionState};
-pub use self::released::{Change, ControlledPartition, InSync, OfBrokers, Partition};
+pub use self::released::{Change, ControlledPartition, InSync, Kraft, OfBrokers, Partition};
 pub use self::subject::KraftSubject;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 
@@ -88,7 +88,7 @@ pub struct Config {
     /// The time within which an in-sync replica must catch up with the leader.
     pub replica_lag: Duration,
     /// The controllers' randomised Raft election timeout.
-    pub election_timeout: Delay,
+    pub election_timeout: DelayDistribution,
     /// The number of metadata changes between snapshots. If unset, the controllers' logs grow forever.
     pub snapshot_after: Option<NonZeroU64>,
     /// The known bug to enable on this node, if any.
@@ -106,7 +106,7 @@ impl Default for Config {
             heartbeat: log.heartbeat,
             session_timeout: log.session_timeout,
             replica_lag: log.replica_lag,
-            election_timeout: Delay::Uniform { from, to },
+            election_timeout: DelayDistribution::Uniform { from, to },
             snapshot_after: None,
             flaw: None,
         }
@@ -116,14 +116,14 @@ impl Default for Config {
 /// A node: a controller or a broker.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
-pub enum Kraft {
+pub enum KraftNode {
     /// A node that replicates the metadata.
     Controller(Box<Controller>),
     /// A node that can hold a replica of the partition.
     Broker(Box<Broker>),
 }
 
-impl Protocol for Kraft {
+impl Protocol for KraftNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

@@ -1,6 +1,6 @@
 //! The controllers' replicated state machine, which tracks the partition and its reassignments.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 use sim_replicated_log::LeaderAndIsr;
@@ -46,7 +46,7 @@ impl Metadata {
     }
 }
 
-impl Machine for Metadata {
+impl StateMachine for Metadata {
     type Command = MetadataChange;
     type Output = ();
 

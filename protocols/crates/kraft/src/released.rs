@@ -4,6 +4,8 @@
 pub use crate::AllReplicasInSync as InSync;
 /// The former name of [`BrokerInvariant`](crate::BrokerInvariant), kept for backward compatibility.
 pub use crate::BrokerInvariant as OfBrokers;
+/// The former name of [`KraftNode`](crate::KraftNode), kept for backward compatibility.
+pub use crate::KraftNode as Kraft;
 /// The former name of [`KraftSubject`](crate::KraftSubject), kept for backward compatibility.
 pub use crate::KraftSubject as ControlledPartition;
 /// The former name of [`MetadataChange`](crate::MetadataChange), kept for backward compatibility.

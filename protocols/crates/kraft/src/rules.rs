@@ -7,13 +7,13 @@ use sim_protocol_parts::prelude::*;
 
 use super::metadata::PartitionState;
 use super::wire::Message;
-use super::{Controller, Flaw, Kraft};
+use super::{Controller, Flaw, KraftNode};
 
 impl Controller {
     /// Called before a change is proposed. A correct controller does nothing here. It must not announce an uncommitted
     /// change, because it could lose its leadership and the next controller could decide differently.
     #[track_caller]
-    pub(super) fn before_commit(&self, cx: &mut Context<Kraft>, proposed: &PartitionState) {
+    pub(super) fn before_commit(&self, cx: &mut Context<KraftNode>, proposed: &PartitionState) {
         if self.config.flaw == Some(Flaw::AnnouncesUncommitted) {
             cx.multicast(self.brokers.clone(), Message::Partition(proposed.clone()));
         }

@@ -10,9 +10,9 @@ use sim_replicated_log::{
     NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLogSubject,
 };
 
-use super::checks::NoLeftoverLogs;
+use super::checks::NoLogsOnFormerReplicas;
 use super::wire::{Message, Reply, Request, Timer};
-use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, Kraft};
+use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, KraftNode};
 
 /// Makes the Kafka partition and its controller quorum available to scenarios as `protocol: kraft`.
 #[derive(Clone, Copy, Debug)]
@@ -20,8 +20,8 @@ use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, Kraft};
 pub struct KraftSubject;
 
 impl Subject for KraftSubject {
-    type Protocol = Kraft;
-    type Client = SingleReplyClient<Kraft>;
+    type Protocol = KraftNode;
+    type Client = SingleReplyClient<KraftNode>;
 
     const NAME: &'static str = "kraft";
     const PROMISE: &'static str = "a Kafka partition that survives controller and broker \
@@ -30,20 +30,20 @@ impl Subject for KraftSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] =
         &["controller", "active", "broker", "leader", "follower"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["produce", "consume", "reassign"],
         orders: 1,
         draw,
         parse,
         parse_told,
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
         // that are all empty.
-        .without(&[Hazard::SilentClients])
+        .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[6, 7, 8])
         .varies(&[
             ("controllers", &["1"]),
@@ -56,7 +56,7 @@ impl Subject for KraftSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = sim_raft::embedded::FLAWS;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let cluster = review.cluster();
         let controllers = cluster.config(NodeId(0)).controllers.get();
         let reason = "the partition needs a broker, and the first nodes are controllers";
@@ -111,7 +111,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     }
 }
 
-const POINTS: &[Point] = sim_raft::with_raft_points![
+const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("leader_elected", "a controller won a majority of the votes and became active"),
     point("took_over", "a follower became the leader of the partition"),
     point(
@@ -130,7 +130,7 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
     Property::invariant::<BrokerInvariant<NoLostConsumedRecords>>(),
     Property::invariant::<BrokerInvariant<CommittedPrefixAgreement>>(),
     Property::invariant::<BrokerInvariant<NoDuplicateRecords>>(),
-    Property::invariant::<NoLeftoverLogs>(),
+    Property::invariant::<NoLogsOnFormerReplicas>(),
     Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the leader's log or the metadata",
@@ -144,9 +144,9 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
         "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<AllReplicasInSync>(),
-    Property::invariant::<StateDurability<Kraft>>(),
-    Property::invariant::<NoStaleQuorumReplies<Kraft>>(),
-    Property::invariant::<NoMissingTimers<Kraft>>(),
+    Property::invariant::<StateDurability<KraftNode>>(),
+    Property::invariant::<NoStaleQuorumReplies<KraftNode>>(),
+    Property::invariant::<NoMissingTimers<KraftNode>>(),
 ];
 
 #[cfg(test)]

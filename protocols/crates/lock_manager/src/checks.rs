@@ -6,19 +6,19 @@ use sim_protocol_parts::queues::ArrivalOrderTracker;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::wire::{FencingToken, LockOwner, Record};
-use super::{LockManager, Manager};
+use super::{LockManagerNode, Manager};
 
 /// Returns the state after `step` if the node is the manager.
-fn manager<'a>(step: &Step<'a, LockManager>) -> Option<&'a Manager> {
+fn manager<'a>(step: &Step<'a, LockManagerNode>) -> Option<&'a Manager> {
     match step.state {
-        Some(LockManager::Manager(manager)) => Some(manager),
+        Some(LockManagerNode::Manager(manager)) => Some(manager),
         _ => None,
     }
 }
 
 /// Returns the lock grants that were written to disk during `step`.
 fn granted_locks<'a>(
-    step: &Step<'a, LockManager>,
+    step: &Step<'a, LockManagerNode>,
 ) -> impl Iterator<Item = (Key, LockOwner, FencingToken)> + use<'a> {
     step.records().filter_map(|record| match *record {
         Record::Granted { key, owner, token } => Some((key, owner, token)),
@@ -32,8 +32,8 @@ pub struct MonotonicFencingTokens {
     latest: FencingToken,
 }
 
-impl Invariant<LockManager> for MonotonicFencingTokens {
-    fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
+impl Invariant<LockManagerNode> for MonotonicFencingTokens {
+    fn observe(&mut self, step: &Step<'_, LockManagerNode>) -> Result<(), String> {
         for (key, owner, token) in granted_locks(step) {
             if token <= self.latest {
                 return Err(format!(
@@ -56,7 +56,7 @@ struct QueueLengths(Vec<(Key, usize)>);
 impl QueueLengths {
     /// Returns whether the step changed any lock's holder or wait queue. Comparing queue lengths is enough to detect a
     /// change to a queue, because a step only adds or removes a single waiter.
-    fn have_changed(&mut self, manager: &Manager, step: &Step<'_, LockManager>) -> bool {
+    fn have_changed(&mut self, manager: &Manager, step: &Step<'_, LockManagerNode>) -> bool {
         let lengths = || manager.waiting().map(|(key, queue)| (key, queue.len()));
         if lengths().eq(self.0.iter().copied()) {
             return step.records().next().is_some();
@@ -74,8 +74,8 @@ pub struct FirstComeFirstServed {
     queues: QueueLengths,
 }
 
-impl Invariant<LockManager> for FirstComeFirstServed {
-    fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
+impl Invariant<LockManagerNode> for FirstComeFirstServed {
+    fn observe(&mut self, step: &Step<'_, LockManagerNode>) -> Result<(), String> {
         let Some(manager) = manager(step) else { return Ok(()) };
         if !self.queues.have_changed(manager, step) {
             return Ok(());
@@ -101,8 +101,8 @@ impl Invariant<LockManager> for FirstComeFirstServed {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoDeadlock;
 
-impl Invariant<LockManager> for NoDeadlock {
-    fn observe(&mut self, step: &Step<'_, LockManager>) -> Result<(), String> {
+impl Invariant<LockManagerNode> for NoDeadlock {
+    fn observe(&mut self, step: &Step<'_, LockManagerNode>) -> Result<(), String> {
         let Some(manager) = manager(step) else { return Ok(()) };
         // Only check the holders of locks that have waiters, because every worker in a deadlock cycle must hold such a
         // lock.
@@ -122,8 +122,8 @@ pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<(Key, LockOwner)>,
 }
 
-impl LivenessChecker<LockManager> for EventualLockRelease {
-    fn observe(&mut self, step: &Step<'_, LockManager>) {
+impl LivenessChecker<LockManagerNode> for EventualLockRelease {
+    fn observe(&mut self, step: &Step<'_, LockManagerNode>) {
         if let Some(manager) = manager(step) {
             self.waiting.see(step.time, step.node, manager.first_held());
         }
@@ -157,14 +157,14 @@ mod tests {
     use sim_protocol_parts::testing::{request, step};
 
     fn passes(
-        check: &mut impl Invariant<LockManager>,
-        state: &LockManager,
-        effects: &[Effect<LockManager>],
+        check: &mut impl Invariant<LockManagerNode>,
+        state: &LockManagerNode,
+        effects: &[Effect<LockManagerNode>],
     ) -> bool {
         check.observe(&step(MANAGER.0, state, effects)).is_ok()
     }
 
-    fn grants(worker: u32, token: u64) -> [Effect<LockManager>; 1] {
+    fn grants(worker: u32, token: u64) -> [Effect<LockManagerNode>; 1] {
         let record = Record::Granted { key: X, owner: owner(worker), token: FencingToken(token) };
         [Effect::Write { record }]
     }

@@ -1,12 +1,12 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and which timers
 //! must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
-use super::{LockManager, Record, Timer};
+use super::{LockManagerNode, Record, Timer};
 
-impl DurableProtocol for LockManager {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for LockManagerNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Manager(manager) => {
                 state.part("token counter", &manager.token);
@@ -28,7 +28,7 @@ impl DurableProtocol for LockManager {
     }
 }
 
-impl RequiredTimers for LockManager {
+impl TimerRequirements for LockManagerNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Manager(manager) => {

@@ -6,6 +6,8 @@ pub use crate::EventualLockRelease as Unlocked;
 pub use crate::FencingToken as Token;
 /// The former name of [`HeldLocks`](crate::HeldLocks), kept for backward compatibility.
 pub use crate::HeldLocks as Locks;
+/// The former name of [`LockManagerNode`](crate::LockManagerNode), kept for backward compatibility.
+pub use crate::LockManagerNode as LockManager;
 /// The former name of [`LockManagerSubject`](crate::LockManagerSubject), kept for backward compatibility.
 pub use crate::LockManagerSubject as LockedStore;
 /// The former name of [`LockOwner`](crate::LockOwner), kept for backward compatibility.

@@ -7,13 +7,13 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{HeldLocks, LockOwner, Record, Timer};
-use super::{LockManager, Manager, Store};
+use super::{LockManagerNode, Manager, Store};
 
 impl Manager {
     /// Handles a repeated request from a worker that already holds the lock. The lease must not be renewed, because a
     /// worker that can send but not receive messages would keep retrying, and so hold the lock forever.
     #[track_caller]
-    pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManager>, owner: LockOwner) {
+    pub(super) fn on_repeated_request(&self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
         if self.flaw == Some(Flaw::WaitsForTheDeaf) {
             cx.set_timer(Timer::Lease(owner), self.config.lease);
         }
@@ -36,7 +36,7 @@ impl Manager {
     /// Writes a lock grant to disk and flushes it. This must happen before the grant is sent, so that its fencing token
     /// cannot be reused after a crash.
     #[track_caller]
-    pub(super) fn persist(&self, cx: &mut Context<LockManager>, granted: Record) {
+    pub(super) fn persist(&self, cx: &mut Context<LockManagerNode>, granted: Record) {
         cx.write(granted);
         if self.flaw != Some(Flaw::GrantNotDurable) {
             cx.flush();
@@ -45,7 +45,7 @@ impl Manager {
 
     /// Frees the locks of a worker whose lease has expired, since it may never come back.
     #[track_caller]
-    pub(super) fn reclaim(&mut self, cx: &mut Context<LockManager>, owner: LockOwner) {
+    pub(super) fn reclaim(&mut self, cx: &mut Context<LockManagerNode>, owner: LockOwner) {
         if self.flaw != Some(Flaw::WaitsForTheDead) {
             self.release_all(cx, owner);
         }
@@ -56,7 +56,7 @@ impl Store {
     /// Records the fencing tokens that accompany a read, as is done for a write. Otherwise, a former lock holder could
     /// still modify a key after the new holder has read it, but before the new holder has written to it.
     #[track_caller]
-    pub(super) fn fence_read(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
+    pub(super) fn fence_read(&mut self, cx: &mut Context<LockManagerNode>, locks: &HeldLocks) {
         let is_new = locks.iter().any(|(key, token)| self.fences.get(key) != Some(token));
         if is_new && self.flaw != Some(Flaw::ReadsDoNotFence) {
             self.fence(cx, locks);
@@ -67,7 +67,7 @@ impl Store {
     /// Records the fencing tokens of `locks` both in memory and on disk, so that the store rejects older tokens even
     /// after a crash.
     #[track_caller]
-    pub(super) fn fence(&mut self, cx: &mut Context<LockManager>, locks: &HeldLocks) {
+    pub(super) fn fence(&mut self, cx: &mut Context<LockManagerNode>, locks: &HeldLocks) {
         if self.flaw != Some(Flaw::FencesInMemory) {
             cx.write(Record::Fenced(locks.clone()));
         }

@@ -9,7 +9,7 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Config, EventualLockRelease, FirstComeFirstServed, LockManager, MonotonicFencingTokens,
+    Config, EventualLockRelease, FirstComeFirstServed, LockManagerNode, MonotonicFencingTokens,
     NoDeadlock,
 };
 
@@ -18,8 +18,8 @@ use super::{
 pub struct LockManagerSubject;
 
 impl Subject for LockManagerSubject {
-    type Protocol = LockManager;
-    type Client = SingleReplyClient<LockManager>;
+    type Protocol = LockManagerNode;
+    type Client = SingleReplyClient<LockManagerNode>;
 
     const NAME: &'static str = "lock_manager";
     const PROMISE: &'static str =
@@ -27,11 +27,11 @@ impl Subject for LockManagerSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["manager", "store", "worker"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: transactions::OPERATIONS.names.split_at(2).0,
         ..transactions::OPERATIONS
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 5, 6])
@@ -46,12 +46,12 @@ impl Subject for LockManagerSubject {
         3
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("lease", |config| config.lease);
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("all_locked", "a worker acquired all the locks for its transaction"),
     point("lock_waited", "a worker had to wait for a lock"),
     point("circle", "a lock request would have caused a deadlock"),
@@ -77,6 +77,6 @@ const PROPERTIES: &[Property<LockManagerSubject>] = &[
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<LockManager>>(),
-    Property::invariant::<NoMissingTimers<LockManager>>(),
+    Property::invariant::<StateDurability<LockManagerNode>>(),
+    Property::invariant::<NoMissingTimers<LockManagerNode>>(),
 ];

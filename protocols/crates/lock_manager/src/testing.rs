@@ -5,9 +5,9 @@ use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::wire::LockOwner;
-use super::{Config, LockManager};
+use super::{Config, LockManagerNode};
 
-pub(super) type Node = TestNode<LockManager>;
+pub(super) type Node = TestNode<LockManagerNode>;
 
 pub(super) const X: Key = Key(0);
 pub(super) const Y: Key = Key(1);

@@ -2,15 +2,15 @@
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::ObservationTable;
+use sim_protocol_parts::replica::LastObservedValues;
 
 use super::wire::{FencingToken, Record, Reply, Request};
-use super::{LockService, Manager, Operation};
+use super::{LockManagerReplica, LockServiceNode, Operation};
 
 /// If this step ran on a manager node, returns that manager and the number of log entries it has applied.
-fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
+fn manager<'a>(step: &Step<'a, LockServiceNode>) -> Option<(&'a LockManagerReplica, u64)> {
     match step.state {
-        Some(LockService::Manager(manager)) => Some((manager, manager.raft().commit().0)),
+        Some(LockServiceNode::Manager(manager)) => Some((manager, manager.raft().commit().0)),
         _ => None,
     }
 }
@@ -20,11 +20,11 @@ fn manager<'a>(step: &Step<'a, LockService>) -> Option<(&'a Manager, u64)> {
 pub struct LockTableAgreement {
     /// The digest of the log up to each entry.
     digests: SortedMap<u64, u64>,
-    seen: ObservationTable<(u32, u64)>,
+    seen: LastObservedValues<(u32, u64)>,
 }
 
-impl Invariant<LockService> for LockTableAgreement {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for LockTableAgreement {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let now = (step.incarnation, applied);
         if self.seen.is_last(step.seat.index(), now) {
@@ -51,8 +51,8 @@ pub struct OneHolderPerToken {
     holders: SortedMap<FencingToken, RequestId>,
 }
 
-impl Invariant<LockService> for OneHolderPerToken {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for OneHolderPerToken {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         for (id, reply) in step.replies() {
             let Reply::Held { token, .. } = reply else { continue };
             let first = *self.holders.entry(*token).or_insert(id);
@@ -73,8 +73,8 @@ pub struct MonotonicFencingTokens {
     latest: (u64, FencingToken),
 }
 
-impl Invariant<LockService> for MonotonicFencingTokens {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for MonotonicFencingTokens {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         let Some((manager, applied)) = manager(step) else { return Ok(()) };
         let (before, latest) = self.latest;
         let token = manager.raft().machine().token();
@@ -100,15 +100,15 @@ pub struct NoStaleTokenWrites {
     asked: Option<(Key, FencingToken, RequestId)>,
 }
 
-impl Invariant<LockService> for NoStaleTokenWrites {
+impl Invariant<LockServiceNode> for NoStaleTokenWrites {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &Request) {
         if let Request::Write { key, token } = *request {
             self.asked = Some((key, token, id));
         }
     }
 
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
-        if let Some(LockService::Manager(_)) = step.state {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
+        if let Some(LockServiceNode::Manager(_)) = step.state {
             return Ok(());
         }
         let stored = step.records().filter_map(|record| match record {
@@ -135,10 +135,10 @@ impl Invariant<LockService> for NoStaleTokenWrites {
 
 /// `wanted`: a lock is passed only to a client that is still waiting for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoAbandonedGrants;
+pub struct GrantsOnlyToWaiters;
 
-impl Invariant<LockService> for NoAbandonedGrants {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for GrantsOnlyToWaiters {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         match manager(step).and_then(|(manager, _)| manager.raft().machine().passed()) {
             Some((id, false)) => {
                 Err(format!("a lock was granted to {id}, which was no longer waiting for it"))
@@ -206,8 +206,8 @@ pub struct EventualLockRelease {
     since: Option<Time>,
 }
 
-impl LivenessChecker<LockService> for EventualLockRelease {
-    fn observe(&mut self, step: &Step<'_, LockService>) {
+impl LivenessChecker<LockServiceNode> for EventualLockRelease {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) {
         let Some((manager, applied)) = manager(step) else { return };
         if applied >= self.applied {
             self.applied = applied;

@@ -1,6 +1,6 @@
 //! A client that remembers its fencing tokens and presents them to the store.
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::below;
@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::wire::{FencingToken, Reply, Request};
-use super::{LockService, STORE};
+use super::{LockServiceNode, STORE};
 
 /// A client operation. Its `Debug` output uses the syntax of scenario files.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, CustomDebug)]
@@ -29,12 +29,12 @@ pub enum Operation {
 }
 
 /// Parsers and random generators for the client's operations.
-pub(super) const OPERATIONS: Operations<Operation, Operation, Reply> = Operations {
+pub(super) const OPERATIONS: OperationTable<Operation, Operation, Reply> = OperationTable {
     names: &["update", "acquire", "release", "write"],
     draw,
     parse: |text, _| parse(text),
     parse_told,
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// A client of the lock service.
@@ -63,7 +63,7 @@ struct PendingOperation {
     write_result: Option<Reply>,
 }
 
-impl Client<LockService> for LockClient {
+impl Client<LockServiceNode> for LockClient {
     type Task = Operation;
     type Asked = Operation;
     type Told = Reply;
@@ -75,7 +75,7 @@ impl Client<LockService> for LockClient {
         client
     }
 
-    fn next(&mut self, cx: &mut ClientContext<LockService, Self>, operation: Operation) {
+    fn next(&mut self, cx: &mut ClientContext<LockServiceNode, Self>, operation: Operation) {
         let deadline = cx.now().saturating_add(cx.setup().timeout);
         if let Some(beside) = cx.setup().beside {
             self.select_manager(cx.setup().nodes, beside.0);
@@ -103,17 +103,17 @@ impl Client<LockService> for LockClient {
 
     fn on_answer(
         &mut self,
-        cx: &mut ClientContext<LockService, Self>,
+        cx: &mut ClientContext<LockServiceNode, Self>,
         from: NodeId,
         id: RequestId,
-        answer: Answer<Reply>,
+        answer: NodeResponse<Reply>,
     ) {
         let Some(running) = self.running.as_mut().filter(|running| running.id == id) else {
             return;
         };
         match answer {
-            Answer::Reply(reply) => self.on_reply(cx, reply),
-            Answer::Redirect(to) => {
+            NodeResponse::Reply(reply) => self.on_reply(cx, reply),
+            NodeResponse::Redirect(to) => {
                 running.unanswered = running.unanswered.saturating_sub(1);
                 if from != self.target || running.backing_off {
                     return;
@@ -129,7 +129,7 @@ impl Client<LockService> for LockClient {
         }
     }
 
-    fn on_timer(&mut self, cx: &mut ClientContext<LockService, Self>) {
+    fn on_timer(&mut self, cx: &mut ClientContext<LockServiceNode, Self>) {
         let Some(running) = &mut self.running else { return };
         if cx.now() >= running.deadline {
             let is_refused = running.unanswered == 0 && running.write_result.is_none();
@@ -151,7 +151,7 @@ impl LockClient {
         self.target = NodeId(1 + (to + managers - 1) % managers);
     }
 
-    fn next_id(&mut self, cx: &ClientContext<LockService, Self>) -> RequestId {
+    fn next_id(&mut self, cx: &ClientContext<LockServiceNode, Self>) -> RequestId {
         self.requests += 1;
         RequestId { client: cx.setup().me, number: self.requests }
     }
@@ -162,7 +162,7 @@ impl LockClient {
         Request::Write { key, token: self.tokens.get(&key).copied().unwrap_or_default() }
     }
 
-    fn on_reply(&mut self, cx: &mut ClientContext<LockService, Self>, reply: Reply) {
+    fn on_reply(&mut self, cx: &mut ClientContext<LockServiceNode, Self>, reply: Reply) {
         let Some(running) = &self.running else { return };
         let (operation, request, write_result) =
             (running.operation, running.request, running.write_result);
@@ -192,7 +192,7 @@ impl LockClient {
         self.send_request(cx);
     }
 
-    fn send_request(&mut self, cx: &mut ClientContext<LockService, Self>) {
+    fn send_request(&mut self, cx: &mut ClientContext<LockServiceNode, Self>) {
         let Some(running) = &mut self.running else { return };
         running.unanswered += 1;
         let to = if let Request::Write { .. } = running.request { STORE } else { self.target };
@@ -201,7 +201,7 @@ impl LockClient {
     }
 
     /// Tries another manager after a short back-off. Used when no leader is known.
-    fn back_off(&mut self, cx: &mut ClientContext<LockService, Self>) {
+    fn back_off(&mut self, cx: &mut ClientContext<LockServiceNode, Self>) {
         self.select_manager(cx.setup().nodes, self.target.0 + 1);
         let Some(running) = &mut self.running else { return };
         running.backing_off = true;

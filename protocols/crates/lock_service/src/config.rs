@@ -14,7 +14,7 @@ pub struct Config {
     /// The interval between a leader's heartbeats.
     pub heartbeat: Duration,
     /// The managers' randomised Raft election timeout.
-    pub election_timeout: Delay,
+    pub election_timeout: DelayDistribution,
     /// The known bug to enable on this node, if any.
     pub flaw: Option<Flaw>,
 }
@@ -22,6 +22,11 @@ pub struct Config {
 impl Default for Config {
     fn default() -> Self {
         let [lease, heartbeat, from, to] = [1_000, 50, 150, 300].map(Duration::from_millis);
-        Self { lease, heartbeat, election_timeout: Delay::Uniform { from, to }, flaw: None }
+        Self {
+            lease,
+            heartbeat,
+            election_timeout: DelayDistribution::Uniform { from, to },
+            flaw: None,
+        }
     }
 }

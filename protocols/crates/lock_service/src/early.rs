@@ -2,16 +2,17 @@
 //! counted towards a quorum and which timers must be running.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
-use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::embed::HostProtocol;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
-use super::{LockService, Timer};
+use super::{LockServiceNode, Timer};
 
-impl DurableProtocol for LockService {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for LockServiceNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Store(store) => state.part("tokens", &store.written),
             Self::Manager(manager) => manager.raft.must_survive(state),
@@ -19,7 +20,7 @@ impl DurableProtocol for LockService {
     }
 }
 
-impl QuorumProtocol for LockService {
+impl QuorumProtocol for LockServiceNode {
     type Round = (Term, u64);
 
     fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
@@ -32,7 +33,7 @@ impl QuorumProtocol for LockService {
     }
 }
 
-impl RequiredTimers for LockService {
+impl TimerRequirements for LockServiceNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         let Self::Manager(manager) = self else { return };
         manager.raft.needed_timers(&mut |timer| needs(Timer::Raft(timer)));

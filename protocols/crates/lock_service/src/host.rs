@@ -1,12 +1,12 @@
 //! The glue code that runs a Raft instance inside each lock manager.
 
-use sim_protocol_parts::embed::{self, GuestRecords, Host};
+use sim_protocol_parts::embed::{self, GuestRecords, HostProtocol};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
-use super::{LockService, LockTable, Record, Timer};
+use super::{LockServiceNode, LockTable, Record, Timer};
 
-impl Host<Raft<LockTable>> for LockService {
+impl HostProtocol<Raft<LockTable>> for LockServiceNode {
     fn guests(&self) -> impl Iterator<Item = &Raft<LockTable>> {
         match self {
             Self::Manager(manager) => Some(&manager.raft),

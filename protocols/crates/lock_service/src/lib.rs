@@ -58,16 +58,16 @@ use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    EventualLockRelease, HoldCountChecker, LockTableAgreement, MonotonicFencingTokens,
-    NoAbandonedGrants, NoStaleTokenWrites, OneHolderPerToken,
+    EventualLockRelease, GrantsOnlyToWaiters, HoldCountChecker, LockTableAgreement,
+    MonotonicFencingTokens, NoStaleTokenWrites, OneHolderPerToken,
 };
 pub use self::client::{LockClient, Operation};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
-pub use self::manager::Manager;
+pub use self::manager::LockManagerReplica;
 pub use self::released::{
-    ByTheRules, Change, Counted, Holder, NewestToken, OneHolder, OneTable, ReplicatedLocks, Table,
-    Token, TokensGrow, Unlocked, WaitsItsTime, Wanted,
+    ByTheRules, Change, Counted, Holder, LockService, Manager, NewestToken, OneHolder, OneTable,
+    ReplicatedLocks, Table, Token, TokensGrow, Unlocked, WaitsItsTime, Wanted,
 };
 pub use self::spec::{FirstComeFirstServed, LockSpecConformance, NoEarlyTimeouts};
 pub use self::store::Store;
@@ -82,14 +82,14 @@ pub const STORE: NodeId = NodeId(0);
 
 /// A node: either the store or a manager.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum LockService {
+pub enum LockServiceNode {
     /// The node that stores the data protected by the locks.
     Store(Store),
     /// A node that replicates the lock table.
-    Manager(Box<Manager>),
+    Manager(Box<LockManagerReplica>),
 }
 
-impl Protocol for LockService {
+impl Protocol for LockServiceNode {
     type Config = Config;
     type Message = sim_raft::Message<LockTable>;
     type Timer = Timer;
@@ -100,7 +100,7 @@ impl Protocol for LockService {
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         match me {
             STORE => Self::Store(Store::new(cluster.config(me).clone())),
-            _ => Self::Manager(Box::new(Manager::new(me, cluster))),
+            _ => Self::Manager(Box::new(LockManagerReplica::new(me, cluster))),
         }
     }
 

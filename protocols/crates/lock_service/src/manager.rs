@@ -7,11 +7,11 @@ use sim_raft::{Action, Index, Raft};
 
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{Reply, Timer};
-use super::{Config, LockService, STORE};
+use super::{Config, LockServiceNode, STORE};
 
 /// A replica of the lock table.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Manager {
+pub struct LockManagerReplica {
     pub(super) config: Config,
     pub(super) raft: Raft<LockTable>,
     /// Whether this node was the leader after its previous step.
@@ -22,7 +22,7 @@ pub struct Manager {
     awaited: SortedMap<ClientId, RequestId>,
 }
 
-impl Manager {
+impl LockManagerReplica {
     pub(super) fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let raft = |node| {
             let config = cluster.config(node);
@@ -56,7 +56,7 @@ impl Manager {
     /// Runs a handler of the embedded Raft, and then acts on any newly applied entries.
     pub(super) fn run(
         &mut self,
-        cx: &mut Context<LockService>,
+        cx: &mut Context<LockServiceNode>,
         run: impl FnOnce(&mut Raft<LockTable>, &mut Context<Raft<LockTable>>),
     ) {
         embed::run(cx, 0, |inner| run(&mut self.raft, inner));
@@ -66,7 +66,7 @@ impl Manager {
     /// Handles a request to acquire or release a lock.
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<LockService>,
+        cx: &mut Context<LockServiceNode>,
         id: RequestId,
         change: LockTableChange,
     ) {
@@ -87,7 +87,7 @@ impl Manager {
     /// Appends a command to the Raft log, or redirects the client if this node is not the leader.
     pub(super) fn propose(
         &mut self,
-        cx: &mut Context<LockService>,
+        cx: &mut Context<LockServiceNode>,
         id: RequestId,
         change: LockTableChange,
     ) {
@@ -100,7 +100,7 @@ impl Manager {
 
     /// Handles the expiry of a client's lease. The expiry is replicated through the Raft log, so that all managers
     /// release the same locks.
-    pub(super) fn on_lease_timer(&mut self, cx: &mut Context<LockService>, client: ClientId) {
+    pub(super) fn on_lease_timer(&mut self, cx: &mut Context<LockServiceNode>, client: ClientId) {
         if !self.raft.is_leader() {
             return;
         }
@@ -118,7 +118,7 @@ impl Manager {
     }
 
     /// Handles the timeout of a request that is waiting for a lock.
-    pub(super) fn on_wait_timeout(&mut self, cx: &mut Context<LockService>, id: RequestId) {
+    pub(super) fn on_wait_timeout(&mut self, cx: &mut Context<LockServiceNode>, id: RequestId) {
         if self.raft.is_leader() && self.raft.machine().is_open(id) {
             cx.reached("waited_in_vain");
             self.propose(cx, id, LockTableChange::GiveUp);
@@ -126,7 +126,7 @@ impl Manager {
     }
 
     /// Reacts to leadership changes and newly applied entries. Called after every Raft step.
-    fn after_raft_step(&mut self, cx: &mut Context<LockService>) {
+    fn after_raft_step(&mut self, cx: &mut Context<LockServiceNode>) {
         let leads = self.raft.is_leader();
         if std::mem::replace(&mut self.was_leader, leads) != leads {
             self.awaited.clear();
@@ -142,7 +142,7 @@ impl Manager {
 
     /// Restarts all lease and request timers when this node becomes leader. They start from the beginning, because a
     /// new leader does not know when each client was last active.
-    fn take_over(&mut self, cx: &mut Context<LockService>) {
+    fn take_over(&mut self, cx: &mut Context<LockServiceNode>) {
         let mut owners: SortedMap<RequestId, Option<Duration>> =
             self.raft.machine().owners().collect();
         for entry in self.raft.log().entries_after(self.takeover_scan_start()) {
@@ -168,7 +168,7 @@ impl Manager {
     }
 
     /// Replies to each waiting client whose request now has a result in the lock table.
-    fn answer(&mut self, cx: &mut Context<LockService>) {
+    fn answer(&mut self, cx: &mut Context<LockServiceNode>) {
         let table = self.raft.machine();
         self.awaited.retain(|_, id| {
             let Some(reply) = table.answer_to(*id) else { return true };

@@ -4,10 +4,16 @@
 pub use crate::EventualLockRelease as Unlocked;
 /// The former name of [`FencingToken`](crate::FencingToken), kept for backward compatibility.
 pub use crate::FencingToken as Token;
+/// The former name of [`GrantsOnlyToWaiters`](crate::GrantsOnlyToWaiters), kept for backward compatibility.
+pub use crate::GrantsOnlyToWaiters as Wanted;
 /// The former name of [`HoldCountChecker`](crate::HoldCountChecker), kept for backward compatibility.
 pub use crate::HoldCountChecker as Counted;
 /// The former name of [`LockClient`](crate::LockClient), kept for backward compatibility.
 pub use crate::LockClient as Holder;
+/// The former name of [`LockManagerReplica`](crate::LockManagerReplica), kept for backward compatibility.
+pub use crate::LockManagerReplica as Manager;
+/// The former name of [`LockServiceNode`](crate::LockServiceNode), kept for backward compatibility.
+pub use crate::LockServiceNode as LockService;
 /// The former name of [`LockServiceSubject`](crate::LockServiceSubject), kept for backward compatibility.
 pub use crate::LockServiceSubject as ReplicatedLocks;
 /// The former name of [`LockSpecConformance`](crate::LockSpecConformance), kept for backward compatibility.
@@ -20,8 +26,6 @@ pub use crate::LockTableAgreement as OneTable;
 pub use crate::LockTableChange as Change;
 /// The former name of [`MonotonicFencingTokens`](crate::MonotonicFencingTokens), kept for backward compatibility.
 pub use crate::MonotonicFencingTokens as TokensGrow;
-/// The former name of [`NoAbandonedGrants`](crate::NoAbandonedGrants), kept for backward compatibility.
-pub use crate::NoAbandonedGrants as Wanted;
 /// The former name of [`NoEarlyTimeouts`](crate::NoEarlyTimeouts), kept for backward compatibility.
 pub use crate::NoEarlyTimeouts as WaitsItsTime;
 /// The former name of [`NoStaleTokenWrites`](crate::NoStaleTokenWrites), kept for backward compatibility.

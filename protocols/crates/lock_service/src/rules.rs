@@ -3,17 +3,17 @@
 //! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
 //! get the decision wrong: known bugs that a scenario can enable.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_raft::Index;
 
-use super::manager::Manager;
+use super::manager::LockManagerReplica;
 use super::store::Store;
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::FencingToken;
-use super::{Flaw, LockService};
+use super::{Flaw, LockServiceNode};
 
-impl Manager {
+impl LockManagerReplica {
     fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }
@@ -49,7 +49,7 @@ impl Manager {
     #[track_caller]
     pub(super) fn serve(
         &mut self,
-        cx: &mut Context<LockService>,
+        cx: &mut Context<LockServiceNode>,
         id: RequestId,
         change: LockTableChange,
     ) {
@@ -69,7 +69,7 @@ impl Manager {
     /// Called when this node becomes leader. The fencing token counter must not be reset, because the store rejects any
     /// token that is lower than a token it has already seen.
     #[track_caller]
-    pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockService>) {
+    pub(super) fn take_over_tokens(&mut self, cx: &mut Context<LockServiceNode>) {
         if self.has_flaw(Flaw::TokensRestart) {
             self.propose(
                 cx,

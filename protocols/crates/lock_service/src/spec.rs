@@ -2,32 +2,32 @@
 //! are granted.
 
 use sim_core::history::Outcome;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::ArrivalOrderTracker;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 use sim_raft::{Action, Index};
 
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{FencingToken, Reply, Request};
-use super::{LockService, Operation};
+use super::{LockServiceNode, Operation};
 
 /// Replays committed log entries on a separate lock table. A node may commit several entries in one step, so they are
 /// replayed one at a time in order to check each of them.
 #[derive(Clone, Default, Hash, Debug)]
-struct TableReplay {
+struct LockTableReplayer {
     table: LockTable,
     applied: u64,
 }
 
-impl TableReplay {
+impl LockTableReplayer {
     /// Calls `apply` for each newly committed command. The callback must apply the command to the table.
     fn replay_new_entries(
         &mut self,
-        step: &Step<'_, LockService>,
+        step: &Step<'_, LockServiceNode>,
         mut apply: impl FnMut(&mut LockTable, &Command) -> Result<(), String>,
     ) -> Result<(), String> {
-        let Some(LockService::Manager(manager)) = step.state else { return Ok(()) };
+        let Some(LockServiceNode::Manager(manager)) = step.state else { return Ok(()) };
         let (raft, applied) = (manager.raft(), self.applied);
         let committed = raft.commit().0;
         if committed <= applied {
@@ -73,10 +73,10 @@ fn expected(table: &LockTable, id: RequestId, change: LockTableChange) -> Option
 ///
 /// Each committed acquisition or release is compared with the reply that the specification requires.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct LockSpecConformance(TableReplay);
+pub struct LockSpecConformance(LockTableReplayer);
 
-impl Invariant<LockService> for LockSpecConformance {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for LockSpecConformance {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         self.0.replay_new_entries(step, |table, command| {
             let Command { id, change, .. } = *command;
             let is_new = table.latest(id.client).is_none_or(|latest| latest.number < id.number);
@@ -108,12 +108,12 @@ impl Invariant<LockService> for LockSpecConformance {
 /// `first_come_first_served`: each lock passes to the client that has waited longest for it.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct FirstComeFirstServed {
-    committed: TableReplay,
+    committed: LockTableReplayer,
     waiting: ArrivalOrderTracker<Key, RequestId>,
 }
 
-impl Invariant<LockService> for FirstComeFirstServed {
-    fn observe(&mut self, step: &Step<'_, LockService>) -> Result<(), String> {
+impl Invariant<LockServiceNode> for FirstComeFirstServed {
+    fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         let Self { committed, waiting } = self;
         committed.replay_new_entries(step, |table, command| {
             let holder = |table: &LockTable, key| table.holder(key).map(|(client, ..)| client);
@@ -172,7 +172,7 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
 
 /// A lock manager's replies must be consistent with its lock table. The store's replies must be consistent with the
 /// fencing tokens that it has seen.
-impl ReplyOracle for LockService {
+impl ReplyValidator for LockServiceNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         match (self, request) {
             (Self::Manager(manager), _) => {

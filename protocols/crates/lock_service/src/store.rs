@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{FencingToken, Record, Reply};
-use super::{Config, LockService};
+use super::{Config, LockServiceNode};
 
 /// The node that stores the data protected by the locks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -20,7 +20,7 @@ impl Store {
 
     pub(super) fn on_write(
         &mut self,
-        cx: &mut Context<LockService>,
+        cx: &mut Context<LockServiceNode>,
         id: RequestId,
         key: Key,
         token: FencingToken,

@@ -3,14 +3,14 @@
 use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
-use sim_raft::RaftKv;
+use sim_raft::RaftSubject;
 
 use super::client::{LockClient, OPERATIONS};
 use super::flaw::Flaw;
 use super::wire::TIMERS;
 use super::{
-    Config, EventualLockRelease, FirstComeFirstServed, HoldCountChecker, LockService,
-    LockSpecConformance, LockTableAgreement, MonotonicFencingTokens, NoAbandonedGrants,
+    Config, EventualLockRelease, FirstComeFirstServed, GrantsOnlyToWaiters, HoldCountChecker,
+    LockServiceNode, LockSpecConformance, LockTableAgreement, MonotonicFencingTokens,
     NoEarlyTimeouts, NoStaleTokenWrites, OneHolderPerToken, Request,
 };
 
@@ -19,18 +19,18 @@ use super::{
 pub struct LockServiceSubject;
 
 impl Subject for LockServiceSubject {
-    type Protocol = LockService;
+    type Protocol = LockServiceNode;
     type Client = LockClient;
 
     const NAME: &'static str = "lock_service";
     const PROMISE: &'static str = "fault-tolerant locks that are re-entrant, leased, granted in \
          request order and protected by fencing tokens";
-    const MESSAGES: &'static [&'static str] = RaftKv::MESSAGES;
+    const MESSAGES: &'static [&'static str] = RaftSubject::MESSAGES;
     const TIMERS: &'static [&'static str] = TIMERS;
     const ROLES: &'static [&'static str] =
         &["store", "follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 4, 5, 6])
@@ -45,7 +45,7 @@ impl Subject for LockServiceSubject {
     }
 }
 
-const POINTS: &[Point] = sim_raft::with_raft_points![
+const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("leader_elected", "a manager won a majority of the votes"),
     point("locks_taken_over", "a new leader found locks that its predecessor had granted"),
     point("held_twice", "a client acquired a lock that it already held"),
@@ -61,7 +61,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
     Property::invariant::<OneHolderPerToken>(),
     Property::invariant::<MonotonicFencingTokens>(),
     Property::invariant::<NoStaleTokenWrites>(),
-    Property::invariant::<NoAbandonedGrants>(),
+    Property::invariant::<GrantsOnlyToWaiters>(),
     Property::invariant::<FirstComeFirstServed>(),
     Property::invariant::<LockSpecConformance>(),
     Property::always::<ReplyConsistency<Request>>(
@@ -79,7 +79,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
         || Box::new(HoldCountChecker),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<LockService>>(),
-    Property::invariant::<NoStaleQuorumReplies<LockService>>(),
-    Property::invariant::<NoMissingTimers<LockService>>(),
+    Property::invariant::<StateDurability<LockServiceNode>>(),
+    Property::invariant::<NoStaleQuorumReplies<LockServiceNode>>(),
+    Property::invariant::<NoMissingTimers<LockServiceNode>>(),
 ];

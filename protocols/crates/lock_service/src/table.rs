@@ -1,6 +1,6 @@
 //! The lock table, which is the state machine that the managers replicate.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{FencingToken, Reply};
@@ -73,7 +73,7 @@ struct ClientSession {
     waiting_for: Option<(Key, Option<Duration>)>,
 }
 
-impl Machine for LockTable {
+impl StateMachine for LockTable {
     type Command = Command;
     type Output = ();
 

@@ -1,12 +1,12 @@
 //! Tests for the lock table and the store.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
 use super::table::{Command, LockTable, LockTableChange};
 use super::wire::{FencingToken, Record, Reply, Request};
-use super::{Config, Flaw, LockService};
+use super::{Config, Flaw, LockServiceNode};
 
 const X: Key = Key(0);
 const Y: Key = Key(1);
@@ -78,20 +78,20 @@ fn an_expiry_frees_locks_unless_the_lease_was_renewed() {
 #[test]
 fn the_store_rejects_a_token_older_than_one_it_has_seen() {
     let write = |token| Request::Write { key: X, token: FencingToken(token) };
-    let mut store = TestNode::<LockService>::new(0, 4, Config::default());
+    let mut store = TestNode::<LockServiceNode>::new(0, 4, Config::default());
     assert_eq!(store.deliver_request(1, write(0)), ["=> c1#1 not held"]);
     let written = ["write Written(x by c1#2, #2)", "flush", "=> c1#2 written"];
     assert_eq!(store.deliver_request(2, write(2)), written);
     assert_eq!(store.deliver_request(2, write(2)), ["=> c1#2 written"], "a retry");
     assert_eq!(store.deliver_request(3, write(1)), ["reached fenced", "=> c1#3 fenced"]);
-    let mut restarted = TestNode::<LockService>::new(0, 4, Config::default());
+    let mut restarted = TestNode::<LockServiceNode>::new(0, 4, Config::default());
     restarted.restart_from([Record::Written { key: X, token: FencingToken(2), id: request(2) }]);
     assert_eq!(restarted.deliver_request(3, write(1)), ["reached fenced", "=> c1#3 fenced"]);
 }
 
 #[test]
 fn a_single_manager_grants_a_lock_once_it_is_the_leader() {
-    let mut node = TestNode::<LockService>::new(1, 2, Config::default());
+    let mut node = TestNode::<LockServiceNode>::new(1, 2, Config::default());
     let redirected = node.deliver_request(1, Request::Release { key: X });
     assert_eq!(redirected, ["=> c1#1 ask another"]);
     node.fire_timer(super::Timer::Raft(sim_raft::Timer::Election));

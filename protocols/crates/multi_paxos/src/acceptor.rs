@@ -1,13 +1,13 @@
 //! The acceptor. A single promise covers all slots, and each slot has its own accepted proposal (Paxos Made Simple §3).
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Entry, Message, Proposal, Record, Slot, Timer};
 use super::{MultiPaxos, Role};
 
-impl<M: Machine> MultiPaxos<M> {
+impl<M: StateMachine> MultiPaxos<M> {
     /// Promises not to accept proposals with a ballot lower than `ballot`. Does nothing if this node has already
     /// promised the same or a higher ballot. If this node is a leader or candidate with a lower ballot, it becomes a
     /// follower.

@@ -2,16 +2,16 @@
 //! this out by tracking every proposal that is accepted during the run.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::ObservationTable;
+use sim_protocol_parts::replica::LastObservedValues;
 use sim_protocol_parts::rows::grow_to;
 
 use super::wire::{Message, Proposal, Record, Slot};
 use super::{Config, MultiPaxos, Role};
 
 /// Returns the proposals that the node accepted and wrote to disk in `step`.
-fn accepted<'a, M: Machine>(
+fn accepted<'a, M: StateMachine>(
     step: &Step<'a, MultiPaxos<M>>,
 ) -> impl Iterator<Item = (Slot, &'a Proposal<M::Command>)> + use<'a, M> {
     step.records().filter_map(|record| match record {
@@ -27,7 +27,7 @@ struct AcceptanceTracker<C> {
     majority: usize,
     slots: Vec<Vec<(Proposal<C>, NodeSet)>>,
     /// Each process's incarnation (restart count) when it was last observed.
-    incarnations: ObservationTable<u32>,
+    incarnations: LastObservedValues<u32>,
 }
 
 impl<C: Clone + Eq> AcceptanceTracker<C> {
@@ -35,14 +35,14 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
         Self {
             majority: cluster.len() / 2 + 1,
             slots: Vec::new(),
-            incarnations: ObservationTable::default(),
+            incarnations: LastObservedValues::default(),
         }
     }
 
     /// Returns whether the node may have accepted a proposal that this tracker has not yet seen. That is only possible
     /// if `step` writes to disk or restarts the node.
     #[inline]
-    fn is_relevant<M: Machine>(&self, step: &Step<'_, MultiPaxos<M>>) -> bool {
+    fn is_relevant<M: StateMachine>(&self, step: &Step<'_, MultiPaxos<M>>) -> bool {
         let accepts = |effect: &Effect<MultiPaxos<M>>| {
             matches!(
                 effect,
@@ -54,7 +54,7 @@ impl<C: Clone + Eq> AcceptanceTracker<C> {
     }
 
     /// Records the proposals accepted in `step`, and returns any that have just reached a majority.
-    fn newly_chosen<'a, M: Machine<Command = C>>(
+    fn newly_chosen<'a, M: StateMachine<Command = C>>(
         &mut self,
         step: &'a Step<'_, MultiPaxos<M>>,
     ) -> impl Iterator<Item = (Slot, &'a Proposal<C>)>
@@ -94,7 +94,7 @@ impl<C: Clone + Eq> Agreement<C> {
     }
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
+impl<M: StateMachine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         if !self.acceptances.is_relevant(step) {
             return Ok(());
@@ -116,10 +116,10 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for Agreement<M::Command> {
 pub struct LogAgreement {
     /// For each slot, the digest of the log up to that slot, as reported by the first node to apply it.
     digests: Vec<u64>,
-    seen: ObservationTable<(u32, Slot)>,
+    seen: LastObservedValues<(u32, Slot)>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for LogAgreement {
+impl<M: StateMachine> Invariant<MultiPaxos<M>> for LogAgreement {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (step.incarnation, state.chosen);
@@ -153,7 +153,7 @@ impl<C: Clone + Eq> NoPrematureReplies<C> {
     }
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command> {
+impl<M: StateMachine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command> {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         if self.acceptances.is_relevant(step) {
             let new = self.acceptances.newly_chosen(step);
@@ -171,12 +171,12 @@ impl<M: Machine> Invariant<MultiPaxos<M>> for NoPrematureReplies<M::Command> {
 /// If a leader counts a reply from an earlier ballot, the logs only diverge if further faults occur. This invariant
 /// catches the mistake as soon as it is made.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoStaleBallotReplies {
+pub struct NoStaleRepliesCounted {
     /// The highest slot that each acceptor has acknowledged, for each ballot in which it replied.
     answers: Vec<SortedMap<Ballot, Slot>>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for NoStaleBallotReplies {
+impl<M: StateMachine> Invariant<MultiPaxos<M>> for NoStaleRepliesCounted {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         for message in step.messages() {
             let (ballot, upto) = match *message {
@@ -224,7 +224,7 @@ pub struct PromiseDurability {
     sent: Vec<Option<Ballot>>,
 }
 
-impl<M: Machine> Invariant<MultiPaxos<M>> for PromiseDurability {
+impl<M: StateMachine> Invariant<MultiPaxos<M>> for PromiseDurability {
     fn observe(&mut self, step: &Step<'_, MultiPaxos<M>>) -> Result<(), String> {
         let node = step.node;
         let highest = grow_to(&mut self.sent, node.index());

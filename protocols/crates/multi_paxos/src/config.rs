@@ -14,7 +14,7 @@ pub struct Config {
     pub heartbeat: Duration,
     /// How long a node waits for a leader, or for promises, before it starts a ballot. A new timeout is drawn each
     /// time, so that two candidates do not preempt each other forever.
-    pub election_timeout: Delay,
+    pub election_timeout: DelayDistribution,
     /// The maximum number of entries in a heartbeat or in the reply to a fetch.
     pub max_batch: NonZeroUsize,
     /// The flaw (known bug) to enable on this node, if any.
@@ -26,7 +26,7 @@ impl Default for Config {
         let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
         Self {
             heartbeat: Duration::from_millis(50),
-            election_timeout: Delay::Uniform { from, to },
+            election_timeout: DelayDistribution::Uniform { from, to },
             max_batch: const { NonZeroUsize::new(64).expect("64 is not zero") },
             flaw: None,
         }

@@ -3,16 +3,17 @@
 
 use sim_paxos::Ballot;
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Timer};
 use super::{MultiPaxos, Role};
 
-impl<M: Machine> DurableProtocol for MultiPaxos<M> {
-    fn must_survive(&self, state: &mut DurableState) {
+impl<M: StateMachine> DurableProtocol for MultiPaxos<M> {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("promise", &self.promised);
         state.part("chosen log", &self.digests.last());
         state.part(
@@ -46,7 +47,7 @@ impl<M: Machine> DurableProtocol for MultiPaxos<M> {
     }
 }
 
-impl<M: Machine> QuorumProtocol for MultiPaxos<M> {
+impl<M: StateMachine> QuorumProtocol for MultiPaxos<M> {
     type Round = Ballot;
 
     fn exchange(message: &Self::Message) -> Option<RoundMessageKind<Self::Round>> {
@@ -63,7 +64,7 @@ impl<M: Machine> QuorumProtocol for MultiPaxos<M> {
     }
 }
 
-impl<M: Machine> RequiredTimers for MultiPaxos<M> {
+impl<M: StateMachine> TimerRequirements for MultiPaxos<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         needs(if matches!(self.role, Role::Leader(_)) {
             Timer::Heartbeat

@@ -2,14 +2,14 @@
 //! entry from another node.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::rules::apply;
 use super::wire::{Entry, Message, Proposal, Record, Slot};
 use super::{MultiPaxos, Role};
 
-impl<M: Machine> MultiPaxos<M> {
+impl<M: StateMachine> MultiPaxos<M> {
     /// Handles the leader's report that all slots up to `chosen` have been decided. Applies the entries that this node
     /// has, and fetches any that are missing.
     pub(super) fn learn_upto(

@@ -2,10 +2,12 @@
 
 /// The former name of [`LogAgreement`](crate::LogAgreement), kept for backward compatibility.
 pub use crate::LogAgreement as OneLog;
+/// The former name of [`MultiPaxosSubject`](crate::MultiPaxosSubject), kept for backward compatibility.
+pub use crate::MultiPaxosSubject as MultiPaxosKv;
 /// The former name of [`NoPrematureReplies`](crate::NoPrematureReplies), kept for backward compatibility.
 pub use crate::NoPrematureReplies as AcknowledgedIsChosen;
-/// The former name of [`NoStaleBallotReplies`](crate::NoStaleBallotReplies), kept for backward compatibility.
-pub use crate::NoStaleBallotReplies as CountsItsOwnBallot;
+/// The former name of [`NoStaleRepliesCounted`](crate::NoStaleRepliesCounted), kept for backward compatibility.
+pub use crate::NoStaleRepliesCounted as CountsItsOwnBallot;
 /// The former name of [`PromiseDurability`](crate::PromiseDurability), kept for backward compatibility.
 pub use crate::PromiseDurability as PromisesAreKept;
 

@@ -4,7 +4,7 @@
 //! get the decision wrong: known bugs that a scenario can enable.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
@@ -13,7 +13,7 @@ use super::wire::{Entry, Proposal, Slot};
 use super::{MultiPaxos, Role};
 
 /// Rules for leader election.
-impl<M: Machine> MultiPaxos<M> {
+impl<M: StateMachine> MultiPaxos<M> {
     /// Returns the quorum size, which is a majority of the nodes. Any two majorities overlap, so a new leader always
     /// learns about any entry that may have been chosen under a previous leader.
     pub(super) fn majority(&self) -> usize {
@@ -74,7 +74,7 @@ pub(super) fn keep_highest<C: Clone>(
 }
 
 /// Rules for log replication.
-impl<M: Machine> MultiPaxos<M> {
+impl<M: StateMachine> MultiPaxos<M> {
     /// Proposes a command. The client gets no reply until the command is chosen, because it could still be lost before
     /// then.
     #[track_caller]
@@ -118,7 +118,7 @@ impl<M: Machine> MultiPaxos<M> {
 }
 
 /// Applies a command at most once, even if the client retried it, and returns the reply.
-pub(super) fn apply<M: Machine>(
+pub(super) fn apply<M: StateMachine>(
     machine: &mut M,
     sessions: &mut Sessions<M::Output>,
     id: RequestId,

@@ -10,15 +10,15 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    Agreement, Config, LogAgreement, MultiPaxos, NoPrematureReplies, NoStaleBallotReplies,
+    Agreement, Config, LogAgreement, MultiPaxos, NoPrematureReplies, NoStaleRepliesCounted,
     PromiseDurability,
 };
 
 /// Registers a key-value store replicated by Multi-Paxos with the simulator, as `protocol: multi_paxos`.
 #[derive(Clone, Copy, Debug)]
-pub struct MultiPaxosKv;
+pub struct MultiPaxosSubject;
 
-impl Subject for MultiPaxosKv {
+impl Subject for MultiPaxosSubject {
     type Protocol = MultiPaxos<Kv>;
     type Client = SingleReplyClient<MultiPaxos<Kv>>;
 
@@ -29,14 +29,14 @@ impl Subject for MultiPaxosKv {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["follower", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
         // that are all empty.
-        .without(&[Hazard::SilentClients])
+        .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(PermanentFailures::Minority);
+        .survives(PermanentCrashTolerance::Minority);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
@@ -45,7 +45,7 @@ impl Subject for MultiPaxosKv {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("leader_elected", "a candidate received promises from a majority"),
     point("leader_deposed", "a leader learned of a higher ballot"),
     point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
@@ -66,15 +66,15 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const PROPERTIES: &[Property<MultiPaxosKv>] = &[
-    Property::of::<Agreement<kv::Command>>(Check::Invariant(|cluster| {
+const PROPERTIES: &[Property<MultiPaxosSubject>] = &[
+    Property::of::<Agreement<kv::Command>>(CheckerFactory::Invariant(|cluster| {
         Box::new(Agreement::new(cluster))
     })),
     Property::invariant::<LogAgreement>(),
-    Property::of::<NoPrematureReplies<kv::Command>>(Check::Invariant(|cluster| {
+    Property::of::<NoPrematureReplies<kv::Command>>(CheckerFactory::Invariant(|cluster| {
         Box::new(NoPrematureReplies::new(cluster))
     })),
-    Property::invariant::<NoStaleBallotReplies>(),
+    Property::invariant::<NoStaleRepliesCounted>(),
     Property::invariant::<PromiseDurability>(),
     linearizability(Kv::linearizable),
     Property::eventually::<StableLeader<Option<Ballot>>>(

@@ -1,17 +1,17 @@
 //! The store's invariants and liveness property, checked against the primary's log.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
-use super::Mvcc;
+use super::MvccNode;
 use super::versions::VersionLookup;
 use super::wire::{Commit, Reply, Request, Timestamp, Value};
 
 /// Returns the commits that the primary has logged since the previous call. `known` counts the commits seen so far, and
 /// is updated.
-fn new_commits<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
-    let Some(Mvcc::Primary(primary)) = step.state else { return &[] };
+fn new_commits<'a>(step: &Step<'a, MvccNode>, known: &mut usize) -> &'a [Commit] {
+    let Some(MvccNode::Primary(primary)) = step.state else { return &[] };
     let log = primary.log();
     let new = log.get(*known..).unwrap_or_default();
     *known = log.len();
@@ -20,13 +20,13 @@ fn new_commits<'a>(step: &Step<'a, Mvcc>, known: &mut usize) -> &'a [Commit] {
 
 /// `snapshot_reads`: every read returns the last value committed at or before its snapshot.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct SnapshotReads {
+pub struct SnapshotReadConsistency {
     known: usize,
     keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
 }
 
-impl Invariant<Mvcc> for SnapshotReads {
-    fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
+impl Invariant<MvccNode> for SnapshotReadConsistency {
+    fn observe(&mut self, step: &Step<'_, MvccNode>) -> Result<(), String> {
         for commit in new_commits(step, &mut self.known) {
             for (key, value) in &*commit.writes {
                 self.keys.entry(*key).or_default().push((commit.at, *value));
@@ -60,8 +60,8 @@ pub struct FirstCommitterWins {
     last: SortedMap<Key, Timestamp>,
 }
 
-impl Invariant<Mvcc> for FirstCommitterWins {
-    fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
+impl Invariant<MvccNode> for FirstCommitterWins {
+    fn observe(&mut self, step: &Step<'_, MvccNode>) -> Result<(), String> {
         for commit in new_commits(step, &mut self.known) {
             for (key, _) in &*commit.writes {
                 let last = self.last.insert(*key, commit.at).unwrap_or_default();
@@ -88,8 +88,8 @@ pub struct NoFalseConflict {
     last: SortedMap<Key, [Option<(Timestamp, RequestId)>; 2]>,
 }
 
-impl Invariant<Mvcc> for NoFalseConflict {
-    fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
+impl Invariant<MvccNode> for NoFalseConflict {
+    fn observe(&mut self, step: &Step<'_, MvccNode>) -> Result<(), String> {
         for commit in new_commits(step, &mut self.known) {
             for (key, _) in &*commit.writes {
                 let last = self.last.entry(*key).or_default();
@@ -123,9 +123,9 @@ pub struct OpenSnapshotRetention {
     open: SortedMap<ClientId, (u32, Timestamp, Time)>,
 }
 
-impl Invariant<Mvcc> for OpenSnapshotRetention {
-    fn observe(&mut self, step: &Step<'_, Mvcc>) -> Result<(), String> {
-        let Some(Mvcc::Primary(primary)) = step.state else { return Ok(()) };
+impl Invariant<MvccNode> for OpenSnapshotRetention {
+    fn observe(&mut self, step: &Step<'_, MvccNode>) -> Result<(), String> {
+        let Some(MvccNode::Primary(primary)) = step.state else { return Ok(()) };
         if std::mem::replace(&mut self.incarnation, step.incarnation) != step.incarnation {
             self.open.clear();
         }
@@ -159,7 +159,7 @@ impl Invariant<Mvcc> for OpenSnapshotRetention {
 
 /// Checks that each reply is consistent with the versions stored on the node, or with the transaction outcome that the
 /// primary recorded.
-impl ReplyOracle for Mvcc {
+impl ReplyValidator for MvccNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let versions = self.versions();
         let is_right = match (self, request, reply) {
@@ -198,13 +198,13 @@ pub struct EventualGarbageCollection {
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
 }
 
-impl LivenessChecker<Mvcc> for EventualGarbageCollection {
-    fn observe(&mut self, step: &Step<'_, Mvcc>) {
-        let Some(versions) = step.state.map(Mvcc::versions) else { return };
+impl LivenessChecker<MvccNode> for EventualGarbageCollection {
+    fn observe(&mut self, step: &Step<'_, MvccNode>) {
+        let Some(versions) = step.state.map(MvccNode::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());
         if self.seen.insert(step.node, now) != Some(now) {
             let has_garbage = versions.has_garbage()
-                || matches!(step.state, Some(Mvcc::Replica(replica)) if replica.has_overdue_read());
+                || matches!(step.state, Some(MvccNode::Replica(replica)) if replica.has_overdue_read());
             self.waiting.see(step.time, step.node, has_garbage.then_some(()));
         }
     }

@@ -1,6 +1,6 @@
 //! The client, which runs one transaction at a time and buffers its writes until it commits.
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::operations::below;
@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
 use super::wire::{Reply, Request, Timestamp, Value};
-use super::{Mvcc, PRIMARY};
+use super::{MvccNode, PRIMARY};
 
 /// A client operation. If the operation must run in a transaction and none is open, the client starts a transaction
 /// automatically.
@@ -66,13 +66,14 @@ pub enum OperationResult {
 }
 
 /// Generates and parses the operations and their results.
-pub(super) const OPERATIONS: Operations<Operation, Operation, OperationResult> = Operations {
-    names: &["get", "put", "delete", "commit", "abort"],
-    draw,
-    parse: |text, _| parse(text),
-    parse_told,
-    ..Operations::NONE
-};
+pub(super) const OPERATIONS: OperationTable<Operation, Operation, OperationResult> =
+    OperationTable {
+        names: &["get", "put", "delete", "commit", "abort"],
+        draw,
+        parse: |text, _| parse(text),
+        parse_told,
+        ..OperationTable::NONE
+    };
 
 /// A client session, with at most one open transaction.
 #[derive(Clone, Hash, Debug)]
@@ -100,7 +101,7 @@ struct PendingOperation {
     deadline: Time,
 }
 
-impl Client<Mvcc> for ClientSession {
+impl Client<MvccNode> for ClientSession {
     type Task = Operation;
     type Asked = Operation;
     type Told = OperationResult;
@@ -110,7 +111,7 @@ impl Client<Mvcc> for ClientSession {
         Self { target, requests: 0, open: None, running: None }
     }
 
-    fn next(&mut self, cx: &mut ClientContext<Mvcc, Self>, operation: Operation) {
+    fn next(&mut self, cx: &mut ClientContext<MvccNode, Self>, operation: Operation) {
         self.target = cx.setup().beside.unwrap_or(self.target);
         let deadline = cx.now().saturating_add(cx.setup().timeout);
         let id = self.next_id(cx);
@@ -125,15 +126,15 @@ impl Client<Mvcc> for ClientSession {
 
     fn on_answer(
         &mut self,
-        cx: &mut ClientContext<Mvcc, Self>,
+        cx: &mut ClientContext<MvccNode, Self>,
         _: NodeId,
         id: RequestId,
-        answer: Answer<Reply>,
+        answer: NodeResponse<Reply>,
     ) {
         let Some(running) = self.running.as_ref().filter(|running| running.id == id) else {
             return;
         };
-        let Answer::Reply(reply) = answer else { return };
+        let NodeResponse::Reply(reply) = answer else { return };
         let result = match reply {
             Reply::Begun(start) => {
                 self.open = Some(OpenTransaction { start, writes: SortedMap::new() });
@@ -153,7 +154,7 @@ impl Client<Mvcc> for ClientSession {
         self.end(cx, Outcome::Ok(result));
     }
 
-    fn on_timer(&mut self, cx: &mut ClientContext<Mvcc, Self>) {
+    fn on_timer(&mut self, cx: &mut ClientContext<MvccNode, Self>) {
         let Some(running) = &self.running else { return };
         if cx.now() >= running.deadline {
             let may_commit = matches!(running.request, Request::Commit { .. });
@@ -168,13 +169,13 @@ impl Client<Mvcc> for ClientSession {
 }
 
 impl ClientSession {
-    fn next_id(&mut self, cx: &ClientContext<Mvcc, Self>) -> RequestId {
+    fn next_id(&mut self, cx: &ClientContext<MvccNode, Self>) -> RequestId {
         self.requests += 1;
         RequestId { client: cx.setup().me, number: self.requests }
     }
 
     /// Executes the pending operation in the open transaction.
-    fn execute(&mut self, cx: &mut ClientContext<Mvcc, Self>) {
+    fn execute(&mut self, cx: &mut ClientContext<MvccNode, Self>) {
         let (Some(running), Some(open)) = (&self.running, &mut self.open) else { return };
         let result = match running.operation {
             Operation::Begin => OperationResult::Began(open.start),
@@ -204,7 +205,7 @@ impl ClientSession {
     }
 
     /// Sends `request` under a new request ID.
-    fn start_request(&mut self, cx: &mut ClientContext<Mvcc, Self>, request: Request) {
+    fn start_request(&mut self, cx: &mut ClientContext<MvccNode, Self>, request: Request) {
         let id = self.next_id(cx);
         if let Some(running) = &mut self.running {
             (running.id, running.request) = (id, request);
@@ -212,14 +213,14 @@ impl ClientSession {
         self.send(cx);
     }
 
-    fn send(&self, cx: &mut ClientContext<Mvcc, Self>) {
+    fn send(&self, cx: &mut ClientContext<MvccNode, Self>) {
         let Some(running) = &self.running else { return };
         let to = if let Request::Read { .. } = running.request { self.target } else { PRIMARY };
         cx.send(to, running.id, running.request.clone());
         cx.set_timer(running.deadline.since(cx.now()).min(cx.setup().retry));
     }
 
-    fn end(&mut self, cx: &mut ClientContext<Mvcc, Self>, outcome: Outcome<OperationResult>) {
+    fn end(&mut self, cx: &mut ClientContext<MvccNode, Self>, outcome: Outcome<OperationResult>) {
         self.running = None;
         cx.cancel_timer();
         cx.complete(outcome);

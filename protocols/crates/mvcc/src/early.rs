@@ -1,12 +1,12 @@
 //! Tells the [generic invariant checkers](sim_protocol_parts::early) which state must survive a crash and which timers
 //! must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
-use super::{Mvcc, Timer};
+use super::{MvccNode, Timer};
 
-impl DurableProtocol for Mvcc {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for MvccNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Primary(primary) => {
                 state.part("last commit", &primary.log.last());
@@ -22,7 +22,7 @@ impl DurableProtocol for Mvcc {
     }
 }
 
-impl RequiredTimers for Mvcc {
+impl TimerRequirements for MvccNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Primary(primary) => {

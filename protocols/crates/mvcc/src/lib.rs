@@ -57,33 +57,36 @@ use self::versions::VersionLookup;
 
 pub use self::checks::{
     EventualGarbageCollection, FirstCommitterWins, NoFalseConflict, OpenSnapshotRetention,
-    SnapshotReads,
+    SnapshotReadConsistency,
 };
 pub use self::client::{ClientSession, Operation, OperationResult};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::primary::Primary;
-pub use self::released::{Collected, OpenSnapshotsAreKept, Session, Told, Versions};
+pub use self::released::{
+    Collected, MultiVersionStore, Mvcc, OpenSnapshotsAreKept, Session, SnapshotReads, Told,
+    Versions,
+};
 pub use self::replica::Replica;
-pub use self::subject::MultiVersionStore;
+pub use self::subject::MvccSubject;
 pub use self::versions::VersionStore;
 pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
 
-sim_protocol_parts::engine!(MultiVersionStore);
+sim_protocol_parts::engine!(MvccSubject);
 
 /// The primary: the first node.
 pub const PRIMARY: NodeId = NodeId(0);
 
 /// A node: the primary or a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Mvcc {
+pub enum MvccNode {
     /// The primary, which orders commits and detects conflicts.
     Primary(Primary),
     /// A replica, which copies the primary's commits and serves reads.
     Replica(Replica),
 }
 
-impl Mvcc {
+impl MvccNode {
     /// Returns the versions stored on this node.
     #[must_use]
     pub const fn versions(&self) -> &VersionStore {
@@ -95,7 +98,13 @@ impl Mvcc {
 }
 
 /// Answers a read from the snapshot `at`. The node must already have installed every commit up to that timestamp.
-fn answer(cx: &mut Context<Mvcc>, versions: &VersionStore, id: RequestId, key: Key, at: Timestamp) {
+fn answer(
+    cx: &mut Context<MvccNode>,
+    versions: &VersionStore,
+    id: RequestId,
+    key: Key,
+    at: Timestamp,
+) {
     if at < versions.latest() {
         cx.reached("read_the_past");
     }
@@ -108,7 +117,7 @@ fn answer(cx: &mut Context<Mvcc>, versions: &VersionStore, id: RequestId, key: K
     }
 }
 
-impl Protocol for Mvcc {
+impl Protocol for MvccNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

@@ -5,7 +5,7 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::versions::VersionStore;
 use super::wire::{Commit, Message, Reply, Timer, Timestamp, Value};
-use super::{Config, Mvcc};
+use super::{Config, MvccNode};
 
 /// The maximum number of commits per message.
 const BATCH: usize = 64;
@@ -35,7 +35,7 @@ impl Primary {
     }
 
     /// Begins a transaction whose snapshot includes all commits so far.
-    pub(super) fn on_begin(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
+    pub(super) fn on_begin(&mut self, cx: &mut Context<MvccNode>, id: RequestId) {
         // Ignore a delayed duplicate of `Begin`. It would otherwise keep a snapshot alive for a transaction that has
         // already ended.
         if self.outcomes.is_past(id) || self.has_later_transaction(id) {
@@ -58,7 +58,7 @@ impl Primary {
     /// started. This is the first-committer-wins rule.
     pub(super) fn on_commit(
         &mut self,
-        cx: &mut Context<Mvcc>,
+        cx: &mut Context<MvccNode>,
         id: RequestId,
         start: Timestamp,
         writes: Rc<[(Key, Value)]>,
@@ -98,7 +98,7 @@ impl Primary {
         }
     }
 
-    pub(super) fn on_abort(&mut self, cx: &mut Context<Mvcc>, id: RequestId) {
+    pub(super) fn on_abort(&mut self, cx: &mut Context<MvccNode>, id: RequestId) {
         cx.reached("aborted");
         if !self.has_later_transaction(id) {
             self.abort(cx, id.client);
@@ -114,13 +114,13 @@ impl Primary {
     }
 
     /// Releases the snapshot of a transaction that has been open for too long.
-    pub(super) fn on_transaction_timeout(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
+    pub(super) fn on_transaction_timeout(&mut self, cx: &mut Context<MvccNode>, client: ClientId) {
         cx.reached("too_old");
         self.end(cx, client);
     }
 
     /// Ends the client's transaction and releases its snapshot.
-    pub(super) fn end(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
+    pub(super) fn end(&mut self, cx: &mut Context<MvccNode>, client: ClientId) {
         if self.open.remove(&client).is_some() {
             cx.cancel_timer(Timer::Age(client));
         }
@@ -143,7 +143,7 @@ impl Primary {
         Some(Message::Push { commits, horizon: self.versions.horizon() })
     }
 
-    pub(super) fn on_pull(&self, cx: &mut Context<Mvcc>, from: NodeId, known: Timestamp) {
+    pub(super) fn on_pull(&self, cx: &mut Context<MvccNode>, from: NodeId, known: Timestamp) {
         if let Some(push) = self.after(known) {
             cx.send(from, push);
         }
@@ -169,7 +169,7 @@ impl Primary {
 
     /// Runs garbage collection after a restart. The primary no longer knows which transactions were open, so their
     /// snapshots may be collected. A transaction that loses its snapshot can no longer read or commit.
-    pub(super) fn on_restart(&mut self, cx: &mut Context<Mvcc>) {
+    pub(super) fn on_restart(&mut self, cx: &mut Context<MvccNode>) {
         if !self.log.is_empty() {
             cx.reached("primary_back");
         }

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::versions::VersionStore;
 use super::wire::{Commit, Message, Timer, Timestamp};
-use super::{Config, Mvcc, PRIMARY};
+use super::{Config, MvccNode, PRIMARY};
 
 /// A node that installs the primary's commits in order and serves reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -29,14 +29,14 @@ impl Replica {
     }
 
     /// Asks the primary for new commits, in case the messages that announced them were lost.
-    pub(super) fn pull(&self, cx: &mut Context<Mvcc>) {
+    pub(super) fn pull(&self, cx: &mut Context<MvccNode>) {
         cx.send(PRIMARY, Message::Pull(self.versions.latest()));
         cx.set_timer(Timer::Pull, Duration::from_millis(50));
     }
 
     pub(super) fn on_read(
         &mut self,
-        cx: &mut Context<Mvcc>,
+        cx: &mut Context<MvccNode>,
         id: RequestId,
         key: Key,
         at: Timestamp,
@@ -53,7 +53,7 @@ impl Replica {
 
     pub(super) fn on_push(
         &mut self,
-        cx: &mut Context<Mvcc>,
+        cx: &mut Context<MvccNode>,
         commits: &[Commit],
         horizon: Timestamp,
     ) {

@@ -8,7 +8,7 @@ use sim_protocol_parts::prelude::*;
 use super::primary::Primary;
 use super::replica::Replica;
 use super::wire::{Commit, Timer, Timestamp, Value};
-use super::{Config, Flaw, Mvcc};
+use super::{Config, Flaw, MvccNode};
 
 impl Config {
     fn has_flaw(&self, flaw: Flaw) -> bool {
@@ -20,7 +20,7 @@ impl Primary {
     /// Returns whether a commit request has already been decided. A retried request must get the original outcome. If
     /// it were validated again, the transaction would conflict with its own writes.
     #[track_caller]
-    pub(super) fn is_decided(&self, cx: &mut Context<Mvcc>, id: RequestId) -> bool {
+    pub(super) fn is_decided(&self, cx: &mut Context<MvccNode>, id: RequestId) -> bool {
         let is_past = self.outcomes.is_past(id);
         if is_past {
             cx.reached("committed_before");
@@ -37,7 +37,7 @@ impl Primary {
 
     /// Releases an aborted transaction's snapshot, just as a commit does.
     #[track_caller]
-    pub(super) fn abort(&mut self, cx: &mut Context<Mvcc>, client: ClientId) {
+    pub(super) fn abort(&mut self, cx: &mut Context<MvccNode>, client: ClientId) {
         if !self.config.has_flaw(Flaw::AbortsPinHorizon) {
             self.end(cx, client);
         } else {

@@ -8,16 +8,16 @@ use super::client::{ClientSession, OPERATIONS};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
-    Config, EventualGarbageCollection, FirstCommitterWins, Mvcc, NoFalseConflict,
-    OpenSnapshotRetention, Request, SnapshotReads,
+    Config, EventualGarbageCollection, FirstCommitterWins, MvccNode, NoFalseConflict,
+    OpenSnapshotRetention, Request, SnapshotReadConsistency,
 };
 
 /// Registers the multi-version store with snapshot isolation with the simulator, as `protocol: mvcc`.
 #[derive(Clone, Copy, Debug)]
-pub struct MultiVersionStore;
+pub struct MvccSubject;
 
-impl Subject for MultiVersionStore {
-    type Protocol = Mvcc;
+impl Subject for MvccSubject {
+    type Protocol = MvccNode;
     type Client = ClientSession;
 
     const NAME: &'static str = "mvcc";
@@ -27,7 +27,7 @@ impl Subject for MultiVersionStore {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["primary", "replica"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 2, 3, 5])
@@ -40,7 +40,7 @@ impl Subject for MultiVersionStore {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("read_the_past", "a read returned a value from a snapshot older than the latest commit"),
     point(
         "read_waited",
@@ -61,8 +61,8 @@ const POINTS: &[Point] = &[
     point("replica_back", "a replica restarted and recovered commits from its disk"),
 ];
 
-const PROPERTIES: &[Property<MultiVersionStore>] = &[
-    Property::invariant::<SnapshotReads>(),
+const PROPERTIES: &[Property<MvccSubject>] = &[
+    Property::invariant::<SnapshotReadConsistency>(),
     Property::invariant::<FirstCommitterWins>(),
     Property::invariant::<NoFalseConflict>(),
     Property::invariant::<OpenSnapshotRetention>(),
@@ -71,6 +71,6 @@ const PROPERTIES: &[Property<MultiVersionStore>] = &[
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::goal::<EventualGarbageCollection>(),
-    Property::invariant::<StateDurability<Mvcc>>(),
-    Property::invariant::<NoMissingTimers<Mvcc>>(),
+    Property::invariant::<StateDurability<MvccNode>>(),
+    Property::invariant::<NoMissingTimers<MvccNode>>(),
 ];

@@ -4,12 +4,12 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
 use super::wire::{Commit, Message, Request, Timestamp, Value};
-use super::{Config, Flaw, Mvcc};
+use super::{Config, Flaw, MvccNode};
 
 const X: Key = Key(0);
 const Y: Key = Key(1);
 
-fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Mvcc> {
+fn node(me: u32, flaw: Option<Flaw>) -> TestNode<MvccNode> {
     TestNode::new(me, 2, Config { flaw, ..Config::default() })
 }
 
@@ -62,7 +62,7 @@ fn an_open_transaction_keeps_its_versions() {
     assert_eq!(reply_to(&primary.deliver_request(2, Request::Begin), 2), "Begun(@1)");
     let other = RequestId { client: ClientId(1), number: 1 };
     primary.call_handler(|node, cx| {
-        let Mvcc::Primary(node) = node else { return };
+        let MvccNode::Primary(node) = node else { return };
         node.on_commit(cx, other, Timestamp(1), [(X, None)].into());
     });
     assert_eq!(reply_to(&primary.deliver_request(3, read(X, 1)), 3), "Found(x @1: 1)");
@@ -80,7 +80,7 @@ fn a_delayed_abort_or_commit_does_not_end_the_next_transaction() {
             let mut node = node(0, None);
             node.deliver_request(3, Request::Begin);
             node.deliver_request(number, end.clone());
-            let Mvcc::Primary(primary) = &*node else { panic!("node 0 is the primary") };
+            let MvccNode::Primary(primary) = &*node else { panic!("node 0 is the primary") };
             primary.open().count()
         };
         assert_eq!((open_after(2), open_after(4)), (1, 0), "{end:?}");

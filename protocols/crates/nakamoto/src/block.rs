@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
 #[display("coin {_0}")]
 #[debug("{self}")]
-pub struct Coin(pub u64);
+pub struct CoinId(pub u64);
 
 /// A payment that transfers one coin to a node. Two payments conflict if they spend the same coin.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, CustomDebug)]
@@ -14,7 +14,7 @@ pub struct Coin(pub u64);
 #[debug("{self}")]
 pub struct Payment {
     /// The coin being spent.
-    pub coin: Coin,
+    pub coin: CoinId,
     /// The node that receives the coin.
     pub to: NodeId,
 }

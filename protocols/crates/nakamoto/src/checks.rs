@@ -3,24 +3,24 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::block::{Block, BlockId, Coin, Payment};
+use super::block::{Block, BlockId, CoinId, Payment};
 use super::wire::{Record, Timer};
-use super::{Config, MiningStrategy, Nakamoto, TieBreakRule};
+use super::{Config, MiningStrategy, NakamotoNode, TieBreakRule};
 
 /// Returns the state of a node after a step, if the node is honest.
-fn honest<'a>(step: &Step<'a, Nakamoto>) -> Option<&'a Nakamoto> {
+fn honest<'a>(step: &Step<'a, NakamotoNode>) -> Option<&'a NakamotoNode> {
     step.state.filter(|state| state.config().strategy == MiningStrategy::Honest)
 }
 
 /// Returns the blocks that the node accepted during `step`. Each block comes after its parent.
-fn blocks<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
+fn blocks<'a>(step: &Step<'a, NakamotoNode>) -> impl Iterator<Item = &'a Rc<Block>> + use<'a> {
     step.effects.iter().filter_map(|effect| match effect {
         Effect::Write { record: Record::Block(block) } => Some(block),
         _ => None,
     })
 }
 
-fn shipped<'a>(step: &Step<'a, Nakamoto>) -> impl Iterator<Item = Payment> + use<'a> {
+fn shipped<'a>(step: &Step<'a, NakamotoNode>) -> impl Iterator<Item = Payment> + use<'a> {
     step.effects.iter().filter_map(|effect| match effect {
         Effect::Write { record: Record::Shipped(payment) } => Some(*payment),
         _ => None,
@@ -35,13 +35,13 @@ struct TipTracker(Vec<Option<(u32, BlockId)>>);
 impl TipTracker {
     /// Records the node's incarnation and tip, and returns the previous ones.
     #[inline]
-    fn replace(&mut self, step: &Step<'_, Nakamoto>, tip: BlockId) -> Option<(u32, BlockId)> {
+    fn replace(&mut self, step: &Step<'_, NakamotoNode>, tip: BlockId) -> Option<(u32, BlockId)> {
         grow_to(&mut self.0, step.node.index()).replace((step.incarnation, tip))
     }
 
     /// Records the node's incarnation and tip, and returns whether either has changed.
     #[inline]
-    fn update(&mut self, step: &Step<'_, Nakamoto>, tip: BlockId) -> bool {
+    fn update(&mut self, step: &Step<'_, NakamotoNode>, tip: BlockId) -> bool {
         self.replace(step, tip) != Some((step.incarnation, tip))
     }
 }
@@ -53,7 +53,7 @@ struct ChainWork(BTreeMap<BlockId, u64>);
 impl ChainWork {
     /// Records the blocks that the node accepted during `step`. Returns the highest total work of any chain that ends
     /// in one of these blocks.
-    fn learn(&mut self, step: &Step<'_, Nakamoto>) -> u64 {
+    fn learn(&mut self, step: &Step<'_, NakamotoNode>) -> u64 {
         let mut most = 0;
         for block in blocks(step) {
             let total = self.of(block.header().parent) + block.header().work;
@@ -78,8 +78,8 @@ pub struct HeaviestChainRule {
     known: SortedMap<NodeId, (u32, u64)>,
 }
 
-impl Invariant<Nakamoto> for HeaviestChainRule {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for HeaviestChainRule {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let received = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
         if !self.tips.update(step, state.tree().tip()) && received == 0 {
@@ -114,8 +114,8 @@ pub struct FirstSeenRule {
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for FirstSeenRule {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for FirstSeenRule {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let _ = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
         let (incarnation, tip) = (step.incarnation, state.tree().tip());
@@ -150,12 +150,12 @@ pub struct NoDoubleSpend {
     /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
     /// How often each coin has occurred in the blocks examined so far, on any chain.
-    occurrences: BTreeMap<Coin, u32>,
+    occurrences: BTreeMap<CoinId, u32>,
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for NoDoubleSpend {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for NoDoubleSpend {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let (tree, tip) = (state.tree(), state.tree().tip());
         if !self.tips.update(step, tip) || self.clean.contains(&tip) {
@@ -186,8 +186,8 @@ impl Invariant<Nakamoto> for NoDoubleSpend {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoUnconfirmedShipments;
 
-impl Invariant<Nakamoto> for NoUnconfirmedShipments {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for NoUnconfirmedShipments {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         for payment in shipped(step) {
             let mut chain = state.tree().chain(state.tree().tip());
@@ -210,15 +210,15 @@ impl Invariant<Nakamoto> for NoUnconfirmedShipments {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ExactlyOnceShipment {
     /// The shipments that payees have recorded, and whether each record is known to be durable.
-    shipped: BTreeMap<(NodeId, Coin), bool>,
+    shipped: BTreeMap<(NodeId, CoinId), bool>,
     tips: TipTracker,
     /// For each node, the newest confirmed block that has been checked. All of that block's ancestors have been checked
     /// too.
     checked: TipTracker,
 }
 
-impl Invariant<Nakamoto> for ExactlyOnceShipment {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for ExactlyOnceShipment {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let node = step.node;
         for payment in shipped(step) {
             if payment.to != node {
@@ -265,8 +265,8 @@ pub(super) struct ValidProofOfWork {
     tips: TipTracker,
 }
 
-impl Invariant<Nakamoto> for ValidProofOfWork {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for ValidProofOfWork {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
         let sets_timer = step
             .effects
@@ -291,12 +291,12 @@ impl Invariant<Nakamoto> for ValidProofOfWork {
 /// `shipped_goods_stay_paid`: no payment is reversed after its goods were shipped.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct PaymentFinality {
-    shipped: BTreeSet<(NodeId, Coin)>,
+    shipped: BTreeSet<(NodeId, CoinId)>,
     tips: SortedMap<NodeId, BlockId>,
 }
 
-impl Invariant<Nakamoto> for PaymentFinality {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for PaymentFinality {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
         let tip = state.tree().tip();
         let before = self.tips.insert(node, tip).unwrap_or(BlockId::GENESIS);
@@ -347,8 +347,8 @@ impl MiningFairness {
     }
 }
 
-impl Invariant<Nakamoto> for MiningFairness {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) -> Result<(), String> {
+impl Invariant<NakamotoNode> for MiningFairness {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let height = state.tree().height(state.tree().tip());
         let checked = self.checked.entry(step.node).or_default();
@@ -391,8 +391,8 @@ impl ChainConvergence {
     }
 }
 
-impl LivenessChecker<Nakamoto> for ChainConvergence {
-    fn observe(&mut self, step: &Step<'_, Nakamoto>) {
+impl LivenessChecker<NakamotoNode> for ChainConvergence {
+    fn observe(&mut self, step: &Step<'_, NakamotoNode>) {
         let Some(state) = honest(step) else { return };
         let tip = state.tree().tip();
         if self.tips.insert(step.node, tip) != Some(tip) {
@@ -425,7 +425,7 @@ impl LivenessChecker<Nakamoto> for ChainConvergence {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::chance::Chance;
+    use sim_core::chance::Probability;
 
     use super::super::BlockHeader;
     use super::super::flaw::Flaw;
@@ -433,7 +433,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::step;
 
-    fn writes(block: &Block) -> Effect<Nakamoto> {
+    fn writes(block: &Block) -> Effect<NakamotoNode> {
         Effect::Write { record: Record::Block(Rc::new(block.clone())) }
     }
 
@@ -519,7 +519,7 @@ mod tests {
 
     #[test]
     fn no_miner_finds_much_more_than_its_share() {
-        let config = Config { hash_power: Chance::from_percent(20), ..Config::default() };
+        let config = Config { hash_power: Probability::from_percent(20), ..Config::default() };
         let verdict = |of_one: u32| {
             let mut node = node(config.clone());
             let mut last = block(&node, BlockId::GENESIS, 1, vec![]);

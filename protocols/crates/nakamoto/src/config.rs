@@ -9,7 +9,7 @@ use super::released::Flaw;
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
     /// The node's share of the total hash power. A node with a share of zero does not mine.
-    pub hash_power: Chance,
+    pub hash_power: Probability,
     /// The mean time to mine a block with 100% of the hash power.
     pub interval: Duration,
     /// The number of blocks between difficulty adjustments. If it is unset or 0, the difficulty never changes.
@@ -58,7 +58,7 @@ pub enum MiningStrategy {
 impl Default for Config {
     fn default() -> Self {
         Self {
-            hash_power: Chance::from_percent(10),
+            hash_power: Probability::from_percent(10),
             interval: Duration::from_secs(600),
             retarget: None,
             confirmations: 6,

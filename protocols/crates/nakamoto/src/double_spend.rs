@@ -6,18 +6,18 @@ use sim_protocol_parts::prelude::*;
 use super::block::Payment;
 use super::secret::PrivateChain;
 use super::wire::Timer;
-use super::{MiningStrategy, Nakamoto};
+use super::{MiningStrategy, NakamotoNode};
 
 /// A double-spend attack in progress: the payment to reverse, and whether the goods that it bought have arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct DoubleSpendAttack {
     paid: Payment,
-    goods: DeliveryState,
+    goods: ShipmentStatus,
 }
 
 /// The delivery status of the goods that the attacker has paid for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum DeliveryState {
+enum ShipmentStatus {
     /// The payment does not have enough confirmations yet.
     Unpaid,
     /// The payment is confirmed: the goods are on their way.
@@ -26,7 +26,7 @@ enum DeliveryState {
     Received,
 }
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Starts a secret chain that forks off before the block that will include the payment.
     pub(super) fn start_attack(&mut self, cx: &mut Context<Self>, paid: Payment) {
         let is_free = self.config.strategy == MiningStrategy::DoubleSpend && self.attack.is_none();
@@ -34,7 +34,7 @@ impl Nakamoto {
             return;
         }
         cx.reached("attacked");
-        self.attack = Some(DoubleSpendAttack { paid, goods: DeliveryState::Unpaid });
+        self.attack = Some(DoubleSpendAttack { paid, goods: ShipmentStatus::Unpaid });
         self.secret = Some(PrivateChain::on(self.tree.tip()));
         self.advance_attack(cx);
     }
@@ -47,7 +47,7 @@ impl Nakamoto {
 
     pub(super) fn on_goods_received(&mut self, cx: &mut Context<Self>) {
         if let Some(attack) = &mut self.attack {
-            attack.goods = DeliveryState::Received;
+            attack.goods = ShipmentStatus::Received;
         }
         self.advance_attack(cx);
         self.mine(cx);
@@ -59,14 +59,15 @@ impl Nakamoto {
         let (Some(mut attack), Some(secret)) = (self.attack, &self.secret) else { return };
         let (own, public) = (secret.tip(), self.tree.tip());
         let enough = |(made, depth)| made == attack.paid && depth >= self.config.confirmations;
-        if attack.goods == DeliveryState::Unpaid
+        if attack.goods == ShipmentStatus::Unpaid
             && self.confirmation_status(attack.paid).is_some_and(enough)
         {
-            attack.goods = DeliveryState::Shipped;
+            attack.goods = ShipmentStatus::Shipped;
             self.attack = Some(attack);
             cx.set_timer(Timer::Goods, self.config.withdrawal);
         }
-        if attack.goods == DeliveryState::Received && self.tree.work(own) > self.tree.work(public) {
+        if attack.goods == ShipmentStatus::Received && self.tree.work(own) > self.tree.work(public)
+        {
             cx.reached("secret_told");
             self.publish(cx, u32::MAX);
         } else if self.tree.height(public) >= self.tree.height(own) + self.config.gives_up {

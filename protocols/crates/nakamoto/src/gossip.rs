@@ -5,9 +5,9 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{MiningStrategy, Nakamoto};
+use super::{MiningStrategy, NakamotoNode};
 
-impl Nakamoto {
+impl NakamotoNode {
     pub(super) fn on_block(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) {
         if self.tree.contains(block.id()) || self.refused.contains(&block.id()) {
             return;

@@ -6,11 +6,11 @@
 
 #![expect(clippy::float_arithmetic, reason = "probabilities are real numbers")]
 
-use sim_core::world::{Endpoint, World};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_protocol_parts::measured::seconds;
 use sim_protocol_parts::prelude::*;
 
-use super::{Config, MiningStrategy, ProofOfWork, TieBreakRule};
+use super::{Config, MiningStrategy, NakamotoSubject, TieBreakRule};
 
 /// The conditions under which an attacker wins or abandons its race against the honest miners.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -110,7 +110,7 @@ pub fn stale_of_two(delay: f64) -> f64 {
     delay / 2.0 / (1.0 + delay)
 }
 
-pub(super) const LAWS: &[TheoreticalValue<ProofOfWork>] = &[
+pub(super) const LAWS: &[TheoreticalValue<NakamotoSubject>] = &[
     TheoreticalValue {
         of: "payment_reversed",
         source: "Rosenfeld 2012",
@@ -153,12 +153,12 @@ fn nodes(cluster: &Cluster<Config>) -> impl Iterator<Item = &Config> {
 }
 
 fn share(node: &Config) -> f64 {
-    f64::from(node.hash_power.ppm()) / f64::from(Chance::ALWAYS.ppm())
+    f64::from(node.hash_power.ppm()) / f64::from(Probability::ALWAYS.ppm())
 }
 
 /// Returns whether the run matches the basic model: the hash power adds up to 100%, all nodes are connected, and there
 /// are no faults.
-fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
+fn matches_model(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool {
     let all: u32 = nodes(cluster).map(|node| node.hash_power.ppm()).sum();
     let usual = |node: &Config| {
         let plain = node.flaw.is_none() && node.retarget.is_none() && node.peers.is_none();
@@ -166,7 +166,7 @@ fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
             && node.ties == TieBreakRule::FirstSeen
             && node.interval == cluster.config(NodeId(0)).interval
     };
-    all == Chance::ALWAYS.ppm()
+    all == Probability::ALWAYS.ppm()
         && nodes(cluster).all(usual)
         && world.faults.is_empty()
         && world.traps.is_empty()
@@ -176,7 +176,7 @@ fn matches_model(world: &World, cluster: &Cluster<Config>) -> bool {
 /// Returns the cluster's dishonest node. Returns `None` unless there is exactly one such node, it uses the strategy
 /// `how`, and the block interval is at least 1,000 times the network latency.
 fn dishonest<'a>(
-    world: &World,
+    world: &EnvironmentSettings,
     cluster: &'a Cluster<Config>,
     how: MiningStrategy,
 ) -> Option<(&'a Config, NodeId)> {
@@ -192,7 +192,11 @@ fn dishonest<'a>(
 /// Returns the share of the honest hash power that builds on the selfish miner's block when it is tied with an honest
 /// block. Each miner builds on whichever block it receives first, so the miner that found the honest block always
 /// builds on that block.
-fn tie_share(world: &World, cluster: &Cluster<Config>, selfish: NodeId) -> Option<f64> {
+fn tie_share(
+    world: &EnvironmentSettings,
+    cluster: &Cluster<Config>,
+    selfish: NodeId,
+) -> Option<f64> {
     let latency = |from: NodeId, to: NodeId| {
         let ends = (Endpoint::Seat(MachineId(from.0)), Endpoint::Seat(MachineId(to.0)));
         world.network.overrides.get(&ends).unwrap_or(&world.network.link).latency

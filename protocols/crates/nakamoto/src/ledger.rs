@@ -2,10 +2,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Nakamoto;
+use super::NakamotoNode;
 use super::block::{Block, BlockId, Payment};
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Switches to the chain that ends with this block.
     pub(super) fn switch(&mut self, cx: &mut Context<Self>, tip: BlockId) {
         let before = self.tree.tip();

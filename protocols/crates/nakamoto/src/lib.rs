@@ -73,25 +73,25 @@ use self::double_spend::DoubleSpendAttack;
 use self::secret::PrivateChain;
 use self::wallet::Wallet;
 
-pub use self::block::{Block, BlockHeader, BlockId, Coin, Payment};
+pub use self::block::{Block, BlockHeader, BlockId, CoinId, Payment};
 pub use self::checks::{
     ChainConvergence, FirstSeenRule, HeaviestChainRule, MiningFairness, NoDoubleSpend,
     NoUnconfirmedShipments, PaymentFinality,
 };
 pub use self::config::{Config, MiningStrategy, TieBreakRule};
 pub use self::released::{
-    FairShare, FirstSeenKept, Flaw, Header, MostWork, OneChain, ShippedGoodsStayPaid,
-    ShipsWhenConfirmed, SpentOnce, Strategy, Ties, Tree,
+    Coin, FairShare, FirstSeenKept, Flaw, Header, MostWork, Nakamoto, OneChain, ProofOfWork,
+    ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce, Strategy, Ties, Tree,
 };
-pub use self::subject::ProofOfWork;
+pub use self::subject::NakamotoSubject;
 pub use self::tree::BlockTree;
 pub use self::wire::{Message, Record, Reply, Request, Timer};
 
-sim_protocol_parts::engine!(ProofOfWork);
+sim_protocol_parts::engine!(NakamotoSubject);
 
 /// A node of a proof-of-work blockchain, which validates, relays and optionally mines blocks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Nakamoto {
+pub struct NakamotoNode {
     me: NodeId,
     config: Config,
     /// The known bug that is enabled on this node, if any.
@@ -104,13 +104,13 @@ pub struct Nakamoto {
     refused: BTreeSet<BlockId>,
     /// The payments that are not yet on this node's chain. If several payments spend the same coin, only the first is
     /// kept.
-    mempool: BTreeMap<Coin, Payment>,
+    mempool: BTreeMap<CoinId, Payment>,
     wallet: Wallet,
     secret: Option<PrivateChain>,
     attack: Option<DoubleSpendAttack>,
 }
 
-impl Protocol for Nakamoto {
+impl Protocol for NakamotoNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -193,7 +193,7 @@ impl Protocol for Nakamoto {
 }
 
 /// Accessors for invariants and tests.
-impl Nakamoto {
+impl NakamotoNode {
     /// Returns the node's configuration.
     #[must_use]
     pub const fn config(&self) -> &Config {
@@ -215,7 +215,7 @@ mod tests {
     fn nodes_are_connected_if_one_of_them_names_the_other() {
         let of = |next| Config { peers: Some(BTreeSet::from([next])), ..Config::default() };
         let ring = Cluster::new(vec![of(1), of(2), of(3), of(0)]);
-        let peers = |me| Nakamoto::new(NodeId(me), &ring).peers.iter().collect::<Vec<_>>();
+        let peers = |me| NakamotoNode::new(NodeId(me), &ring).peers.iter().collect::<Vec<_>>();
         assert_eq!(peers(0), [NodeId(1), NodeId(3)]);
         assert_eq!(peers(2), [NodeId(1), NodeId(3)]);
     }

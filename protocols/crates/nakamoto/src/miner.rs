@@ -6,21 +6,22 @@ use super::block::{Block, BlockHeader, BlockId, Payment};
 use super::secret::PrivateChain;
 use super::validation::INITIAL_DIFFICULTY;
 use super::wire::{Message, Record, Timer};
-use super::{MiningStrategy, Nakamoto};
+use super::{MiningStrategy, NakamotoNode};
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Sets a timer with a random delay, which represents the time needed to mine the next block. Mining is memoryless,
     /// so a miner loses no progress when it starts over on a different parent block.
     pub(super) fn mine(&self, cx: &mut Context<Self>) {
         if self.config.hash_power.is_never() {
             return;
         }
-        let alone = u128::from(self.config.interval.as_nanos()) * u128::from(Chance::CERTAIN_PPM)
+        let alone = u128::from(self.config.interval.as_nanos())
+            * u128::from(Probability::CERTAIN_PPM)
             / u128::from(self.config.hash_power.ppm());
         let mean = alone * u128::from(self.next_difficulty(self.mining_parent()))
             / u128::from(INITIAL_DIFFICULTY);
         let mean = Duration::from_nanos(u64::try_from(mean).unwrap_or(u64::MAX));
-        cx.set_timer(Timer::Found, Delay::exponential(mean));
+        cx.set_timer(Timer::Found, DelayDistribution::exponential(mean));
     }
 
     pub(super) fn on_block_mined(&mut self, cx: &mut Context<Self>) {

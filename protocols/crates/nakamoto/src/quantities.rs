@@ -3,30 +3,30 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::{Block, BlockTree, MiningStrategy, Nakamoto, ProofOfWork};
+use super::{Block, BlockTree, MiningStrategy, NakamotoNode, NakamotoSubject};
 
-pub(super) const QUANTITIES: &[Quantity<ProofOfWork>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<NakamotoSubject>] = &[
+    MetricDefinition {
         name: "revenue",
         about: "the fraction of the chain's blocks that were mined by selfish miners",
-        gauge: Gauge::Share(revenue),
+        gauge: MeasurementFn::Share(revenue),
     },
-    Quantity {
+    MetricDefinition {
         name: "stale_blocks",
         about: "the fraction of all mined blocks that did not end up on the chain",
-        gauge: Gauge::Share(stale_blocks),
+        gauge: MeasurementFn::Share(stale_blocks),
     },
-    Quantity {
+    MetricDefinition {
         name: "block_interval",
         about: "the time between consecutive blocks of the chain, according to their miners' clocks",
-        gauge: Gauge::Lengths(block_intervals),
+        gauge: MeasurementFn::Lengths(block_intervals),
     },
 ];
 
-type Run = RunOf<ProofOfWork>;
+type Run = RunOf<NakamotoSubject>;
 
 fn best(run: &Run) -> Option<&BlockTree> {
-    run.processes().map(Nakamoto::tree).max_by_key(|tree| tree.work(tree.tip()))
+    run.processes().map(NakamotoNode::tree).max_by_key(|tree| tree.work(tree.tip()))
 }
 
 /// Returns the blocks of the final chain, newest first.

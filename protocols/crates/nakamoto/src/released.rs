@@ -6,6 +6,8 @@ pub use crate::BlockHeader as Header;
 pub use crate::BlockTree as Tree;
 /// The former name of [`ChainConvergence`](crate::ChainConvergence), kept for backward compatibility.
 pub use crate::ChainConvergence as OneChain;
+/// The former name of [`CoinId`](crate::CoinId), kept for backward compatibility.
+pub use crate::CoinId as Coin;
 /// The former name of [`FirstSeenRule`](crate::FirstSeenRule), kept for backward compatibility.
 pub use crate::FirstSeenRule as FirstSeenKept;
 /// The former name of [`HeaviestChainRule`](crate::HeaviestChainRule), kept for backward compatibility.
@@ -14,6 +16,10 @@ pub use crate::HeaviestChainRule as MostWork;
 pub use crate::MiningFairness as FairShare;
 /// The former name of [`MiningStrategy`](crate::MiningStrategy), kept for backward compatibility.
 pub use crate::MiningStrategy as Strategy;
+/// The former name of [`NakamotoNode`](crate::NakamotoNode), kept for backward compatibility.
+pub use crate::NakamotoNode as Nakamoto;
+/// The former name of [`NakamotoSubject`](crate::NakamotoSubject), kept for backward compatibility.
+pub use crate::NakamotoSubject as ProofOfWork;
 /// The former name of [`NoDoubleSpend`](crate::NoDoubleSpend), kept for backward compatibility.
 pub use crate::NoDoubleSpend as SpentOnce;
 /// The former name of [`NoUnconfirmedShipments`](crate::NoUnconfirmedShipments), kept for backward compatibility.

@@ -8,9 +8,9 @@ use sim_protocol_parts::prelude::*;
 use super::block::{BlockId, Payment};
 use super::flaw::Flaw;
 use super::wire::Message;
-use super::{Nakamoto, TieBreakRule};
+use super::{NakamotoNode, TieBreakRule};
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Returns whether the chain ending in `new` should replace the chain ending in `old`. Chains are compared by total
     /// work rather than by length, because work measures how much hash power went into them.
     #[track_caller]

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{MiningStrategy, Nakamoto};
+use super::{MiningStrategy, NakamotoNode};
 
 /// An attacker's chain, whose newest blocks have not been published.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -31,7 +31,7 @@ impl PrivateChain {
     }
 }
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Adds a newly mined block to the secret chain.
     pub(super) fn withhold(&mut self, cx: &mut Context<Self>, block: Rc<Block>) {
         let Some(secret) = &mut self.secret else { return };

@@ -3,10 +3,10 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Nakamoto;
+use super::NakamotoNode;
 use super::secret::PrivateChain;
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Responds to a public block by publishing withheld blocks, so that other miners waste work on a branch that will
     /// be abandoned.
     pub(super) fn answer_public_block(&mut self, cx: &mut Context<Self>) {

@@ -11,17 +11,17 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
-    ChainConvergence, Coin, Config, FirstSeenRule, HeaviestChainRule, MiningFairness, Nakamoto,
-    NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
+    ChainConvergence, CoinId, Config, FirstSeenRule, HeaviestChainRule, MiningFairness,
+    NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
 };
 
 /// Registers the proof-of-work ledger with the simulator, as `protocol: nakamoto`.
 #[derive(Clone, Copy, Debug)]
-pub struct ProofOfWork;
+pub struct NakamotoSubject;
 
-impl Subject for ProofOfWork {
-    type Protocol = Nakamoto;
-    type Client = SingleReplyClient<Nakamoto>;
+impl Subject for NakamotoSubject {
+    type Protocol = NakamotoNode;
+    type Client = SingleReplyClient<NakamotoNode>;
 
     const NAME: &'static str = "nakamoto";
     const PROMISE: &'static str =
@@ -30,10 +30,10 @@ impl Subject for ProofOfWork {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["node", "miner", "thief", "selfish"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 5, 8])
@@ -45,17 +45,17 @@ impl Subject for ProofOfWork {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("retarget", |config| config.retarget);
         let reason = "the difficulty is adjusted only with a period of at least one block";
         review.ignored("retarget", |config| config.retarget == Some(0), reason);
     }
 }
 
-const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
+const OPERATIONS: OperationsOf<NakamotoSubject> = OperationTable {
     names: &["pay"],
     draw: |_, scope, _, draw| {
-        let coin = Coin(draw.below(u64::from(scope.keys)));
+        let coin = CoinId(draw.below(u64::from(scope.keys)));
         let to = below(scope.nodes, draw);
         Request(Payment { coin, to: NodeId(to) })
     },
@@ -64,20 +64,20 @@ const OPERATIONS: OperationsOf<ProofOfWork> = Operations {
         let (name, coin) = parts.ok_or("write `pay B with coin 7`")?;
         let to = node(name.trim()).ok_or_else(|| format!("unknown node `{name}`"))?;
         let coin = coin.trim().parse().map_err(|_| format!("`{coin}` is not a coin number"))?;
-        Ok(Request(Payment { coin: Coin(coin), to }))
+        Ok(Request(Payment { coin: CoinId(coin), to }))
     },
     parse_told: |text| parse_word(text, &[Reply::Paid, Reply::Spent]),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// The operations whose replies are not checked by any property, each with an explanation.
-const UNJUDGED: &[Point] = &[point(
+const UNJUDGED: &[CoveragePoint] = &[point(
     "pay with coin",
     "a node replies based on its own chain, which others may have abandoned; the chains \
      are compared instead",
 )];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("tied", "a node received a chain with as much work as its own"),
     point(
         "length_misleads",
@@ -100,7 +100,7 @@ const POINTS: &[Point] = &[
     point("gave_up", "an attacker gave up because its secret chain had fallen too far behind"),
 ];
 
-const PROPERTIES: &[Property<ProofOfWork>] = &[
+const PROPERTIES: &[Property<NakamotoSubject>] = &[
     Property::invariant::<HeaviestChainRule>(),
     Property::invariant::<FirstSeenRule>(),
     Property::invariant::<NoDoubleSpend>(),
@@ -108,7 +108,7 @@ const PROPERTIES: &[Property<ProofOfWork>] = &[
     Property::invariant::<ExactlyOnceShipment>(),
     Property::invariant::<ValidProofOfWork>(),
     Property::invariant::<PaymentFinality>(),
-    Property::of::<MiningFairness>(Check::Invariant(|cluster| {
+    Property::of::<MiningFairness>(CheckerFactory::Invariant(|cluster| {
         Box::new(MiningFairness::new(cluster))
     })),
     Property::goal::<ChainConvergence>(),

@@ -3,9 +3,9 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::TestNode;
 
-use super::{Block, BlockHeader, BlockId, Coin, Config, Message, Nakamoto, Payment};
+use super::{Block, BlockHeader, BlockId, CoinId, Config, Message, NakamotoNode, Payment};
 
-pub(super) type Node = TestNode<Nakamoto>;
+pub(super) type Node = TestNode<NakamotoNode>;
 
 /// Returns node 0 of a three-node cluster.
 pub(super) fn node(config: Config) -> Node {
@@ -13,11 +13,16 @@ pub(super) fn node(config: Config) -> Node {
 }
 
 pub(super) const fn pay(coin: u64, to: u32) -> Payment {
-    Payment { coin: Coin(coin), to: NodeId(to) }
+    Payment { coin: CoinId(coin), to: NodeId(to) }
 }
 
 /// Returns a child of `parent` that node 1 mined `secs` seconds into the run.
-pub(super) fn block(node: &Nakamoto, parent: BlockId, secs: u64, payments: Vec<Payment>) -> Block {
+pub(super) fn block(
+    node: &NakamotoNode,
+    parent: BlockId,
+    secs: u64,
+    payments: Vec<Payment>,
+) -> Block {
     let header = BlockHeader {
         parent,
         height: node.tree.height(parent) + 1,

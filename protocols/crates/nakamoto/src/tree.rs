@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::block::{Block, BlockId, Coin, Payment};
+use super::block::{Block, BlockId, CoinId, Payment};
 
 /// The blocks that a node accepted.
 #[derive(Clone)]
@@ -12,7 +12,7 @@ pub struct BlockTree {
     /// The index of each block in `entries`.
     indices: BTreeMap<BlockId, usize>,
     /// The blocks that spend each coin, on any branch.
-    spends: BTreeMap<Coin, Vec<BlockId>>,
+    spends: BTreeMap<CoinId, Vec<BlockId>>,
     /// The indices of the blocks on the current chain, starting at height 1.
     current: Vec<usize>,
     tip: BlockId,
@@ -77,7 +77,7 @@ impl BlockTree {
     }
 
     /// Returns the payment that spends `coin` on the chain ending in `tip`, and its number of confirmations.
-    pub(super) fn spent(&self, coin: Coin, tip: BlockId) -> Option<(Payment, u32)> {
+    pub(super) fn spent(&self, coin: CoinId, tip: BlockId) -> Option<(Payment, u32)> {
         let spenders = self.spends.get(&coin)?;
         let is_spender = |index: usize| spenders.contains(&self.entries[index].block.id());
         // Walk back from `tip`, but stop once the branch joins the node's current chain. For older blocks, it is faster

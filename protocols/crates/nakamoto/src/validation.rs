@@ -2,8 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Nakamoto;
-use super::block::{Block, BlockId, Coin};
+use super::NakamotoNode;
+use super::block::{Block, BlockId, CoinId};
 
 /// The initial difficulty. It equals the work that the network's entire hash power performs in one
 /// [`interval`](super::Config::interval).
@@ -12,13 +12,13 @@ pub(super) const INITIAL_DIFFICULTY: u64 = 1_000;
 /// The maximum factor by which one adjustment changes the difficulty.
 const MAX_ADJUSTMENT: u128 = 4;
 
-impl Nakamoto {
+impl NakamotoNode {
     /// Returns whether a block is valid and within this node's size limit. The node must already have seen the block's
     /// parent.
     pub(super) fn accepts(&self, block: &Block) -> bool {
         let header = block.header();
-        let coins: Vec<Coin> = block.payments().iter().map(|payment| payment.coin).collect();
-        let is_new = |(place, coin): (usize, &Coin)| {
+        let coins: Vec<CoinId> = block.payments().iter().map(|payment| payment.coin).collect();
+        let is_new = |(place, coin): (usize, &CoinId)| {
             !coins[..place].contains(coin) && self.tree.spent(*coin, header.parent).is_none()
         };
         self.tree.contains(header.parent)

@@ -2,9 +2,9 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::block::{Coin, Payment};
+use super::block::{CoinId, Payment};
 use super::wire::{Message, Record, Reply};
-use super::{MiningStrategy, Nakamoto};
+use super::{MiningStrategy, NakamotoNode};
 
 /// Tracks the payments whose confirmation this node is waiting for. Also records the incoming payments for which the
 /// node has already shipped goods.
@@ -15,10 +15,10 @@ pub(super) struct Wallet {
     /// Payments to this node for which the goods have not been shipped yet.
     due: BTreeSet<Payment>,
     /// The coins in exchange for which this node has shipped goods.
-    shipped: BTreeSet<Coin>,
+    shipped: BTreeSet<CoinId>,
 }
 
-impl Nakamoto {
+impl NakamotoNode {
     pub(super) fn on_payment_request(
         &mut self,
         cx: &mut Context<Self>,
@@ -66,13 +66,13 @@ impl Nakamoto {
         }
     }
 
-    pub(super) fn has_shipped_for(&self, coin: Coin) -> bool {
+    pub(super) fn has_shipped_for(&self, coin: CoinId) -> bool {
         self.wallet.shipped.contains(&coin)
     }
 
     /// Ships the goods for confirmed payments and replies to waiting clients. Only the coins selected by `is_touched`
     /// are considered.
-    pub(super) fn settle(&mut self, cx: &mut Context<Self>, is_touched: impl Fn(Coin) -> bool) {
+    pub(super) fn settle(&mut self, cx: &mut Context<Self>, is_touched: impl Fn(CoinId) -> bool) {
         let enough = |(_, depth): &(Payment, u32)| *depth >= self.config.confirmations;
         let made = |payment: &Payment| {
             self.confirmation_status(*payment).filter(enough).map(|status| status.0)
@@ -101,7 +101,7 @@ impl Nakamoto {
     }
 
     /// Restores the wallet after a restart, from the chain and the disk.
-    pub(super) fn restore_wallet(&mut self, shipped: BTreeSet<Coin>) {
+    pub(super) fn restore_wallet(&mut self, shipped: BTreeSet<CoinId>) {
         self.wallet.shipped = shipped;
         let paid: Vec<Payment> = (self.tree.chain(self.tree.tip()))
             .flat_map(|block| block.payments().iter().copied())

@@ -3,7 +3,7 @@
 
 use std::ops::Bound;
 
-use sim_core::hash::Unordered;
+use sim_core::hash::OrderInsensitive;
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
@@ -28,14 +28,14 @@ fn announced(step: &Step<'_, Paxos>) -> impl Iterator<Item = Proposal> {
 #[derive(Clone, Hash, Debug)]
 struct AcceptanceTracker {
     majority: usize,
-    last: Unordered<BTreeMap<NodeId, Proposal>>,
+    last: OrderInsensitive<BTreeMap<NodeId, Proposal>>,
     by: BTreeMap<Proposal, NodeSet>,
 }
 
 impl AcceptanceTracker {
     fn for_cluster(cluster: &Cluster<Config>) -> Self {
         let majority = NodesByRole::of(cluster).acceptors.len() / 2 + 1;
-        Self { majority, last: Unordered::default(), by: BTreeMap::new() }
+        Self { majority, last: OrderInsensitive::default(), by: BTreeMap::new() }
     }
 
     /// Records a step. If the step gave a proposal its majority, returns that newly chosen proposal.
@@ -102,8 +102,8 @@ impl Invariant<Paxos> for OneValuePerBallot {
 ///
 /// See Paxos Made Simple, P1a. Accepting a proposal also counts as promising its ballot.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoBrokenPromises {
-    nodes: Unordered<BTreeMap<NodeId, AcceptorState>>,
+pub struct AcceptorPromiseSafety {
+    nodes: OrderInsensitive<BTreeMap<NodeId, AcceptorState>>,
 }
 
 /// An acceptor's highest promise and latest acceptance.
@@ -113,7 +113,7 @@ struct AcceptorState {
     accepted: Option<Proposal>,
 }
 
-impl Invariant<Paxos> for NoBrokenPromises {
+impl Invariant<Paxos> for AcceptorPromiseSafety {
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let acceptor = self.nodes.entry(step.node).or_default();
         let before = acceptor.promised;
@@ -365,7 +365,7 @@ mod tests {
 
     #[test]
     fn a_promise_binds_an_acceptor_after_a_restart() {
-        let mut check = NoBrokenPromises::default();
+        let mut check = AcceptorPromiseSafety::default();
         let promise = |round| sends(Message::Promise { ballot: ballot(round, 0), accepted: None });
         assert_eq!(observe_step(&mut check, 0, None, &[promise(2)]), Ok(()));
         assert_eq!(observe_step(&mut check, 1, None, &[promise(1)]), Ok(()), "another node");

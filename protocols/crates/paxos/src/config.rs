@@ -11,12 +11,12 @@ pub struct Config {
     /// The roles of the node.
     pub roles: BTreeSet<Role>,
     /// How long a proposer waits for its ballot to succeed before it starts a higher one.
-    pub patience: Delay,
+    pub patience: DelayDistribution,
     /// How long a proposer pauses after being preempted by a higher ballot. A new delay is drawn each time, so that two
     /// proposers do not preempt each other forever.
-    pub back_off: Delay,
+    pub back_off: DelayDistribution,
     /// How often a learner asks for the chosen value until it knows it.
-    pub ask: Delay,
+    pub ask: DelayDistribution,
     /// The highest round that a proposer may start. By default a proposer never gives up; a limit makes the state space
     /// finite.
     pub last_round: Option<u32>,
@@ -38,7 +38,7 @@ pub enum Role {
 
 impl Default for Config {
     fn default() -> Self {
-        let between = |from, to| Delay::Uniform {
+        let between = |from, to| DelayDistribution::Uniform {
             from: Duration::from_millis(from),
             to: Duration::from_millis(to),
         };

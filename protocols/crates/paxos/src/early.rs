@@ -2,14 +2,15 @@
 //! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
 use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Message, Paxos, Timer};
 
 impl DurableProtocol for Paxos {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("promise", &self.promised);
         state.part("accepted proposal", &self.accepted);
         state.part("last round", &self.last_round_used);
@@ -32,7 +33,7 @@ impl QuorumProtocol for Paxos {
     }
 }
 
-impl RequiredTimers for Paxos {
+impl TimerRequirements for Paxos {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if self.attempt.is_some() && self.config.last_round.is_none() {
             needs(Timer::Retry);

@@ -58,7 +58,7 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Agreement, ChosenValueStability, LearnerTermination, NoBrokenPromises, OneValuePerBallot,
+    AcceptorPromiseSafety, Agreement, ChosenValueStability, LearnerTermination, OneValuePerBallot,
     ReplyValidity,
 };
 pub use self::config::{Config, Role};

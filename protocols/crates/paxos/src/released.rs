@@ -1,11 +1,11 @@
 //! Names kept for compatibility with earlier releases.
 
+/// The former name of `NoBrokenPromises`, kept for backward compatibility.
+pub use crate::AcceptorPromiseSafety as PromisesKept;
 /// The former name of `ChosenValueStability`, kept for backward compatibility.
 pub use crate::ChosenValueStability as ChosenStays;
 /// The former name of `LearnerTermination`, kept for backward compatibility.
 pub use crate::LearnerTermination as Learned;
-/// The former name of `NoBrokenPromises`, kept for backward compatibility.
-pub use crate::NoBrokenPromises as PromisesKept;
 /// The former name of `PaxosSubject`, kept for backward compatibility.
 pub use crate::PaxosSubject as SingleDecree;
 /// The former name of `ReplyValidity`, kept for backward compatibility.

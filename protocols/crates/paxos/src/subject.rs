@@ -8,8 +8,8 @@ use super::flaw::Flaw;
 use super::released::{MUTANTS, flaw_of};
 use super::wire::{Message, Timer};
 use super::{
-    Agreement, ChosenValueStability, Config, LearnerTermination, NoBrokenPromises, NodesByRole,
-    OneValuePerBallot, Paxos, ReplyValidity, Request, Role, Value,
+    AcceptorPromiseSafety, Agreement, ChosenValueStability, Config, LearnerTermination,
+    NodesByRole, OneValuePerBallot, Paxos, ReplyValidity, Request, Role, Value,
 };
 
 /// Lamport's single-decree Paxos.
@@ -26,13 +26,13 @@ impl Subject for PaxosSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["listening", "preparing", "proposing", "informed"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must stay active, because no value can be chosen unless one of them proposes it.
-        .without(&[Hazard::SilentClients])
+        .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .latency_up_to(Duration::from_millis(50))
         .recovers_within(Duration::from_secs(5));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -61,7 +61,7 @@ fn value_of(text: &str) -> Result<Value, String> {
     text.trim().parse().map(Value).map_err(|_| "a value is a whole number, such as `7`".into())
 }
 
-const OPERATIONS: OperationsOf<PaxosSubject> = Operations {
+const OPERATIONS: OperationsOf<PaxosSubject> = OperationTable {
     names: &["propose"],
     // The value encodes the client and the request number, so that proposals are distinct.
     draw: |_, _, id, _| Request(Value((id.client.0 + 1) * 1_000 + id.number)),
@@ -70,10 +70,10 @@ const OPERATIONS: OperationsOf<PaxosSubject> = Operations {
         value_of(value).map(Request)
     },
     parse_told: value_of,
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("learned", "a node learned the chosen value"),
     point(
         "told_another",
@@ -105,15 +105,15 @@ const POINTS: &[Point] = &[
 ];
 
 const PROPERTIES: &[Property<PaxosSubject>] = &[
-    Property::of::<Agreement>(Check::Invariant(|cluster| {
+    Property::of::<Agreement>(CheckerFactory::Invariant(|cluster| {
         Box::new(Agreement::for_cluster(cluster))
     })),
     Property::invariant::<OneValuePerBallot>(),
-    Property::invariant::<NoBrokenPromises>(),
-    Property::of::<ChosenValueStability>(Check::Invariant(|cluster| {
+    Property::invariant::<AcceptorPromiseSafety>(),
+    Property::of::<ChosenValueStability>(CheckerFactory::Invariant(|cluster| {
         Box::new(ChosenValueStability::for_cluster(cluster))
     })),
-    Property::of::<ReplyValidity>(Check::Invariant(|cluster| {
+    Property::of::<ReplyValidity>(CheckerFactory::Invariant(|cluster| {
         Box::new(ReplyValidity::for_cluster(cluster))
     })),
     Property::of_the_history(
@@ -121,7 +121,7 @@ const PROPERTIES: &[Property<PaxosSubject>] = &[
         "every value returned to a client was proposed by some client",
         || Box::new(Validity),
     ),
-    Property::of::<LearnerTermination>(Check::Goal(|cluster| {
+    Property::of::<LearnerTermination>(CheckerFactory::Goal(|cluster| {
         Box::new(LearnerTermination::for_cluster(cluster))
     })),
     Property::invariant::<StateDurability<Paxos>>(),

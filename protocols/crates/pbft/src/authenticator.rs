@@ -37,7 +37,7 @@ pub enum AuthenticationScheme {
 }
 
 /// A statement that its author authenticates, and that other nodes can forward as proof.
-pub trait Statement: Hash {
+pub trait SignableStatement: Hash {
     /// Returns the digest of the batch or state that the statement refers to.
     fn digest(&self) -> Digest;
 }
@@ -89,7 +89,7 @@ impl Authenticator {
     }
 
     /// Attaches the current node's signature or MACs to `statement`.
-    pub(super) fn seal<P: Protocol, T: Statement>(
+    pub(super) fn seal<P: Protocol, T: SignableStatement>(
         &self,
         cx: &Context<P>,
         statement: T,
@@ -106,7 +106,10 @@ impl Authenticator {
     }
 
     /// Verifies the statement's signature or MAC. Returns the statement's author, or `None` if verification fails.
-    pub(super) fn author<T: Statement>(&self, sealed: &SignedStatement<T>) -> Option<NodeId> {
+    pub(super) fn author<T: SignableStatement>(
+        &self,
+        sealed: &SignedStatement<T>,
+    ) -> Option<NodeId> {
         let covered = self.covered(&sealed.statement);
         match (&sealed.seal, &self.keyring) {
             (AuthenticationTag::Signed(signed), None) => {
@@ -119,7 +122,7 @@ impl Authenticator {
         }
     }
 
-    fn covered<'a, T: Statement>(&self, statement: &'a T) -> SignedContent<'a, T> {
+    fn covered<'a, T: SignableStatement>(&self, statement: &'a T) -> SignedContent<'a, T> {
         if self.digest_only {
             return SignedContent::Digest(statement.digest());
         }
@@ -131,7 +134,7 @@ impl Authenticator {
 impl<T> SignedStatement<T> {
     /// Signs `statement` as the current node, using the same mechanism (signature or MACs) as `self`. A Byzantine node
     /// has only its own keys, so it cannot sign as the original author.
-    pub(super) fn reseal<P: Protocol, U: Statement>(
+    pub(super) fn reseal<P: Protocol, U: SignableStatement>(
         &self,
         cx: &Context<P>,
         statement: U,

@@ -1,13 +1,13 @@
 //! Retransmission of messages that a replica has missed (Castro & Liskov 2002 §5.2).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
 use super::statements::Certificate;
 use super::wire::{Message, ReplicaStatus, Timer};
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     pub(super) fn broadcast_status(&mut self, cx: &mut Context<Self>) {
         let (executed, stable) = (self.state.executed(), self.stable.sequence());
         let status = ReplicaStatus { view: self.view, entered: self.entered, executed, stable };

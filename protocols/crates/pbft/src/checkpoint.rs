@@ -1,6 +1,6 @@
 //! Checkpoints and log truncation: once a quorum agrees on a state, the log up to that state is discarded (§4.3).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
@@ -13,14 +13,14 @@ use super::wire::{Message, Record};
 /// A stable checkpoint: a snapshot of the state whose digest has been signed by a quorum of replicas.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("checkpoint {}", self.sequence())]
-pub struct StableCheckpoint<M: Machine> {
+pub struct StableCheckpoint<M: StateMachine> {
     /// The signed checkpoint messages from a quorum. Empty for the initial state, which needs no proof.
     pub proof: Rc<[SignedStatement<CheckpointVote>]>,
     /// The replicated state at the checkpoint.
     pub state: Rc<ReplicatedState<M>>,
 }
 
-impl<M: Machine> StableCheckpoint<M> {
+impl<M: StateMachine> StableCheckpoint<M> {
     /// Returns the last sequence number that the checkpoint includes.
     #[must_use]
     pub fn sequence(&self) -> SequenceNumber {
@@ -28,13 +28,13 @@ impl<M: Machine> StableCheckpoint<M> {
     }
 }
 
-impl<M: Machine> Default for StableCheckpoint<M> {
+impl<M: StateMachine> Default for StableCheckpoint<M> {
     fn default() -> Self {
         Self { proof: [].into(), state: Rc::default() }
     }
 }
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     pub(super) fn take_checkpoint(&mut self, cx: &mut Context<Self>) {
         let state = Rc::new(self.state.clone());
         let mark = CheckpointVote { sequence: state.executed(), digest: state.digest() };

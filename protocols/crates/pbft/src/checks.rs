@@ -1,9 +1,9 @@
 //! The invariants of PBFT. They observe only the steps of honest replicas.
 
 use sim_core::protocol::RecoveredEntry;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::{ObservationTable, Replica};
+use sim_protocol_parts::replica::{LastObservedValues, Replica};
 use sim_protocol_parts::rows::grow_to;
 
 use super::Pbft;
@@ -15,13 +15,13 @@ use super::wire::{Message, Timer};
 /// Tracks which executed batches have already been checked. For each replica, it stores the incarnation (restart
 /// count), the sequence number from which the replica started executing, and the number of batches executed since then.
 #[derive(Clone, Default, Hash, Debug)]
-struct ExecutionCursor(ObservationTable<(u32, SequenceNumber, usize)>);
+struct ExecutionCursor(LastObservedValues<(u32, SequenceNumber, usize)>);
 
 impl ExecutionCursor {
     /// Returns `(count, batches)`, where `batches` are the batches that the replica executed in this step. `count` is
     /// how many it had executed before this step, since it last started or adopted a checkpoint.
     #[inline]
-    fn new_executions<'a, M: Machine>(
+    fn new_executions<'a, M: StateMachine>(
         &mut self,
         step: &'a Step<'_, Pbft<M>>,
     ) -> (usize, &'a [(SequenceNumber, Digest)]) {
@@ -35,7 +35,7 @@ impl ExecutionCursor {
 }
 
 /// Returns the votes for `phase` that were sent in `step`.
-fn votes<'a, M: Machine>(
+fn votes<'a, M: StateMachine>(
     step: &'a Step<'_, Pbft<M>>,
     phase: Phase,
 ) -> impl Iterator<Item = Vote> + 'a {
@@ -54,7 +54,7 @@ pub struct Agreement {
     progress: ExecutionCursor,
 }
 
-impl<M: Machine> Invariant<Pbft<M>> for Agreement {
+impl<M: StateMachine> Invariant<Pbft<M>> for Agreement {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         for &(sequence, digest) in self.progress.new_executions(step).1 {
             let (first, other) = *self.executed.entry(sequence).or_insert((step.node, digest));
@@ -78,7 +78,7 @@ impl<M: Machine> Invariant<Pbft<M>> for Agreement {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct InOrderExecution(ExecutionCursor);
 
-impl<M: Machine> Invariant<Pbft<M>> for InOrderExecution {
+impl<M: StateMachine> Invariant<Pbft<M>> for InOrderExecution {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let (before, new_executions) = self.0.new_executions(step);
         let Some(state) = step.state else { return Ok(()) };
@@ -114,7 +114,7 @@ pub struct UniquePreparedBatch {
     prepared: SortedMap<(View, SequenceNumber), (NodeId, Digest)>,
 }
 
-impl<M: Machine> Invariant<Pbft<M>> for UniquePreparedBatch {
+impl<M: StateMachine> Invariant<Pbft<M>> for UniquePreparedBatch {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         for Vote { view, sequence, digest, .. } in votes(step, Phase::Commit) {
             let new = (step.node, digest);
@@ -141,7 +141,7 @@ pub struct NoEquivocation {
     proposed: SortedMap<(View, SequenceNumber), Digest>,
 }
 
-impl<M: Machine> Invariant<Pbft<M>> for NoEquivocation {
+impl<M: StateMachine> Invariant<Pbft<M>> for NoEquivocation {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         for Vote { view, sequence, digest, .. } in votes(step, Phase::PrePrepare) {
             let first = *self.proposed.entry((view, sequence)).or_insert(digest);
@@ -162,9 +162,9 @@ impl<M: Machine> Invariant<Pbft<M>> for NoEquivocation {
 ///
 /// The PBFT paper describes the limit on voting in §4.2, and garbage collection in §4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct WaterMarkBounds;
+pub struct VotesWithinWatermarks;
 
-impl<M: Machine> Invariant<Pbft<M>> for WaterMarkBounds {
+impl<M: StateMachine> Invariant<Pbft<M>> for VotesWithinWatermarks {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (low, high) = state.water_marks();
@@ -199,9 +199,9 @@ impl<M: Machine> Invariant<Pbft<M>> for WaterMarkBounds {
 /// The timeout may only keep growing while the requests that the backup is waiting for remain unexecuted (PBFT paper,
 /// §4.5.2). If it were never reset, recovery would take longer after every fault.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct TimeoutResetCheck(ObservationTable<(View, Option<AwaitedEvent>)>);
+pub struct TimeoutResetCheck(LastObservedValues<(View, Option<AwaitedEvent>)>);
 
-impl<M: Machine> Invariant<Pbft<M>> for TimeoutResetCheck {
+impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let now = (state.view, state.awaited);
@@ -234,7 +234,7 @@ impl<M: Machine> Invariant<Pbft<M>> for TimeoutResetCheck {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ViewChangeTimerCheck;
 
-impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
+impl<M: StateMachine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let idle = step.state.filter(|state| {
             state.awaited.is_none() && state.times_requests() && !state.is_primary()
@@ -256,7 +256,7 @@ impl<M: Machine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct NoStaleViewVotes;
 
-impl<M: Machine> Invariant<Pbft<M>> for NoStaleViewVotes {
+impl<M: StateMachine> Invariant<Pbft<M>> for NoStaleViewVotes {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let mut votes = votes(step, Phase::Prepare).chain(votes(step, Phase::Commit));
@@ -273,9 +273,9 @@ impl<M: Machine> Invariant<Pbft<M>> for NoStaleViewVotes {
 /// To find out what would survive a restart, the checker keeps a second copy of each replica, and restores that copy
 /// from the records that the replica writes to disk.
 #[derive(Clone, Default, Hash, Described)]
-pub(super) struct VoteDurability<M: Machine>(Vec<Option<(u32, Pbft<M>)>>);
+pub(super) struct VoteDurability<M: StateMachine>(Vec<Option<(u32, Pbft<M>)>>);
 
-impl<M: Machine> Invariant<Pbft<M>> for VoteDurability<M> {
+impl<M: StateMachine> Invariant<Pbft<M>> for VoteDurability<M> {
     fn observe(&mut self, step: &Step<'_, Pbft<M>>) -> Result<(), String> {
         let (Some(state), node) = (step.state, step.node) else { return Ok(()) };
         let row = grow_to(&mut self.0, node.index());
@@ -318,7 +318,7 @@ impl<M: Machine> Invariant<Pbft<M>> for VoteDurability<M> {
 }
 
 /// Returns the first proposal that `live` has accepted or prepared, but `restored` has not.
-fn lost_vote<M: Machine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
+fn lost_vote<M: StateMachine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote> {
     let empty = LogSlot::default();
     // Both maps are sorted by sequence number, so walk through them together to match up their slots.
     let mut remaining = restored.slots.iter();

@@ -1,8 +1,8 @@
 //! The PBFT client. It accepts a result once f + 1 replicas report it, because at least one of them is honest (§4.1).
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::statements::View;
@@ -12,7 +12,7 @@ use super::{Pbft, tolerated};
 /// A client that waits for f + 1 matching replies. It first sends each request to the primary. If it has to retry, it
 /// sends the request to every replica.
 #[derive(Clone, Debug)]
-pub struct PbftClient<M: Machine> {
+pub struct PbftClient<M: StateMachine> {
     /// The view number in the last accepted reply. The client uses it to work out which replica is the primary.
     view: View,
     operations: u32,
@@ -20,14 +20,14 @@ pub struct PbftClient<M: Machine> {
 }
 
 #[derive(Clone, Debug)]
-struct PendingRequest<M: Machine> {
+struct PendingRequest<M: StateMachine> {
     id: RequestId,
     command: M::Command,
     replies: SortedMap<NodeId, M::Output>,
     deadline: Time,
 }
 
-impl<M: Machine> Client<Pbft<M>> for PbftClient<M> {
+impl<M: StateMachine> Client<Pbft<M>> for PbftClient<M> {
     type Task = M::Command;
     type Asked = M::Command;
     type Told = M::Output;
@@ -53,12 +53,12 @@ impl<M: Machine> Client<Pbft<M>> for PbftClient<M> {
         cx: &mut ClientContext<Pbft<M>, Self>,
         from: NodeId,
         request: RequestId,
-        answer: Answer<Reply<M::Output>>,
+        answer: NodeResponse<Reply<M::Output>>,
     ) {
         let Some(waiting) = self.waiting.as_mut().filter(|waiting| waiting.id == request) else {
             return;
         };
-        let Answer::Reply(Reply { view, output }) = answer else { return };
+        let NodeResponse::Reply(Reply { view, output }) = answer else { return };
         waiting.replies.insert(from, output.clone());
         let same = waiting.replies.values().filter(|other| **other == output).count();
         if same > tolerated(cx.setup().nodes as usize) {

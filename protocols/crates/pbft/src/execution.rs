@@ -1,6 +1,6 @@
 //! Execution of committed batches in sequence-number order. Every replica replies to the client.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
@@ -11,7 +11,7 @@ use super::wire::Reply;
 /// The replicated state. It is identical on all replicas that have executed the same number of batches.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("after {executed}: {machine:?}")]
-pub struct ReplicatedState<M: Machine> {
+pub struct ReplicatedState<M: StateMachine> {
     executed: SequenceNumber,
     /// A running digest of all executed batches.
     history: Digest,
@@ -20,14 +20,14 @@ pub struct ReplicatedState<M: Machine> {
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Default for ReplicatedState<M> {
+impl<M: StateMachine> Default for ReplicatedState<M> {
     fn default() -> Self {
         let (executed, history) = Default::default();
         Self { executed, history, machine: M::default(), sessions: Sessions::default() }
     }
 }
 
-impl<M: Machine> ReplicatedState<M> {
+impl<M: StateMachine> ReplicatedState<M> {
     /// The last sequence number that was executed.
     #[must_use]
     pub const fn executed(&self) -> SequenceNumber {
@@ -82,7 +82,7 @@ pub struct ExecutionHistory {
     pub done: Vec<(SequenceNumber, Digest)>,
 }
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// Executes committed batches in order, stopping at the first sequence number that is not yet committed.
     pub(super) fn execute(&mut self, cx: &mut Context<Self>) {
         let before = self.state.executed;

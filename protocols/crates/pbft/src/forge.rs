@@ -7,43 +7,43 @@ use sim_protocol_parts::prelude::*;
 use super::Pbft;
 use super::authenticator::SignedStatement;
 use super::statements::{Batch, Certificate, NewView, Phase, Proposal, ViewChange, Vote};
-use super::subject::PbftKv;
+use super::subject::PbftSubject;
 use super::wire::Message;
 
 /// The forgeries that a scenario can select by name.
-pub(super) const FORGERIES: &[Forgery<PbftKv>] = &[
-    Forgery {
+pub(super) const FORGERIES: &[MessageForgery<PbftSubject>] = &[
+    MessageForgery {
         name: "null_request",
         about: "proposes and votes for a no-op request at every sequence number",
         forge: null_request,
     },
-    Forgery {
+    MessageForgery {
         name: "conceals_prepared",
         about: "claims in view changes that nothing was prepared",
         forge: conceals_prepared,
     },
-    Forgery {
+    MessageForgery {
         name: "commits_at_once",
         about: "sends `Commit` for a batch that is not prepared yet",
         forge: commits_at_once,
     },
-    Forgery {
+    MessageForgery {
         name: "far_ahead",
         about: "proposes batches at sequence numbers far beyond the water marks",
         forge: far_ahead,
     },
-    Forgery {
+    MessageForgery {
         name: "relabels",
         about: "resends other replicas' signed votes as if they were for the next sequence number",
         forge: relabels,
     },
-    Forgery {
+    MessageForgery {
         name: "half_proven",
         about: "authenticates its votes and checkpoints with MACs that only half of the nodes \
                 can verify",
         forge: half_proven,
     },
-    Forgery {
+    MessageForgery {
         name: "swaps_the_batch",
         about: "sends valid votes for one batch, but attaches a no-op request instead of that \
                 batch",

@@ -1,7 +1,7 @@
 //! Normal-case operation: the primary assigns a sequence number to a batch, and a quorum ensures that no other batch
 //! gets the same number (§4.2).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
@@ -28,7 +28,7 @@ impl<C> Default for LogSlot<C> {
     }
 }
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     pub(super) fn serve(&mut self, cx: &mut Context<Self>, id: RequestId, command: M::Command) {
         if let Some(output) = self.state.output(id).filter(|_| self.recognises_retries()) {
             cx.reached("answered_again");

@@ -1,15 +1,15 @@
 //! Validation of certificates, checkpoints, view changes and new views.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
-use super::authenticator::{SignedStatement, Statement};
+use super::authenticator::{SignableStatement, SignedStatement};
 use super::statements::{
     Batch, Certificate, CheckpointVote, NewView, Phase, Proposal, SequenceNumber, ViewChange, Vote,
 };
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// Returns the nodes that voted in `phase` for the same view, sequence number and batch as `about`.
     pub(super) fn voters<'a>(
         &self,
@@ -139,7 +139,7 @@ impl<M: Machine> Pbft<M> {
     }
 
     /// Returns the statements whose signature or MAC is valid, each with its author.
-    fn verified<'a, T: Statement + 'a>(
+    fn verified<'a, T: SignableStatement + 'a>(
         &self,
         signed: impl IntoIterator<Item = &'a SignedStatement<T>>,
     ) -> impl Iterator<Item = (NodeId, &'a T)> {

@@ -12,12 +12,16 @@ pub use crate::InOrderExecution as InOrder;
 pub use crate::NoEquivocation as OneProposal;
 /// The former name of `PbftClient`, kept for backward compatibility.
 pub use crate::PbftClient as EqualReplies;
+/// The former name of [`PbftSubject`](crate::PbftSubject), kept for backward compatibility.
+pub use crate::PbftSubject as PbftKv;
 /// The former name of `ReplicaStatus`, kept for backward compatibility.
 pub use crate::ReplicaStatus as Status;
 /// The former name of `ReplicatedState`, kept for backward compatibility.
 pub use crate::ReplicatedState as State;
 /// The former name of `SequenceNumber`, kept for backward compatibility.
 pub use crate::SequenceNumber as Sequence;
+/// The former name of [`SignableStatement`](crate::SignableStatement), kept for backward compatibility.
+pub use crate::SignableStatement as Statement;
 /// The former name of `SignedStatement`, kept for backward compatibility.
 pub use crate::SignedStatement as Sealed;
 /// The former name of `StableCheckpoint`, kept for backward compatibility.
@@ -26,8 +30,8 @@ pub use crate::StableCheckpoint as Stable;
 pub use crate::TimeoutResetCheck as PatienceReturns;
 /// The former name of `UniquePreparedBatch`, kept for backward compatibility.
 pub use crate::UniquePreparedBatch as OneCertificate;
-/// The former name of `WaterMarkBounds`, kept for backward compatibility.
-pub use crate::WaterMarkBounds as WaterMarks;
+/// The former name of `VotesWithinWatermarks`, kept for backward compatibility.
+pub use crate::VotesWithinWatermarks as WaterMarks;
 
 sim_protocol_parts::released_flaws! {
     crate::flaw::Flaw:

@@ -3,7 +3,7 @@
 //! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
 //! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
@@ -13,7 +13,7 @@ use super::{
 };
 
 /// Quorums and votes.
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// Returns the quorum size, which is 2f + 1 in a cluster of 3f + 1 nodes with at most f Byzantine nodes. Any two
     /// quorums have more than f nodes in common, so they share at least one honest node. The size is also small enough
     /// for the honest nodes to form a quorum on their own.
@@ -63,7 +63,7 @@ pub(super) fn signs_digest_only(flaw: Option<Flaw>) -> bool {
 }
 
 /// Rules for ordering and executing batches.
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// Persists a proposal before it is sent, so that the primary does not reuse its sequence number after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, proposal: &Proposal<M::Command>) {
@@ -94,7 +94,7 @@ impl<M: Machine> Pbft<M> {
 }
 
 /// View changes.
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// Returns whether this replica is the primary of a view that has started.
     pub(super) fn is_primary(&self) -> bool {
         let view = if self.flaw != Some(Flaw::RoleIsFixed) { self.view } else { View(0) };

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::authenticator::{SignedStatement, Statement};
+use super::authenticator::{SignableStatement, SignedStatement};
 
 /// A view number, starting at 0. Each view has one primary.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug, Display)]
@@ -219,25 +219,25 @@ impl<C> NewView<C> {
     }
 }
 
-impl Statement for Vote {
+impl SignableStatement for Vote {
     fn digest(&self) -> Digest {
         self.digest
     }
 }
 
-impl Statement for CheckpointVote {
+impl SignableStatement for CheckpointVote {
     fn digest(&self) -> Digest {
         self.digest
     }
 }
 
-impl<C: Hash> Statement for ViewChange<C> {
+impl<C: Hash> SignableStatement for ViewChange<C> {
     fn digest(&self) -> Digest {
         Digest(content(self))
     }
 }
 
-impl<C: Hash> Statement for NewView<C> {
+impl<C: Hash> SignableStatement for NewView<C> {
     fn digest(&self) -> Digest {
         Digest(content(self))
     }

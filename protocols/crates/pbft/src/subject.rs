@@ -12,14 +12,14 @@ use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
     Agreement, Config, InOrderExecution, NoEquivocation, Pbft, PbftClient, TimeoutResetCheck,
-    UniquePreparedBatch, WaterMarkBounds, quorum, tolerated,
+    UniquePreparedBatch, VotesWithinWatermarks, quorum, tolerated,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
 #[derive(Clone, Copy, Debug)]
-pub struct PbftKv;
+pub struct PbftSubject;
 
-impl Subject for PbftKv {
+impl Subject for PbftSubject {
     type Protocol = Pbft<Kv>;
     type Client = PbftClient<Kv>;
 
@@ -30,14 +30,14 @@ impl Subject for PbftKv {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["backup", "primary"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
-    const FORGERIES: &'static [Forgery<Self>] = FORGERIES;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
-        .without(&[Hazard::SilentClients])
-        .with(&[Hazard::Byzantine])
+        .without(&[FaultClass::SilentClients])
+        .with(&[FaultClass::Byzantine])
         .cluster_sizes(&[4, 5, 6, 7])
         .varies(&[
             ("patience", &["200ms", "400ms"]),
@@ -59,7 +59,7 @@ impl Subject for PbftKv {
         tolerated(cluster.len())
     }
 
-    fn highlight(node: &Pbft<Kv>, highlights: &mut dyn subject::Highlights) {
+    fn highlight(node: &Pbft<Kv>, highlights: &mut dyn subject::StateSummaryWriter) {
         let (stable, executed) = (node.stable.sequence().0, node.state.executed().0);
         let changing = if node.entered { "" } else { " (changing)" };
         highlights.field("view", &format_args!("{}{changing}", node.view));
@@ -78,14 +78,14 @@ impl Subject for PbftKv {
         });
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("checkpoint_after", |config| config.checkpoint_after);
         review.shared("auth", |config| config.auth);
     }
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[Point] = &[
+const UNJUDGED: &[CoveragePoint] = &[
     point("get", OUTVOTED),
     point("put", OUTVOTED),
     point("delete", OUTVOTED),
@@ -95,7 +95,7 @@ const UNJUDGED: &[Point] = &[
 const OUTVOTED: &str =
     "a client waits for f + 1 matching replies, so one swapped reply has no effect";
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "answered_again",
         "a replica answered a retried request with the reply cached in the client's session",
@@ -119,12 +119,12 @@ const POINTS: &[Point] = &[
     point("carried_over", "a new view proposed a batch that was prepared in an earlier view"),
 ];
 
-const PROPERTIES: &[Property<PbftKv>] = &[
+const PROPERTIES: &[Property<PbftSubject>] = &[
     Property::invariant::<Agreement>(),
     Property::invariant::<InOrderExecution>(),
     Property::invariant::<UniquePreparedBatch>(),
     Property::invariant::<NoEquivocation>(),
-    Property::invariant::<WaterMarkBounds>(),
+    Property::invariant::<VotesWithinWatermarks>(),
     Property::invariant::<TimeoutResetCheck>(),
     Property::invariant::<ViewChangeTimerCheck>(),
     Property::invariant::<NoStaleViewVotes>(),

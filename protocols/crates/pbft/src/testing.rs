@@ -4,7 +4,7 @@ use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::request;
 
-use super::authenticator::{Authenticator, SignedStatement, Statement};
+use super::authenticator::{Authenticator, SignableStatement, SignedStatement};
 use super::flaw::Flaw;
 use super::{
     AuthenticationScheme, Batch, Certificate, Config, Message, Pbft, Phase, Proposal, Request,
@@ -49,7 +49,7 @@ pub(super) fn sent(node: &mut Pbft<Kv>, message: Message<Kv>) -> Vec<Message<Kv>
 }
 
 /// Returns `statement` signed by node `by`.
-pub(super) fn signed<T: Statement>(by: u32, statement: T) -> SignedStatement<T> {
+pub(super) fn signed<T: SignableStatement>(by: u32, statement: T) -> SignedStatement<T> {
     let (by, auth) = (NodeId(by), AuthenticationScheme::default());
     Authenticator::new(by, 4, auth, false).seal(&Context::<Pbft<Kv>>::bare(by, 4), statement)
 }

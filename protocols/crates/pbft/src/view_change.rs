@@ -1,6 +1,6 @@
 //! View changes, which replace the primary without losing any batch that may have been executed (§4.4).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Pbft;
@@ -17,7 +17,7 @@ pub(super) enum AwaitedEvent {
     NewView,
 }
 
-impl<M: Machine> Pbft<M> {
+impl<M: StateMachine> Pbft<M> {
     /// On a backup, keeps the view-change timer running until the oldest pending request is executed. Executing other
     /// requests, including null requests, does not restart the timer (§4.5.2).
     pub(super) fn update_timer(&mut self, cx: &mut Context<Self>) {

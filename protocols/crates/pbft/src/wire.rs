@@ -1,6 +1,6 @@
 //! Messages between nodes, replies to clients, and records on disk.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::authenticator::SignedStatement;
@@ -14,7 +14,7 @@ use super::statements::{
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 // The debug formats for votes, checkpoints, view changes and new views omit the variant name, because the payload
 // already prints it. They also dereference the signed payload, to keep signatures out of traces.
-pub enum Message<M: Machine> {
+pub enum Message<M: StateMachine> {
     /// A client's request, forwarded to the primary.
     #[debug("Request({_0:?})")]
     Request(Request<M::Command>),
@@ -76,7 +76,7 @@ pub struct Reply<O> {
 
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Record<M: Machine> {
+pub enum Record<M: StateMachine> {
     /// The replica requested this view, and no longer votes in earlier ones.
     #[debug("Wanted(view {_0})")]
     Wanted(View),
@@ -117,7 +117,7 @@ pub(super) const MESSAGES: &[&str] = &[
     "State",
 ];
 
-impl<M: Machine> Message<M> {
+impl<M: StateMachine> Message<M> {
     /// The kind of the message.
     #[must_use]
     pub fn kind(&self) -> MessageKindId {

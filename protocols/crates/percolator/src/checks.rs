@@ -1,10 +1,10 @@
 //! Percolator's invariants and liveness property. Client histories are checked by
-//! [`ListAppend`](sim_core::check::consistency::ListAppend).
+//! [`ListAppendChecker`](sim_core::check::consistency::ListAppendChecker).
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
-use super::Percolator;
+use super::PercolatorNode;
 use super::wire::{Record, Reply, Timestamp, TransactionOutcome};
 
 /// `timestamps_grow`: the oracle hands out increasing timestamps.
@@ -13,8 +13,8 @@ pub struct MonotonicTimestamps {
     latest: Timestamp,
 }
 
-impl Invariant<Percolator> for MonotonicTimestamps {
-    fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
+impl Invariant<PercolatorNode> for MonotonicTimestamps {
+    fn observe(&mut self, step: &Step<'_, PercolatorNode>) -> Result<(), String> {
         for (id, reply) in step.replies() {
             let (&Reply::Start(now) | &Reply::End { end: now, .. }) = reply else { continue };
             if now <= self.latest {
@@ -31,7 +31,7 @@ impl Invariant<Percolator> for MonotonicTimestamps {
 
 /// Returns the transaction outcomes that were written to disk in `step`, each with the transaction's start timestamp.
 fn settled<'a>(
-    step: &Step<'a, Percolator>,
+    step: &Step<'a, PercolatorNode>,
 ) -> impl Iterator<Item = (Timestamp, TransactionOutcome)> + use<'a> {
     step.records().filter_map(|record| match *record {
         Record::Settled { start, fate } => Some((start, fate)),
@@ -47,8 +47,8 @@ pub struct AtomicCommit {
     first: SortedMap<Timestamp, (NodeId, TransactionOutcome)>,
 }
 
-impl Invariant<Percolator> for AtomicCommit {
-    fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
+impl Invariant<PercolatorNode> for AtomicCommit {
+    fn observe(&mut self, step: &Step<'_, PercolatorNode>) -> Result<(), String> {
         for (start, fate) in settled(step) {
             let (first, other) = *self.first.entry(start).or_insert((step.node, fate));
             if other != fate {
@@ -72,8 +72,8 @@ pub struct LockDurability {
     held: SortedMap<NodeId, (u32, SortedSet<Timestamp>)>,
 }
 
-impl Invariant<Percolator> for LockDurability {
-    fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
+impl Invariant<PercolatorNode> for LockDurability {
+    fn observe(&mut self, step: &Step<'_, PercolatorNode>) -> Result<(), String> {
         let (incarnation, held) = self.held.entry(step.node).or_default();
         if let Some(state) = step.state
             && *incarnation != step.incarnation
@@ -110,8 +110,8 @@ pub struct FirstCommitterWins {
     last: SortedMap<Key, (Timestamp, Timestamp)>,
 }
 
-impl Invariant<Percolator> for FirstCommitterWins {
-    fn observe(&mut self, step: &Step<'_, Percolator>) -> Result<(), String> {
+impl Invariant<PercolatorNode> for FirstCommitterWins {
+    fn observe(&mut self, step: &Step<'_, PercolatorNode>) -> Result<(), String> {
         for record in step.records() {
             if let Record::Locked { start, lock } = record {
                 let keys = lock.values.0.iter().map(|(key, _)| *key).collect();
@@ -143,8 +143,8 @@ pub struct EventualLockRelease {
     waiting: BlockedNodeTracker<Timestamp>,
 }
 
-impl LivenessChecker<Percolator> for EventualLockRelease {
-    fn observe(&mut self, step: &Step<'_, Percolator>) {
+impl LivenessChecker<PercolatorNode> for EventualLockRelease {
+    fn observe(&mut self, step: &Step<'_, PercolatorNode>) {
         if let Some(state) = step.state {
             self.waiting.see(step.time, step.node, state.locked().next());
         }

@@ -1,6 +1,6 @@
 //! The client, which coordinates its own transactions (§2.2) and retries them after a conflict.
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{List, ReadResults, Transaction};
@@ -8,7 +8,7 @@ use sim_protocol_parts::transactions::{List, ReadResults, Transaction};
 use super::locks::Lock;
 use super::reads::SnapshotRead;
 use super::wire::{Reply, Request, Timestamp};
-use super::{ORACLE, Percolator, holder};
+use super::{ORACLE, PercolatorNode, holder};
 
 /// A client that executes one transaction at a time.
 #[derive(Clone, Hash, Debug)]
@@ -42,7 +42,7 @@ enum TransactionPhase {
     Pause,
 }
 
-impl Client<Percolator> for TransactionClient {
+impl Client<PercolatorNode> for TransactionClient {
     type Task = Transaction;
     type Asked = Transaction;
     type Told = ReadResults;
@@ -52,7 +52,7 @@ impl Client<Percolator> for TransactionClient {
         Self { operations: 0, running: None }
     }
 
-    fn next(&mut self, cx: &mut ClientContext<Percolator, Self>, transaction: Transaction) {
+    fn next(&mut self, cx: &mut ClientContext<PercolatorNode, Self>, transaction: Transaction) {
         self.operations += 1;
         let id = RequestId { client: cx.setup().me, number: self.operations };
         let deadline = cx.now().saturating_add(cx.setup().timeout);
@@ -65,15 +65,15 @@ impl Client<Percolator> for TransactionClient {
 
     fn on_answer(
         &mut self,
-        cx: &mut ClientContext<Percolator, Self>,
+        cx: &mut ClientContext<PercolatorNode, Self>,
         from: NodeId,
         id: RequestId,
-        answer: Answer<Reply>,
+        answer: NodeResponse<Reply>,
     ) {
         let Some(running) = self.running.as_mut().filter(|running| running.id == id) else {
             return;
         };
-        let Answer::Reply(reply) = answer else { return };
+        let NodeResponse::Reply(reply) = answer else { return };
         // Match each reply against the current start timestamp, because a delayed reply may belong to an earlier
         // attempt.
         let this = running.start;
@@ -116,7 +116,7 @@ impl Client<Percolator> for TransactionClient {
         }
     }
 
-    fn on_timer(&mut self, cx: &mut ClientContext<Percolator, Self>) {
+    fn on_timer(&mut self, cx: &mut ClientContext<PercolatorNode, Self>) {
         let Some(running) = &mut self.running else { return };
         if cx.now() >= running.deadline {
             // Only this client can commit the transaction, so a timeout before the commit phase is a definite failure.
@@ -136,7 +136,7 @@ impl Client<Percolator> for TransactionClient {
 }
 
 impl TransactionClient {
-    fn end(&mut self, cx: &mut ClientContext<Percolator, Self>) {
+    fn end(&mut self, cx: &mut ClientContext<PercolatorNode, Self>) {
         if let Some(running) = self.running.take() {
             cx.cancel_timer();
             cx.complete(Outcome::Ok(ReadResults(running.found.into_iter().collect())));
@@ -148,7 +148,7 @@ impl ActiveTransaction {
     /// Moves the transaction to `phase`, and sends the requests for that phase.
     fn enter(
         &mut self,
-        cx: &mut ClientContext<Percolator, TransactionClient>,
+        cx: &mut ClientContext<PercolatorNode, TransactionClient>,
         phase: TransactionPhase,
     ) {
         let nodes = cx.setup().nodes;
@@ -166,7 +166,7 @@ impl ActiveTransaction {
     }
 
     /// Sends the current phase's request to each node that has not answered yet.
-    fn send_requests(&self, cx: &mut ClientContext<Percolator, TransactionClient>) {
+    fn send_requests(&self, cx: &mut ClientContext<PercolatorNode, TransactionClient>) {
         let start = self.start;
         for node in self.awaited.iter() {
             let is_there = |key: &Key| holder(*key, cx.setup().nodes) == node;
@@ -203,7 +203,7 @@ impl ActiveTransaction {
     /// retried, because a node that misses it will ask for the outcome later.
     fn announce_outcome(
         &self,
-        cx: &mut ClientContext<Percolator, TransactionClient>,
+        cx: &mut ClientContext<PercolatorNode, TransactionClient>,
         except: Option<NodeId>,
         request: &Request,
     ) {

@@ -5,7 +5,7 @@ use sim_protocol_parts::transactions::ReadResults;
 
 use super::versions::Version;
 use super::wire::{Message, Record, Reply, Timer, Timestamp, TransactionOutcome};
-use super::{Percolator, holder};
+use super::{PercolatorNode, holder};
 
 /// The write locks that a transaction holds on one node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
@@ -23,7 +23,7 @@ impl Lock {
     }
 }
 
-impl Percolator {
+impl PercolatorNode {
     /// Returns the start timestamp of the transaction that has locked `key`.
     pub(super) fn lock_of(&self, key: Key) -> Option<Timestamp> {
         self.locks.iter().find(|(_, lock)| lock.has(key)).map(|(start, _)| *start)

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Record, Reply, Timestamp};
-use super::{ORACLE, Percolator};
+use super::{ORACLE, PercolatorNode};
 
 /// The number of timestamps that the oracle reserves with each disk write. Up to this many timestamps may be skipped
 /// after a crash.
@@ -25,7 +25,7 @@ impl TimestampOracle {
     }
 }
 
-impl Percolator {
+impl PercolatorNode {
     /// Replies with the next timestamp.
     pub(super) fn issue_timestamp(
         &mut self,

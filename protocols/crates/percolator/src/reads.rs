@@ -5,7 +5,7 @@ use std::mem;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{List, ReadResults};
 
-use super::Percolator;
+use super::PercolatorNode;
 use super::versions::VersionLookup;
 use super::wire::{Reply, Timestamp};
 
@@ -19,7 +19,7 @@ pub struct SnapshotRead {
     pub keys: Vec<Key>,
 }
 
-impl Percolator {
+impl PercolatorNode {
     /// Answers a read, or queues it until the conflicting locks are released.
     pub(super) fn on_read(&mut self, cx: &mut Context<Self>, id: RequestId, read: SnapshotRead) {
         if self.must_wait(&read) {

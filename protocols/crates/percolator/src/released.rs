@@ -8,6 +8,8 @@ pub use crate::EventualLockRelease as Unlocked;
 pub use crate::LockDurability as LocksLast;
 /// The former name of `MonotonicTimestamps`, kept for backward compatibility.
 pub use crate::MonotonicTimestamps as TimestampsGrow;
+/// The former name of [`PercolatorNode`](crate::PercolatorNode), kept for backward compatibility.
+pub use crate::PercolatorNode as Percolator;
 /// The former name of `PercolatorSubject`, kept for backward compatibility.
 pub use crate::PercolatorSubject as SnapshotStore;
 /// The former name of `SnapshotRead`, kept for backward compatibility.

@@ -6,14 +6,14 @@
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::List;
 
-use super::Percolator;
+use super::PercolatorNode;
 use super::flaw::Flaw;
 use super::reads::SnapshotRead;
 use super::versions::Version;
 use super::wire::{Message, Record, Timer, Timestamp, TransactionOutcome};
 
 /// Rules for snapshots.
-impl Percolator {
+impl PercolatorNode {
     /// Returns whether a read must wait because a transaction that started before the read's snapshot has locked one of
     /// its keys. That transaction could still commit with a timestamp earlier than the snapshot.
     pub(super) fn must_wait(&self, read: &SnapshotRead) -> bool {
@@ -45,7 +45,7 @@ impl Percolator {
 }
 
 /// Rules for locks and outcomes.
-impl Percolator {
+impl PercolatorNode {
     /// Returns whether another transaction holds a lock on `key`, or has committed a write to it since `start`. In
     /// either case, writing the key could overwrite the other transaction's update.
     #[track_caller]

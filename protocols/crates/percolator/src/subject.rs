@@ -10,7 +10,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     AtomicCommit, Config, EventualLockRelease, FirstCommitterWins, LockDurability,
-    MonotonicTimestamps, Percolator, TransactionClient,
+    MonotonicTimestamps, PercolatorNode, TransactionClient,
 };
 
 /// A store of lists that transactions read and append to under snapshot isolation.
@@ -18,7 +18,7 @@ use super::{
 pub struct PercolatorSubject;
 
 impl Subject for PercolatorSubject {
-    type Protocol = Percolator;
+    type Protocol = PercolatorNode;
     type Client = TransactionClient;
 
     const NAME: &'static str = "percolator";
@@ -27,9 +27,9 @@ impl Subject for PercolatorSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const UNJUDGED: &'static [Point] = UNJUDGED;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
@@ -47,12 +47,12 @@ impl Subject for PercolatorSubject {
 }
 
 /// The requests whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[Point] = &[
+const UNJUDGED: &[CoveragePoint] = &[
     point("Commit", "a client ignores a reply that belongs to another transaction"),
     point("Read at", "a client ignores a reply that belongs to another transaction"),
 ];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("read_waited", "a read had to wait for a lock"),
     point("read_the_past", "a read returned an older version, as of the start of its transaction"),
     point("past_forgotten", "a read needed a version that had already been discarded"),
@@ -88,5 +88,5 @@ const PROPERTIES: &[Property<PercolatorSubject>] = &[
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<Percolator>>(),
+    Property::invariant::<StateDurability<PercolatorNode>>(),
 ];

@@ -7,9 +7,9 @@ use sim_protocol_parts::transactions::{List, ReadResults};
 use super::flaw::Flaw;
 use super::locks::Lock;
 use super::wire::{Request, Timer, Timestamp};
-use super::{Config, Percolator};
+use super::{Config, PercolatorNode};
 
-pub(super) type Node = TestNode<Percolator>;
+pub(super) type Node = TestNode<PercolatorNode>;
 
 /// Creates one of two nodes. Node 0 stores `x`, and node 1 stores `y`.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

@@ -1,16 +1,18 @@
 //! The invariants and liveness property of primary-backup replication. Linearizability is checked separately, using the
 //! history of client operations.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LogSummary;
 
 use super::wire::{Record, View};
-use super::{PrimaryBackup, Server};
+use super::{PrimaryBackupNode, Server};
 
-const fn server<'a, M: Machine>(step: &Step<'a, PrimaryBackup<M>>) -> Option<&'a Server<M>> {
+const fn server<'a, M: StateMachine>(
+    step: &Step<'a, PrimaryBackupNode<M>>,
+) -> Option<&'a Server<M>> {
     match step.state {
-        Some(PrimaryBackup::Server(server)) => Some(server),
+        Some(PrimaryBackupNode::Server(server)) => Some(server),
         _ => None,
     }
 }
@@ -21,8 +23,8 @@ pub struct OnePrimaryPerView {
     primaries: SortedMap<u64, NodeId>,
 }
 
-impl<M: Machine> Invariant<PrimaryBackup<M>> for OnePrimaryPerView {
-    fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) -> Result<(), String> {
+impl<M: StateMachine> Invariant<PrimaryBackupNode<M>> for OnePrimaryPerView {
+    fn observe(&mut self, step: &Step<'_, PrimaryBackupNode<M>>) -> Result<(), String> {
         let Some(server) = server(step).filter(|server| server.is_primary()) else { return Ok(()) };
         let number = server.view().number;
         let first = *self.primaries.entry(number).or_insert(step.node);
@@ -46,8 +48,8 @@ pub struct NoLostWrites {
     last_checked: (u64, u32),
 }
 
-impl<M: Machine> Invariant<PrimaryBackup<M>> for NoLostWrites {
-    fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) -> Result<(), String> {
+impl<M: StateMachine> Invariant<PrimaryBackupNode<M>> for NoLostWrites {
+    fn observe(&mut self, step: &Step<'_, PrimaryBackupNode<M>>) -> Result<(), String> {
         if let Some(server) = server(step).filter(|server| server.is_primary())
             && (server.view().number, step.incarnation) > self.last_checked
         {
@@ -111,13 +113,13 @@ impl BackupConvergence {
     }
 }
 
-impl<M: Machine> LivenessChecker<PrimaryBackup<M>> for BackupConvergence {
-    fn observe(&mut self, step: &Step<'_, PrimaryBackup<M>>) {
+impl<M: StateMachine> LivenessChecker<PrimaryBackupNode<M>> for BackupConvergence {
+    fn observe(&mut self, step: &Step<'_, PrimaryBackupNode<M>>) {
         let has_changed = match step.state {
-            Some(PrimaryBackup::ViewService(service)) => {
+            Some(PrimaryBackupNode::ViewService(service)) => {
                 std::mem::replace(&mut self.view, service.view()) != service.view()
             }
-            Some(PrimaryBackup::Server(server)) => {
+            Some(PrimaryBackupNode::Server(server)) => {
                 let current = (server.view().number, server.held());
                 self.servers.insert(step.node, current) != Some(current)
             }
@@ -204,7 +206,8 @@ mod tests {
         let mut service = node(0, None);
         service.boot();
         let [mut primary, mut backup] = [1, 2].map(|me| server(me, view(1, 1, Some(2))));
-        let goal: &mut dyn LivenessChecker<PrimaryBackup<Kv>> = &mut BackupConvergence::default();
+        let goal: &mut dyn LivenessChecker<PrimaryBackupNode<Kv>> =
+            &mut BackupConvergence::default();
         let mut missing = |service: &Node, primary: &Node, backup: &Node| {
             for (me, node) in (0..).zip([service, primary, backup]) {
                 goal.observe(&step(me, node, &[]));
@@ -215,7 +218,7 @@ mod tests {
         primary.deliver_request(1, PUT);
         let reason = missing(&service, &primary, &backup);
         assert_eq!(reason.as_deref(), Some("n1 and n2 do not have the same state yet"));
-        let PrimaryBackup::Server(has) = &*primary else { panic!("node 1 is a server") };
+        let PrimaryBackupNode::Server(has) = &*primary else { panic!("node 1 is a server") };
         let state = Box::new(has.state().clone());
         backup.deliver_message(1, Message::State { view: 1, state });
         assert!(missing(&service, &primary, &backup).is_some(), "not acknowledged yet");

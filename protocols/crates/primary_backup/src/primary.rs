@@ -1,16 +1,16 @@
 //! The primary, which replies to a request once the backup has acknowledged it.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::Operation;
 
-use super::PrimaryBackup;
+use super::PrimaryBackupNode;
 use super::server::Server;
 use super::wire::{Message, Record, Timer};
 
 /// The volatile state of a primary.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub(super) struct PrimaryState<M: Machine> {
+pub(super) struct PrimaryState<M: StateMachine> {
     /// The number of operations that the backup has acknowledged, or `None` until the state transfer completes.
     acknowledged: Option<u64>,
     /// The operations that the backup has not acknowledged yet.
@@ -27,18 +27,18 @@ struct PendingReply<O> {
     output: O,
 }
 
-impl<M: Machine> PrimaryState<M> {
+impl<M: StateMachine> PrimaryState<M> {
     /// Returns whether the backup has acknowledged the state transfer, and could therefore take over.
     pub(super) const fn is_backed_up(&self) -> bool {
         self.acknowledged.is_some()
     }
 }
 
-impl<M: Machine> Server<M> {
+impl<M: StateMachine> Server<M> {
     /// Makes this server the primary and starts a state transfer to the backup. This is called on entering a new view
     /// and after a restart. Pending replies from an earlier view are kept, because the clients are still waiting for
     /// them.
-    pub(super) fn become_primary(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn become_primary(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         let waiting = self.primary.take().map(|before| before.waiting);
         let (waiting, unacknowledged) = (waiting.unwrap_or_default(), VecDeque::new());
         self.primary = Some(PrimaryState { acknowledged: None, unacknowledged, waiting });
@@ -49,7 +49,7 @@ impl<M: Machine> Server<M> {
     /// Executes a client's request, or redirects the client to the primary.
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<PrimaryBackup<M>>,
+        cx: &mut Context<PrimaryBackupNode<M>>,
         id: RequestId,
         command: M::Command,
     ) {
@@ -82,7 +82,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Sends the backup everything that it has not acknowledged, and sets a retransmission timer.
-    pub(super) fn update_backup(&self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn update_backup(&self, cx: &mut Context<PrimaryBackupNode<M>>) {
         let (Some(primary), Some(backup)) = (&self.primary, self.view.backup) else { return };
         let view = self.view.number;
         let message = match primary.acknowledged {
@@ -100,7 +100,7 @@ impl<M: Machine> Server<M> {
     /// Handles the backup's acknowledgement of the first `length` operations.
     pub(super) fn on_acknowledge(
         &mut self,
-        cx: &mut Context<PrimaryBackup<M>>,
+        cx: &mut Context<PrimaryBackupNode<M>>,
         from: NodeId,
         view: u64,
         length: u64,
@@ -129,7 +129,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Sends the pending replies for all operations that can no longer be lost if this server fails.
-    fn answer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    fn answer(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         let replicated_length = self.replyable_length();
         let Some(primary) = &mut self.primary else { return };
         let ready =

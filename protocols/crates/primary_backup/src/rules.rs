@@ -3,10 +3,10 @@
 //! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
 //! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
-use super::PrimaryBackup;
+use super::PrimaryBackupNode;
 use super::flaw::Flaw;
 use super::primary::PrimaryState;
 use super::server::Server;
@@ -22,13 +22,13 @@ impl ViewService {
 }
 
 /// Rules for the primary.
-impl<M: Machine> Server<M> {
+impl<M: StateMachine> Server<M> {
     /// Serves a client request. Even reads are forwarded to the backup. Only the backup's acknowledgement proves that
     /// this server is still the primary, and therefore that no newer primary has changed the value.
     #[track_caller]
     pub(super) fn serve(
         &mut self,
-        cx: &mut Context<PrimaryBackup<M>>,
+        cx: &mut Context<PrimaryBackupNode<M>>,
         id: RequestId,
         command: M::Command,
     ) {
@@ -67,7 +67,7 @@ impl<M: Machine> Server<M> {
 }
 
 /// Rules for the backup.
-impl<M: Machine> Server<M> {
+impl<M: StateMachine> Server<M> {
     /// Returns whether the server has received a message recently. A server that can send but not receive cannot do its
     /// job, so it must eventually stop pinging and be replaced.
     pub(super) fn is_receiving(&self, silence: u64) -> bool {
@@ -83,7 +83,7 @@ impl<M: Machine> Server<M> {
     /// Syncs the forwarded operations to disk. The backup must do this before acknowledging them, because the primary
     /// replies to the clients as soon as it receives the acknowledgement.
     #[track_caller]
-    pub(super) fn make_durable(&self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn make_durable(&self, cx: &mut Context<PrimaryBackupNode<M>>) {
         if self.flaw != Some(Flaw::AcknowledgesBeforeSync) {
             cx.flush();
         }
@@ -101,7 +101,7 @@ impl<M: Machine> Server<M> {
     /// Starts a timer to detect an unresponsive primary, but only if the `PromotesItself` bug is enabled. A correct
     /// backup cannot tell a crash from a partition, so it leaves replacing the primary to the view service.
     #[track_caller]
-    pub(super) fn watch(&self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
+    pub(super) fn watch(&self, cx: &mut Context<PrimaryBackupNode<M>>, primary: NodeId) {
         if self.flaw == Some(Flaw::PromotesItself) {
             cx.set_timer(Timer::Silence(primary), self.config.patience);
         }
@@ -110,7 +110,7 @@ impl<M: Machine> Server<M> {
     /// Takes over from an unresponsive primary without consulting the view service, which can result in two primaries.
     /// This is called only if the `PromotesItself` bug is enabled.
     #[track_caller]
-    pub(super) fn on_silence(&mut self, cx: &mut Context<PrimaryBackup<M>>, primary: NodeId) {
+    pub(super) fn on_silence(&mut self, cx: &mut Context<PrimaryBackupNode<M>>, primary: NodeId) {
         if self.is_backup() && self.view.primary == Some(primary) {
             self.view = View { primary: Some(self.me), backup: None, ..self.view };
             self.assume_role(cx);

@@ -1,24 +1,24 @@
 //! The server code that handles view changes, pings the view service, and processes messages when acting as the backup.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LogSummary;
-use sim_protocol_parts::state::{Operation, State};
+use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
 use super::flaw::Flaw;
 use super::primary::PrimaryState;
 use super::wire::{Message, Record, Timer, View};
-use super::{Config, PrimaryBackup, VIEW_SERVICE};
+use super::{Config, PrimaryBackupNode, VIEW_SERVICE};
 
 /// A server, which acts as the primary, the backup or an idle spare.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Server<M: Machine> {
+pub struct Server<M: StateMachine> {
     pub(super) me: NodeId,
     pub(super) config: Config,
     pub(super) flaw: Option<Flaw>,
     /// The latest view known to this server.
     pub(super) view: View,
-    pub(super) state: State<M>,
+    pub(super) state: ReplicatedStateMachine<M>,
     /// The latest view in which this server received a state transfer.
     state_view: u64,
     /// The primary's volatile state, if this server is the primary.
@@ -27,9 +27,9 @@ pub struct Server<M: Machine> {
     silent: u32,
 }
 
-impl<M: Machine> Server<M> {
+impl<M: StateMachine> Server<M> {
     pub(super) fn new(me: NodeId, config: Config, flaw: Option<Flaw>) -> Self {
-        let (view, state) = (View::default(), State::default());
+        let (view, state) = (View::default(), ReplicatedStateMachine::default());
         Self { me, config, flaw, view, state, state_view: 0, primary: None, silent: 0 }
     }
 
@@ -41,7 +41,7 @@ impl<M: Machine> Server<M> {
 
     /// The state machine, with all operations applied so far.
     #[must_use]
-    pub const fn state(&self) -> &State<M> {
+    pub const fn state(&self) -> &ReplicatedStateMachine<M> {
         &self.state
     }
 
@@ -81,7 +81,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Starts the server in the role that it has in the most recent view on its disk.
-    pub(super) fn start(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn start(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         self.assume_role(cx);
         self.ping(cx);
     }
@@ -96,7 +96,7 @@ impl<M: Machine> Server<M> {
     /// If the server has not received any messages for a while, it tests its connection by pinging the view service
     /// with view number 0. The view service always answers such a ping. If there is still no reply, the server stops
     /// sending regular pings, so that the view service will replace it.
-    pub(super) fn on_ping_timer(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn on_ping_timer(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         self.silent = self.silent.saturating_add(1);
         let silence = self.config.ping.as_nanos().saturating_mul(u64::from(self.silent));
         let patience = self.config.patience.as_nanos();
@@ -112,14 +112,14 @@ impl<M: Machine> Server<M> {
     }
 
     /// Pings the view service.
-    pub(super) fn ping(&self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn ping(&self, cx: &mut Context<PrimaryBackupNode<M>>) {
         let ready = self.primary.as_ref().is_some_and(|primary| self.is_replaceable(primary));
         cx.send(VIEW_SERVICE, Message::Ping { view: self.view.number, ready });
         cx.set_timer(Timer::Ping, self.config.ping);
     }
 
     /// Adopts `view` if it is newer than the current one.
-    pub(super) fn on_view(&mut self, cx: &mut Context<PrimaryBackup<M>>, view: View) {
+    pub(super) fn on_view(&mut self, cx: &mut Context<PrimaryBackupNode<M>>, view: View) {
         if view.number <= self.view.number {
             return;
         }
@@ -135,7 +135,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Takes on the role that the current view assigns to this server.
-    pub(super) fn assume_role(&mut self, cx: &mut Context<PrimaryBackup<M>>) {
+    pub(super) fn assume_role(&mut self, cx: &mut Context<PrimaryBackupNode<M>>) {
         if self.view.primary != Some(self.me) {
             if self.primary.take().is_some() {
                 cx.reached("primary_deposed");
@@ -149,10 +149,10 @@ impl<M: Machine> Server<M> {
     /// Handles a state transfer from the primary.
     pub(super) fn on_state(
         &mut self,
-        cx: &mut Context<PrimaryBackup<M>>,
+        cx: &mut Context<PrimaryBackupNode<M>>,
         from: NodeId,
         view: u64,
-        state: State<M>,
+        state: ReplicatedStateMachine<M>,
     ) {
         if !self.accepts_from(cx, from, view) {
             return;
@@ -174,7 +174,7 @@ impl<M: Machine> Server<M> {
     /// Applies and acknowledges the operations that the primary has forwarded.
     pub(super) fn on_forward(
         &mut self,
-        cx: &mut Context<PrimaryBackup<M>>,
+        cx: &mut Context<PrimaryBackupNode<M>>,
         from: NodeId,
         view: u64,
         after: u64,
@@ -199,7 +199,12 @@ impl<M: Machine> Server<M> {
 
     /// Returns `true` if `view` is the current view and this server is its backup. If `view` is out of date, this also
     /// tells the sender that it is no longer the primary.
-    fn accepts_from(&self, cx: &mut Context<PrimaryBackup<M>>, from: NodeId, view: u64) -> bool {
+    fn accepts_from(
+        &self,
+        cx: &mut Context<PrimaryBackupNode<M>>,
+        from: NodeId,
+        view: u64,
+    ) -> bool {
         if view < self.view.number {
             cx.reached("old_primary_refused");
             cx.send(from, self.answer_to_deposed(view));

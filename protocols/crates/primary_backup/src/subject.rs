@@ -8,15 +8,15 @@ use sim_protocol_parts::replica::StableLeader;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{BackupConvergence, Config, NoLostWrites, OnePrimaryPerView, PrimaryBackup};
+use super::{BackupConvergence, Config, NoLostWrites, OnePrimaryPerView, PrimaryBackupNode};
 
 /// A key-value store replicated on a primary and a backup.
 #[derive(Clone, Copy, Debug)]
-pub struct PrimaryBackupKv;
+pub struct PrimaryBackupSubject;
 
-impl Subject for PrimaryBackupKv {
-    type Protocol = PrimaryBackup<Kv>;
-    type Client = SingleReplyClient<PrimaryBackup<Kv>>;
+impl Subject for PrimaryBackupSubject {
+    type Protocol = PrimaryBackupNode<Kv>;
+    type Client = SingleReplyClient<PrimaryBackupNode<Kv>>;
 
     const NAME: &'static str = "primary_backup";
     const PROMISE: &'static str =
@@ -25,7 +25,7 @@ impl Subject for PrimaryBackupKv {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["view_service", "primary", "backup", "idle"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 6])
@@ -41,7 +41,7 @@ impl Subject for PrimaryBackupKv {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("took_over", "a backup became primary"),
     point("primary_deposed", "a primary learned that it had been replaced"),
     point("old_primary_refused", "a server refused operations from a deposed primary"),
@@ -55,7 +55,7 @@ const POINTS: &[Point] = &[
     point("hears_no_one", "a server stopped sending pings because it was receiving no messages"),
 ];
 
-const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
+const PROPERTIES: &[Property<PrimaryBackupSubject>] = &[
     Property::invariant::<OnePrimaryPerView>(),
     Property::invariant::<NoLostWrites>(),
     linearizability(Kv::linearizable),
@@ -64,6 +64,6 @@ const PROPERTIES: &[Property<PrimaryBackupKv>] = &[
         "there is exactly one primary, and it does not change",
     ),
     Property::goal::<BackupConvergence>(),
-    Property::invariant::<StateDurability<PrimaryBackup<Kv>>>(),
-    Property::invariant::<NoMissingTimers<PrimaryBackup<Kv>>>(),
+    Property::invariant::<StateDurability<PrimaryBackupNode<Kv>>>(),
+    Property::invariant::<NoMissingTimers<PrimaryBackupNode<Kv>>>(),
 ];

@@ -6,9 +6,9 @@ use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::wire::View;
-use super::{Config, PrimaryBackup};
+use super::{Config, PrimaryBackupNode};
 
-pub(super) type Node = TestNode<PrimaryBackup<Kv>>;
+pub(super) type Node = TestNode<PrimaryBackupNode<Kv>>;
 
 pub(super) const PUT: Command = Command::Put { key: Key(0), value: 1 };
 pub(super) const GET: Command = Command::Get { key: Key(0) };

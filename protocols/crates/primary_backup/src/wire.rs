@@ -1,8 +1,8 @@
 //! Messages, timers and disk records.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::state::{Operation, State};
+use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
 /// A view specifies which server is the primary and which is the backup. Views are numbered in sequence.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
@@ -17,7 +17,7 @@ pub struct View {
 
 /// A message between nodes. Except for `Ping` and `View`, a message is only valid in the view in which it was sent.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
-pub enum Message<M: Machine> {
+pub enum Message<M: StateMachine> {
     /// A server's heartbeat to the view service.
     #[debug("Ping(view {view}{})", if *ready { ", ready" } else { "" })]
     Ping {
@@ -35,7 +35,7 @@ pub enum Message<M: Machine> {
         /// The sender's view number.
         view: u64,
         /// The primary's state.
-        state: Box<State<M>>,
+        state: Box<ReplicatedStateMachine<M>>,
     },
     /// The primary forwards operations to its backup.
     #[debug("Forward(view {view}, after {after}, {operations:?})")]
@@ -70,7 +70,7 @@ pub enum Timer {
 
 /// A record on the disk of a node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
-pub enum Record<M: Machine> {
+pub enum Record<M: StateMachine> {
     /// The latest view that a node knows.
     View(View),
     /// An operation that a server applied.
@@ -81,7 +81,7 @@ pub enum Record<M: Machine> {
         /// The view in which the state was transferred.
         view: u64,
         /// The transferred state.
-        state: Box<State<M>>,
+        state: Box<ReplicatedStateMachine<M>>,
     },
 }
 

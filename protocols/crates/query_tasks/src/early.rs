@@ -1,11 +1,11 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector};
 
 use super::{Node, Record};
 
 impl DurableProtocol for Node {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         if let Self::Exchange(exchange) = self {
             state.part("outputs", &exchange.outputs);
         }

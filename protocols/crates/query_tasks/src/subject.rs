@@ -26,15 +26,15 @@ impl Subject for QueryTasksSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["coordinator", "exchange", "worker"];
     const OPERATIONS: OperationsOf<Self> =
-        Operations { names: &["sum"], draw, parse, parse_told, ..Operations::NONE };
-    const POINTS: &'static [Point] = POINTS;
+        OperationTable { names: &["sum"], draw, parse, parse_told, ..OperationTable::NONE };
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clocks must keep running, because the coordinator has no disk and derives unique execution IDs from its
         // clock.
-        .without(&[Hazard::StoppedClocks])
+        .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
-        .survives(PermanentFailures::OneAfter(2))
+        .survives(PermanentCrashTolerance::OneAfter(2))
         // Use a long task timeout and few tasks. Otherwise, retries overload the exchange node when its disk is slow.
         .configured(&[("patience", "1s")])
         .varies(&[("tasks", &["1", "4"]), ("work", &["10ms"])])
@@ -62,7 +62,7 @@ fn parse_told(text: &str) -> Result<QueryResult, String> {
     text.trim().parse().map(QueryResult).map_err(|_| "write the sum: `5050`".into())
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("retried", "a worker stopped responding, and its task was executed again"),
     point("executed_twice", "two workers executed the same task"),
     point(

@@ -180,7 +180,7 @@ mod tests {
 
     use super::super::testing::{GET, X, node, stored};
     use super::*;
-    use sim_protocol_parts::copies::EventualReplicaEquality;
+    use sim_protocol_parts::copies::ReplicaConvergence;
     use sim_protocol_parts::kv::Output;
     use sim_protocol_parts::testing::{request, step};
 
@@ -260,7 +260,7 @@ mod tests {
     #[test]
     fn the_goal_is_met_when_all_replicas_are_equal() {
         let mut nodes = [0, 1].map(|me| node(me, None));
-        let goal: &mut dyn LivenessChecker<QuorumStore> = &mut EventualReplicaEquality::default();
+        let goal: &mut dyn LivenessChecker<QuorumStore> = &mut ReplicaConvergence::default();
         for (me, node) in (0..).zip(&nodes) {
             goal.observe(&step(me, node, &[]));
         }

@@ -2,7 +2,7 @@
 //! how replies count towards a quorum.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
 };
 use sim_protocol_parts::prelude::*;
 
@@ -10,7 +10,7 @@ use super::QuorumStore;
 use super::wire::Message;
 
 impl DurableProtocol for QuorumStore {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("copies", &self.copies);
     }
 }

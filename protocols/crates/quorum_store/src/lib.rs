@@ -80,12 +80,13 @@ pub use self::checks::{
 };
 pub use self::config::{Config, ConsistencyLevel, QuorumSizes};
 pub use self::released::{
-    AnsweredIsHeld, AnswersNeverRegress, Flaw, Level, Quorums, Stored, VersionsNeverRegress,
+    AnsweredIsHeld, AnswersNeverRegress, Flaw, Level, QuorumKv, Quorums, Stored,
+    VersionsNeverRegress,
 };
-pub use self::subject::QuorumKv;
+pub use self::subject::QuorumStoreSubject;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};
 
-sim_protocol_parts::engine!(QuorumKv);
+sim_protocol_parts::engine!(QuorumStoreSubject);
 
 /// A node of the store, which replicates every key and coordinates the requests that it receives.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

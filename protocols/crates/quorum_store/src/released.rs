@@ -8,6 +8,8 @@ pub use crate::MonotonicVersions as VersionsNeverRegress;
 pub use crate::NoStaleReads as AnswersNeverRegress;
 /// The former name of `QuorumSizes`, kept for backward compatibility.
 pub use crate::QuorumSizes as Quorums;
+/// The former name of [`QuorumStoreSubject`](crate::QuorumStoreSubject), kept for backward compatibility.
+pub use crate::QuorumStoreSubject as QuorumKv;
 /// The former name of `VersionedValue`, kept for backward compatibility.
 pub use crate::VersionedValue as Stored;
 /// The former name of `WriteQuorumDurability`, kept for backward compatibility.

@@ -3,7 +3,7 @@
 use std::num::NonZeroUsize;
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
@@ -18,9 +18,9 @@ use super::{
 
 /// A quorum-replicated register per key.
 #[derive(Clone, Copy, Debug)]
-pub struct QuorumKv;
+pub struct QuorumStoreSubject;
 
-impl Subject for QuorumKv {
+impl Subject for QuorumStoreSubject {
     type Protocol = QuorumStore;
     type Client = StickyClient<Command>;
 
@@ -30,12 +30,12 @@ impl Subject for QuorumKv {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> =
-        Operations { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
-    const POINTS: &'static [Point] = POINTS;
+        OperationTable { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 4, 5, 6])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
@@ -46,7 +46,7 @@ impl Subject for QuorumKv {
         quorums.read.max(quorums.write)
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let nodes = review.cluster().len();
         for (key, size) in
             [("read", (|config| config.read) as fn(&Config) -> _), ("write", |config| config.write)]
@@ -66,7 +66,7 @@ impl Subject for QuorumKv {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "wrote_back",
         "a read encountered a version that was not known to have reached a write quorum",
@@ -82,15 +82,15 @@ const POINTS: &[Point] = &[
     point("caught_up", "a node received a missed version through anti-entropy"),
 ];
 
-const PROPERTIES: &[Property<QuorumKv>] = &[
-    Property::of::<WriteQuorumDurability>(Check::Invariant(|cluster| {
+const PROPERTIES: &[Property<QuorumStoreSubject>] = &[
+    Property::of::<WriteQuorumDurability>(CheckerFactory::Invariant(|cluster| {
         Box::new(WriteQuorumDurability::new(cluster))
     })),
     Property::invariant::<NoStaleReads>(),
     Property::invariant::<MonotonicVersions>(),
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
-    Property::goal::<EventualReplicaEquality<_>>(),
+    Property::goal::<ReplicaConvergence<_>>(),
     Property::invariant::<StateDurability<QuorumStore>>(),
     Property::invariant::<NoStaleQuorumReplies<QuorumStore>>(),
 ];

@@ -11,7 +11,7 @@
 //! In the *lab*, nodes send no messages: votes are random, heartbeats are only printed, and entries are never
 //! replicated.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Raft;
@@ -39,7 +39,7 @@ impl Flaw {
     }
 }
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Returns the votes that a candidate has when it starts an election. Normally, this is just its own vote. With the
     /// `LabAsWritten` flaw, each peer also has a 70% chance of being counted as having voted for it.
     pub(super) fn first_votes(&self, cx: &mut Context<Self>) -> NodeSet {
@@ -48,7 +48,7 @@ impl<M: Machine> Raft<M> {
             return own.collect();
         }
         let peers = self.members.others(self.me);
-        own.chain(peers.iter().filter(|_| cx.chance(Chance::from_percent(70)))).collect()
+        own.chain(peers.iter().filter(|_| cx.chance(Probability::from_percent(70)))).collect()
     }
 }
 

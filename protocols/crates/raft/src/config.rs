@@ -2,7 +2,7 @@
 
 use std::num::{NonZeroU64, NonZeroUsize};
 
-use sim_core::units::Ppm;
+use sim_core::units::PartsPerMillion;
 use sim_protocol_parts::prelude::*;
 
 use super::disk::DiskWriteMode;
@@ -16,7 +16,7 @@ pub struct Config {
     pub heartbeat: Duration,
     /// How long a node waits to hear from a leader, or for an election to finish. Each timeout is chosen at random, so
     /// that split votes do not repeat forever (Raft §5.2).
-    pub election_timeout: Delay,
+    pub election_timeout: DelayDistribution,
     /// The maximum number of entries per message.
     pub max_batch: NonZeroUsize,
     /// The maximum number of unacknowledged batches per follower (dissertation §10.2.2). If unset, each message repeats
@@ -38,7 +38,7 @@ pub struct Config {
     /// How reads are served.
     pub reads: ReadMode,
     /// The maximum drift rate of any clock. Leases rely on this bound.
-    pub clock_bound: Ppm,
+    pub clock_bound: PartsPerMillion,
     /// The node's role in the initial configuration, which all nodes know.
     pub standing: InitialRole,
     /// The known bug to enable on this node, if any.
@@ -84,7 +84,7 @@ impl Default for Config {
     fn default() -> Self {
         Self {
             heartbeat: Duration::from_millis(50),
-            election_timeout: Delay::Uniform {
+            election_timeout: DelayDistribution::Uniform {
                 from: Duration::from_millis(150),
                 to: Duration::from_millis(300),
             },
@@ -96,7 +96,7 @@ impl Default for Config {
             noop: true,
             pre_vote: false,
             reads: ReadMode::Log,
-            clock_bound: Ppm(0),
+            clock_bound: PartsPerMillion(0),
             standing: InitialRole::Voter,
             flaw: None,
         }

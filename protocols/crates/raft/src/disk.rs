@@ -2,7 +2,7 @@
 //! a leader may write and replicate entries in parallel (dissertation §10.2.1).
 
 use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Entry, Index};
@@ -32,7 +32,7 @@ pub(super) struct UnsyncedEntries {
     syncs: u64,
 }
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Appends an entry to the in-memory log and writes it to disk, without flushing.
     pub(super) fn append(&mut self, cx: &mut Context<Self>, entry: Entry<M::Command>) {
         self.write_vote(cx);

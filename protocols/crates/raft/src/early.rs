@@ -2,15 +2,16 @@
 //! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::{Message, Raft, Record, Role, Snapshot, Term, Timer};
 
-impl<M: Machine> DurableProtocol for Raft<M> {
-    fn must_survive(&self, state: &mut DurableState) {
+impl<M: StateMachine> DurableProtocol for Raft<M> {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("term", &self.term);
         state.part("vote", &self.vote);
         state.part("log", &(self.log.last(), self.log.digest()));
@@ -34,7 +35,7 @@ impl<M: Machine> DurableProtocol for Raft<M> {
     }
 }
 
-impl<M: Machine> QuorumProtocol for Raft<M> {
+impl<M: StateMachine> QuorumProtocol for Raft<M> {
     /// Identifies a round of requests and replies as `(term, round number)`. Round 0 is the election, and later rounds
     /// confirm leadership for reads.
     type Round = (Term, u64);
@@ -69,7 +70,7 @@ impl<M: Machine> QuorumProtocol for Raft<M> {
     }
 }
 
-impl<M: Machine> RequiredTimers for Raft<M> {
+impl<M: StateMachine> TimerRequirements for Raft<M> {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if !self.is_leader() {
             // Only voters need an election timer. A non-voting member just waits for a leader to promote it.

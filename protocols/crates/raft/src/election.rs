@@ -1,6 +1,6 @@
 //! Leader election (Raft §5.2) and the election restriction (§5.4.1).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Entry, EntryId, EntryPayload, Term};
@@ -10,7 +10,7 @@ use super::rules::count_vote;
 use super::wire::{Message, Timer};
 use super::{Raft, ResendPolicy, Role};
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Starts an election for the next term. `is_transfer` is true if the leader requested the election, and false
     /// after an election timeout.
     pub(super) fn start_election(&mut self, cx: &mut Context<Self>, is_transfer: bool) {

@@ -1,6 +1,6 @@
 //! Support for embedding Raft in another protocol.
 //!
-//! The embedding protocol implements [`Host<Raft<M>>`](sim_protocol_parts::embed::Host), and appends commands with
+//! The embedding protocol implements [`HostProtocol<Raft<M>>`](sim_protocol_parts::embed::HostProtocol), and appends commands with
 //! [`Raft::propose`](crate::Raft::propose). Its [`Subject`] implementation can reuse the invariants, coverage points
 //! and known bugs that apply to a Raft group with fixed membership and pre-votes: see
 //! [`with_raft_invariants!`](crate::with_raft_invariants), [`with_raft_points!`](crate::with_raft_points) and
@@ -41,7 +41,7 @@ pub const FLAWS: &[&str] = &[
 ///
 /// Panics if no coverage point has this name. In a const context, the panic becomes a compile error.
 #[must_use]
-pub const fn point(name: &str) -> Point {
+pub const fn point(name: &str) -> CoveragePoint {
     let mut rest = POINTS;
     while let [point, others @ ..] = rest {
         // Strings cannot be compared with `==` in a `const fn`. A case-insensitive comparison is equivalent here,
@@ -88,7 +88,7 @@ macro_rules! with_raft_invariants {
             // Unlike the invariants above, this invariant inspects the messages of every step, so those messages still
             // have to be copied for it.
             ::sim_core::subject::Property::invariant::<
-                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::NoStaleTermReplies>,
+                ::sim_protocol_parts::embed::GuestInvariant<$crate::Raft<$machine>, $crate::NoStaleAcksCounted>,
             >(),
         ]
     };

@@ -1,13 +1,13 @@
 //! The follower's side of log replication: appending entries (Raft §5.3).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};
 use super::wire::Message;
 use super::{Raft, Role};
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Handles an `AppendEntries` message. If this node's log contains the entry `previous`, updates the log so that it
     /// matches the leader's log up to the last entry in the message.
     pub(super) fn on_append_entries(

@@ -6,11 +6,11 @@
 use std::ops::Deref;
 
 use serde::Serialize;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::members::Members;
+use super::members::MembershipConfig;
 
 /// A Raft term. Terms act as a logical clock that lets nodes detect stale leaders (Raft §5.1). The term is zero before
 /// the first election.
@@ -90,7 +90,7 @@ pub enum EntryPayload<C> {
     Noop,
     /// A new cluster configuration. It takes effect as soon as it is appended, even before it is committed (Raft §6).
     #[debug("members {_0:?}")]
-    Members(Rc<Members>),
+    Members(Rc<MembershipConfig>),
     /// A command for the state machine.
     #[debug("{}{command:?}", if *id == NO_REQUEST { String::new() } else { format!("{id} ") })]
     Command {
@@ -131,6 +131,7 @@ pub struct Log<C> {
     digest: u64,
 }
 
+/// A log entry and the digest of the log up to it.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct LogSlot<C> {
     entry: Entry<C>,
@@ -212,7 +213,7 @@ impl<C> EntryContent<C> {
     /// Applies the entry's command, unless it is a duplicate. Returns the request ID and output if the command came
     /// from a client.
     #[inline]
-    pub(super) fn apply<M: Machine<Command = C>>(
+    pub(super) fn apply<M: StateMachine<Command = C>>(
         &self,
         machine: &mut M,
         sessions: &mut Sessions<M::Output>,

@@ -6,7 +6,7 @@ use super::config::{Config, InitialRole};
 
 /// A membership configuration. Electing a leader or committing an entry requires a majority of its voters.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct Members {
+pub struct MembershipConfig {
     voters: NodeSet,
     /// The old voters if this is a joint configuration, and empty otherwise. In a joint configuration, a decision needs
     /// a majority of both the old and the new voters (joint consensus, Raft §6).
@@ -15,7 +15,7 @@ pub struct Members {
     learners: NodeSet,
 }
 
-impl Members {
+impl MembershipConfig {
     /// Creates a configuration without learners.
     #[must_use]
     pub const fn new(voters: NodeSet) -> Self {
@@ -182,7 +182,7 @@ impl Members {
     }
 }
 
-impl fmt::Debug for Members {
+impl fmt::Debug for MembershipConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.is_joint() {
             write!(f, "{:?} and ", self.outgoing)?;
@@ -205,8 +205,8 @@ mod tests {
         voters / 2 + 1
     }
 
-    fn joint(old: &[u32], new: &[u32]) -> Members {
-        Members::new(set(old)).joint_with(Members::new(set(new)))
+    fn joint(old: &[u32], new: &[u32]) -> MembershipConfig {
+        MembershipConfig::new(set(old)).joint_with(MembershipConfig::new(set(new)))
     }
 
     #[test]
@@ -214,27 +214,30 @@ mod tests {
         let with = |standing| Config { standing, ..Config::default() };
         let standings =
             [InitialRole::Voter, InitialRole::Learner, InitialRole::Outsider, InitialRole::Voter];
-        let members = Members::initial(&Cluster::new(standings.map(with).into()));
+        let members = MembershipConfig::initial(&Cluster::new(standings.map(with).into()));
         assert_eq!(format!("{members:?}"), "{n0, n3}, learning {n1}");
     }
 
     #[test]
     fn members_are_added_and_removed() {
-        let members = Members::new(set(&[0, 1]));
+        let members = MembershipConfig::new(set(&[0, 1]));
         let three = members.with_learner(NodeId(2)).with_learner(NodeId(3)).with_voter(NodeId(2));
         assert_eq!(format!("{three:?}"), "{n0, n1, n2}, learning {n3}");
         assert_eq!(format!("{:?}", three.without(NodeId(3)).without(NodeId(0))), "{n1, n2}");
         assert_eq!(format!("{:?}", three.with_learner(NodeId(0))), "{n1, n2}, learning {n0, n3}");
         let others = three.joint_with(three.with_voters(&set(&[3, 4])));
         assert_eq!(format!("{others:?}"), "{n0, n1, n2} and {n3, n4}");
-        assert_eq!(others.settled(), Members::new(set(&[3, 4])));
+        assert_eq!(others.settled(), MembershipConfig::new(set(&[3, 4])));
         assert_eq!(three.votes_changed(&others), 5);
         assert_eq!(three.votes_changed(&members), 1);
     }
 
     #[test]
     fn only_voters_count_for_a_majority() {
-        let members = Members { learners: set(&[7, 8, 9]), ..Members::new(set(&[0, 1, 2, 5])) };
+        let members = MembershipConfig {
+            learners: set(&[7, 8, 9]),
+            ..MembershipConfig::new(set(&[0, 1, 2, 5]))
+        };
         let decides = |nodes: &[u32]| members.is_quorum(&set(nodes), more_than_half);
         assert!(decides(&[0, 1, 5]));
         assert!(!decides(&[0, 1]), "a half");
@@ -253,22 +256,23 @@ mod tests {
     #[test]
     fn the_mark_of_a_majority_is_found() {
         let matched = |node: NodeId| Index([9, 4, 7, 5, 0][node.index()]);
-        let beyond = |known, members: &Members| {
+        let beyond = |known, members: &MembershipConfig| {
             members.reached_beyond(Index(known), matched, more_than_half).map(|Index(mark)| mark)
         };
-        let three = Members::new(set(&[0, 1, 2]));
+        let three = MembershipConfig::new(set(&[0, 1, 2]));
         assert_eq!([0, 6, 7].map(|known| beyond(known, &three)), [Some(7), Some(7), None]);
-        assert_eq!(beyond(0, &Members::new(set(&[0, 1, 2, 3]))), Some(5));
+        assert_eq!(beyond(0, &MembershipConfig::new(set(&[0, 1, 2, 3]))), Some(5));
         let half = joint(&[0, 1, 2], &[1, 3, 4]);
         assert_eq!(beyond(3, &half), Some(4), "the slower half counts");
         assert_eq!(beyond(4, &half), None, "the faster one alone does not");
-        let learner = Members { learners: set(&[0]), ..Members::new(set(&[1, 3, 4])) };
+        let learner =
+            MembershipConfig { learners: set(&[0]), ..MembershipConfig::new(set(&[1, 3, 4])) };
         assert_eq!(beyond(0, &learner), Some(4), "a learner does not count");
     }
 
     #[test]
     fn all_members_have_a_row() {
-        let members = Members { learners: set(&[6]), ..joint(&[0, 1], &[1, 4]) };
+        let members = MembershipConfig { learners: set(&[6]), ..joint(&[0, 1], &[1, 4]) };
         assert_eq!(members.others(NodeId(1)), set(&[0, 4, 6]));
         assert_eq!(members.others(NodeId(9)), set(&[0, 1, 4, 6]));
         assert_eq!(members.rows(), 7);

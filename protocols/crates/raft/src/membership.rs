@@ -16,12 +16,12 @@
 //! overlap. This rule was published after the dissertation (Ongaro, *bug in single-server membership changes*,
 //! raft-dev, 10 July 2015).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::{AdminCommand, Reply};
 
 use super::log::{Entry, EntryPayload, Index};
-use super::members::Members;
+use super::members::MembershipConfig;
 use super::reads::ReadState;
 use super::wire::Timer;
 use super::{Raft, Role};
@@ -48,7 +48,7 @@ struct CatchUpRound {
 const MAX_CATCH_UP_ROUNDS: u32 = 10;
 
 /// Returns the membership that `order` asks for, or `None` if it is not a membership change.
-fn target(order: &AdminCommand, now: &Members) -> Option<Members> {
+fn target(order: &AdminCommand, now: &MembershipConfig) -> Option<MembershipConfig> {
     Some(match order {
         AdminCommand::Add(node) => now.with_voter(*node),
         AdminCommand::Remove(node) => now.without(*node),
@@ -59,7 +59,7 @@ fn target(order: &AdminCommand, now: &Members) -> Option<Members> {
 }
 
 /// Driving a membership change on the leader.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Starts a membership change. If a change is already in progress, the request is only accepted if it is a retry of
     /// that change.
     pub(super) fn change_members(
@@ -109,8 +109,8 @@ impl<M: Machine> Raft<M> {
                 cx.reply(done.id, Reply::Done);
             }
         } else if new.overlap(self.members.learners()) < new.len() {
-            let learn = |members: Members, node| members.with_learner(node);
-            self.append_members(cx, new.iter().fold(Members::clone(&self.members), learn));
+            let learn = |members: MembershipConfig, node| members.with_learner(node);
+            self.append_members(cx, new.iter().fold(MembershipConfig::clone(&self.members), learn));
         } else if new.is_empty() || self.has_caught_up(cx, &new) {
             if self.may_change_at_once(&target) {
                 self.append_members(cx, target);
@@ -132,7 +132,7 @@ impl<M: Machine> Raft<M> {
     }
 
     /// Appends a configuration to the log. It takes effect immediately, before it is committed.
-    fn append_members(&mut self, cx: &mut Context<Self>, members: Members) {
+    fn append_members(&mut self, cx: &mut Context<Self>, members: MembershipConfig) {
         let action = EntryPayload::Members(Rc::new(members));
         self.append(cx, Entry::new(self.term, action));
         self.flush(cx);
@@ -192,7 +192,7 @@ impl<M: Machine> Raft<M> {
 }
 
 /// Configuration tracking, which applies to every role.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Called when an entry is appended to the log. If the entry contains a configuration, switches to that
     /// configuration.
     pub(super) fn note_appended(&mut self, index: Index, action: &EntryPayload<M::Command>) {
@@ -340,7 +340,8 @@ mod tests {
     #[test]
     fn a_new_leader_leaves_the_joint_configuration_that_it_finds() {
         let mut node = in_term(1, node(&[1]));
-        let both = Members::clone(&node.members).joint_with(Members::new(set(&[0, 3, 4])));
+        let both = MembershipConfig::clone(&node.members)
+            .joint_with(MembershipConfig::new(set(&[0, 3, 4])));
         node.append(&mut cx(), Entry::new(Term(1), EntryPayload::Members(Rc::new(both))));
         node.on_timer(&mut cx(), Timer::Election);
         for voter in [1, 3] {

@@ -5,7 +5,7 @@
 //! pre-votes, each timeout would increase its term, and that higher term would force the leader to step down as soon as
 //! the node reconnected.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::config::ReadMode;
@@ -13,7 +13,7 @@ use super::log::{EntryId, Term};
 use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Starts an election. If pre-votes are enabled, starts a pre-vote round instead.
     pub(super) fn on_election_timeout(&mut self, cx: &mut Context<Self>) {
         if let Role::Candidate { .. } = self.role {

@@ -8,10 +8,10 @@
 use std::num::NonZeroUsize;
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::AwaitedRequests;
+use sim_protocol_parts::replica::RequestsAwaitingReply;
 
 use super::log::Index;
-use super::members::Members;
+use super::members::MembershipConfig;
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -19,7 +19,7 @@ pub(super) struct LeaderState {
     /// The progress of each member, this node included, indexed by node.
     pub(super) nodes: Vec<FollowerProgress>,
     /// The requests awaiting a reply.
-    pub(super) awaited: AwaitedRequests,
+    pub(super) awaited: RequestsAwaitingReply,
 }
 
 /// The replication state of one follower.
@@ -52,15 +52,15 @@ impl LeaderState {
     /// Creates the state of a newly elected leader. The leader optimistically assumes that every follower already has
     /// its log up to `last`, and starts sending from there. All match indexes start at zero, because no follower has
     /// confirmed any entries yet.
-    pub(super) fn new(members: &Members, last: Index) -> Self {
+    pub(super) fn new(members: &MembershipConfig, last: Index) -> Self {
         Self {
             nodes: vec![FollowerProgress::new(last); members.rows()],
-            awaited: AwaitedRequests::default(),
+            awaited: RequestsAwaitingReply::default(),
         }
     }
 
     /// Starts tracking any new members.
-    pub(super) fn admit(&mut self, members: &Members, last: Index) {
+    pub(super) fn admit(&mut self, members: &MembershipConfig, last: Index) {
         if self.nodes.len() < members.rows() {
             self.nodes.resize(members.rows(), FollowerProgress::new(last));
         }

@@ -4,14 +4,14 @@
 //! ignore candidates while they hear from a leader, so a leader that can send but not receive would block the cluster
 //! forever.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::Raft;
 use super::log::Term;
 use super::wire::Timer;
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Starts counting the members that reply within the next election timeout.
     pub(super) fn start_quorum_check(&mut self, cx: &mut Context<Self>) {
         if self.sticks_to_leader() {

@@ -16,14 +16,18 @@ pub use crate::EntryPayload as Action;
 pub use crate::InitialRole as Standing;
 /// The former name of `LeaseExclusivity`, kept for backward compatibility.
 pub use crate::LeaseExclusivity as LeaseIsExclusive;
+/// The former name of [`MembershipConfig`](crate::MembershipConfig), kept for backward compatibility.
+pub use crate::MembershipConfig as Members;
 /// The former name of `MembershipHistory`, kept for backward compatibility.
 pub use crate::MembershipHistory as Configurations;
 /// The former name of `NoReplyBeforeCommit`, kept for backward compatibility.
 pub use crate::NoReplyBeforeCommit as AcknowledgedIsCommitted;
-/// The former name of `NoStaleTermReplies`, kept for backward compatibility.
-pub use crate::NoStaleTermReplies as CountsItsOwnTerm;
+/// The former name of `NoStaleAcksCounted`, kept for backward compatibility.
+pub use crate::NoStaleAcksCounted as CountsItsOwnTerm;
 /// The former name of `RaftNode`, kept for backward compatibility.
 pub use crate::RaftNode as Node;
+/// The former name of [`RaftSubject`](crate::RaftSubject), kept for backward compatibility.
+pub use crate::RaftSubject as RaftKv;
 /// The former name of `ReadMode`, kept for backward compatibility.
 pub use crate::ReadMode as Reads;
 /// The former name of `ResendPolicy`, kept for backward compatibility.

@@ -1,6 +1,6 @@
 //! The leader's side of log replication (Raft §5.3), and the commit rule (§5.4.2).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, EntryId, Index, Term};
@@ -9,7 +9,7 @@ use super::wire::{Message, Timer};
 use super::{Raft, Role};
 
 /// Methods that send log entries to followers.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Sends each follower a heartbeat that carries the log entries it is missing. This is also how entries in lost
     /// messages are retransmitted.
     pub(super) fn send_heartbeat(&mut self, cx: &mut Context<Self>) {
@@ -129,7 +129,7 @@ impl<M: Machine> Raft<M> {
 }
 
 /// Methods that handle replies from followers.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Handles a follower's acknowledgement.
     pub(super) fn on_appended(
         &mut self,

@@ -2,20 +2,20 @@
 //! before the flaws that break it.
 
 use sim_protocol_parts::flaws::count_silent;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::log::{Entry, EntryId, EntryPayload, Index, Term};
-use super::members::Members;
+use super::members::MembershipConfig;
 use super::wire::{Message, Record};
 use super::{Raft, Role};
 
 /// Election rules. They ensure that each term has at most one leader, and that the leader's log contains every
 /// committed entry.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Clears the vote on entering a new term, because a node gets one vote per term (§5.2).
     pub(super) fn renew_vote(&mut self) {
         let earlier = self.vote.take();
@@ -113,7 +113,7 @@ impl<M: Machine> Raft<M> {
 pub(super) fn count_vote(
     votes: &mut NodeSet,
     voter: NodeId,
-    members: &Members,
+    members: &MembershipConfig,
     flaw: Option<Flaw>,
 ) -> bool {
     let is_new = votes.insert(voter);
@@ -125,7 +125,7 @@ pub(super) fn count_vote(
 
 /// Replication rules. They ensure that committed entries are never lost, and that two logs that share an entry are
 /// identical up to that entry.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Returns whether this follower's log contains `previous`, the entry just before the entries that the leader sent.
     /// The follower may only accept the new entries if it does (§5.3). An entry that was discarded by log compaction
     /// always counts as a match, because it was committed and so every leader has it (§5.4.3).
@@ -224,7 +224,7 @@ impl<M: Machine> Raft<M> {
 }
 
 /// Read rules, which ensure that only the current leader serves reads that bypass the log.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// A leader serves a read immediately only while it holds a lease. Otherwise it must confirm its leadership first,
     /// because a newer leader may have committed writes (dissertation §6.4).
     #[track_caller]
@@ -267,15 +267,15 @@ impl<M: Machine> Raft<M> {
     }
 }
 
-/// The denominator of [`Ppm`](sim_core::units::Ppm).
+/// The denominator of [`PartsPerMillion`](sim_core::units::PartsPerMillion).
 const MILLION: u128 = 1_000_000;
 
 /// Membership rules, which ensure that the majorities before and after a change overlap.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Returns whether the membership can change to `target` in a single step. This is safe if at most one voter is
     /// added or removed, because the old and new majorities then always overlap. Larger changes need a joint
     /// configuration (Raft §6, Figure 10).
-    pub(super) fn may_change_at_once(&self, target: &Members) -> bool {
+    pub(super) fn may_change_at_once(&self, target: &MembershipConfig) -> bool {
         self.members.votes_changed(target) <= 1 || self.has_flaw(Flaw::NoJointConsensus)
     }
 
@@ -295,7 +295,7 @@ impl<M: Machine> Raft<M> {
 }
 
 /// Snapshot rules, which ensure that a snapshot is equivalent to the entries it replaces.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Returns the index of the last entry that a new snapshot covers. This must be the last applied entry, because the
     /// state machine does not include the effects of later entries.
     pub(super) fn covered(&self) -> Index {

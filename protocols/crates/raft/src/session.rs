@@ -1,14 +1,14 @@
 //! Handles client requests, ensuring that a request is appended and applied only once even if the client retries it
 //! (Raft §8, dissertation §6.3).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 
 use super::log::{Entry, EntryPayload, Index, NO_REQUEST};
 use super::{Raft, Role};
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Appends a command that does not come from a client. This is for protocols that [embed](crate::embedded) Raft.
     /// Returns the new entry's index, or `None` if this node is not the leader or is transferring leadership.
     ///

@@ -1,31 +1,31 @@
 //! Log compaction with snapshots (Raft §7, dissertation chapter 5).
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::Raft;
 use super::log::{EntryId, Index, Log, Term};
-use super::members::Members;
+use super::members::MembershipConfig;
 use super::wire::{Message, Record, Timer};
 
 /// The state that results from applying a prefix of the log. A node that has the snapshot can discard that prefix.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 #[debug("snapshot up to {last}")]
-pub struct Snapshot<M: Machine> {
+pub struct Snapshot<M: StateMachine> {
     /// The last entry included in the snapshot.
     last: EntryId,
     /// The digest of the log up to `last`. Only checkers use it.
     digest: u64,
     /// The configuration in force at `last`, with the index at which it took effect.
-    members: (Index, Rc<Members>),
+    members: (Index, Rc<MembershipConfig>),
     machine: M,
     /// The client sessions. Without them, a request that the snapshot already includes would be applied again if the
     /// client retried it (dissertation §6.3).
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Snapshot<M> {
+impl<M: StateMachine> Snapshot<M> {
     /// Returns the last entry included in the snapshot.
     #[must_use]
     pub const fn last(&self) -> EntryId {
@@ -40,7 +40,7 @@ impl<M: Machine> Snapshot<M> {
 
     /// Returns the configuration as of the last included entry, with the index at which it took effect.
     #[must_use]
-    pub const fn members(&self) -> &(Index, Rc<Members>) {
+    pub const fn members(&self) -> &(Index, Rc<MembershipConfig>) {
         &self.members
     }
 
@@ -50,7 +50,7 @@ impl<M: Machine> Snapshot<M> {
 }
 
 /// Taking and restoring snapshots.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Schedules a snapshot if enough entries have been applied since the previous snapshot. The snapshot is taken in a
     /// separate step so that it does not delay replies.
     pub(super) fn plan_snapshot(&self, cx: &mut Context<Self>) {
@@ -124,7 +124,7 @@ impl<M: Machine> Raft<M> {
 }
 
 /// Sending snapshots to followers that are too far behind.
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Builds the message for a follower that needs entries which have been discarded.
     pub(super) fn install_snapshot(&self) -> Message<M> {
         let snapshot = self.snapshot.as_ref().expect("a snapshot covers the discarded entries");

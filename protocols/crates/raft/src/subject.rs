@@ -1,6 +1,6 @@
 //! Makes a Raft-replicated key-value store available to scenarios.
 
-use sim_core::engine::{self, Tracer};
+use sim_core::engine::{self, TraceCodec};
 use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::prelude::*;
@@ -14,15 +14,15 @@ use super::traced::TracedCluster;
 use super::wire::{Message, Timer};
 use super::{
     CommitMonotonicity, Config, InitialRole, LeaderAppendOnly, LeaderCompleteness,
-    LeaseExclusivity, LogMatching, NoReplyBeforeCommit, NoStaleTermReplies, OneLeaderPerTerm,
+    LeaseExclusivity, LogMatching, NoReplyBeforeCommit, NoStaleAcksCounted, OneLeaderPerTerm,
     OneVotePerTerm, Raft, SerialMembershipChanges, SnapshotConsistency, StateMachineSafety, Term,
 };
 
 /// A key-value store replicated by Raft.
 #[derive(Clone, Copy, Debug)]
-pub struct RaftKv;
+pub struct RaftSubject;
 
-impl Subject for RaftKv {
+impl Subject for RaftSubject {
     type Protocol = Raft<Kv>;
     type Client = SingleReplyClient<Raft<Kv>>;
 
@@ -33,16 +33,16 @@ impl Subject for RaftKv {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = request::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
-    const SITES: &'static [Point] = SITES;
+    const POINTS: &'static [CoveragePoint] = POINTS;
+    const SITES: &'static [CoveragePoint] = SITES;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Exclude stopped clocks, because lease-based reads rely on clocks advancing. Also exclude idle clients,
         // because with `noop: false`, a new leader commits nothing until a client writes.
-        .without(&[Hazard::StoppedClocks, Hazard::SilentClients])
-        .with(&[Hazard::DiskCorruption])
+        .without(&[FaultClass::StoppedClocks, FaultClass::SilentClients])
+        .with(&[FaultClass::DiskCorruption])
         .cluster_sizes(&[3, 4, 5, 6, 7])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .configured(&[("clock_bound", "200ppm")])
         .varies(&[
             ("max_batch", &["1", "8"]),
@@ -57,14 +57,14 @@ impl Subject for RaftKv {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
-    const TRACER: Option<fn() -> Box<dyn Tracer>> = Some(engine::tracer::<Self, TracedCluster>);
+    const TRACER: Option<fn() -> Box<dyn TraceCodec>> = Some(engine::tracer::<Self, TracedCluster>);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
         let is_voter = |node: &NodeId| cluster.config(*node).standing == InitialRole::Voter;
         (0..cluster.size()).map(NodeId).filter(is_voter).count() / 2 + 1
     }
 
-    fn highlight(node: &Raft<Kv>, highlights: &mut dyn subject::Highlights) {
+    fn highlight(node: &Raft<Kv>, highlights: &mut dyn subject::StateSummaryWriter) {
         highlights.field("term", &node.term);
         highlights.field("voted for", &node.vote);
         highlights.field("leader", &node.leader);
@@ -76,7 +76,7 @@ impl Subject for RaftKv {
     }
 }
 
-pub(super) const POINTS: &[Point] = &[
+pub(super) const POINTS: &[CoveragePoint] = &[
     point("leader_elected", "a candidate received votes from a majority"),
     point("split_vote", "a candidate's election timed out before it had won"),
     point(
@@ -179,13 +179,13 @@ pub(super) const POINTS: &[Point] = &[
     ),
 ];
 
-const SITES: &[Point] = &[
+const SITES: &[CoveragePoint] = &[
     point("one_entry_at_a_time", "a leader sends a follower one entry when it could send many"),
     point("impatient", "a follower starts an election before the next heartbeat could arrive"),
     point("needless_snapshot", "a node takes a snapshot although its log is short"),
 ];
 
-const PROPERTIES: &[Property<RaftKv>] = &[
+const PROPERTIES: &[Property<RaftSubject>] = &[
     Property::invariant::<OneLeaderPerTerm>(),
     Property::invariant::<OneVotePerTerm>(),
     Property::invariant::<LeaderAppendOnly>(),
@@ -195,7 +195,7 @@ const PROPERTIES: &[Property<RaftKv>] = &[
     Property::invariant::<CommitMonotonicity>(),
     Property::invariant::<NoReplyBeforeCommit>(),
     Property::invariant::<SerialMembershipChanges>(),
-    Property::invariant::<NoStaleTermReplies>(),
+    Property::invariant::<NoStaleAcksCounted>(),
     Property::invariant::<LeaseExclusivity>(),
     Property::invariant::<SnapshotConsistency<Kv>>(),
     linearizability(KvStoreModel::linearizable),

@@ -5,7 +5,7 @@
 //! membership, clients and snapshot contents.
 
 use serde::Serialize;
-use sim_core::engine::TracedNodes;
+use sim_core::engine::StateReconstructor;
 use sim_protocol_parts::kv::{Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -55,7 +55,7 @@ pub(super) struct TracedCluster {
     digests: BTreeMap<EntryId, (u64, bool)>,
 }
 
-impl TracedNodes<Raft<Kv>> for TracedCluster {
+impl StateReconstructor<Raft<Kv>> for TracedCluster {
     type Event = TraceEvent;
 
     const JUDGES: &'static [[&'static str; 2]] = &[

@@ -4,7 +4,7 @@
 //! immediately. The successor normally wins, because there are no competing candidates. If the transfer takes longer
 //! than an election timeout, the leader resumes accepting requests.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::request::Reply;
 
@@ -20,7 +20,7 @@ pub(super) struct LeadershipTransfer {
     id: RequestId,
 }
 
-impl<M: Machine> Raft<M> {
+impl<M: StateMachine> Raft<M> {
     /// Handles an administrator's request to transfer leadership.
     pub(super) fn transfer(&mut self, cx: &mut Context<Self>, id: RequestId, to: NodeId) {
         if to == self.me {

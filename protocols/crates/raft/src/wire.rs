@@ -1,6 +1,6 @@
 //! Messages, disk records and timers.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::log::{Batch, Entry, EntryId, Index, Term};
@@ -8,7 +8,7 @@ use super::snapshot::Snapshot;
 
 /// A message between nodes. There is no sender field, because the engine passes the true sender to the message handler.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
-pub enum Message<M: Machine> {
+pub enum Message<M: StateMachine> {
     /// A candidate asks for a vote.
     #[debug(
         "RequestVote(term {term}, last {last}{})",
@@ -116,7 +116,7 @@ pub enum Message<M: Machine> {
 
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub enum Record<M: Machine> {
+pub enum Record<M: StateMachine> {
     /// The current term and vote.
     Vote {
         /// The node's current term.
@@ -163,7 +163,7 @@ pub enum Timer {
     Snapshot,
 }
 
-impl<M: Machine> Message<M> {
+impl<M: StateMachine> Message<M> {
     /// Returns the sender's term. Every message includes it (Raft §5.1).
     #[must_use]
     pub const fn term(&self) -> Term {
@@ -183,7 +183,7 @@ impl<M: Machine> Message<M> {
     }
 }
 
-impl<M: Machine> fmt::Debug for Record<M> {
+impl<M: StateMachine> fmt::Debug for Record<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Vote { term, vote: Some(candidate) } => {

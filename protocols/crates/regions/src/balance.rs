@@ -43,7 +43,7 @@ impl Server {
             }
         }
         let (mine, all) = (self.load(me), self.loads.values().map(|(_, load)| load).sum::<u64>());
-        if mine * Chance::CERTAIN_PPM <= all * u64::from(self.config.hot.ppm()) {
+        if mine * Probability::CERTAIN_PPM <= all * u64::from(self.config.hot.ppm()) {
             return;
         }
         shards.sort_by_key(|(load, shard, _)| (Reverse(*load), *shard));

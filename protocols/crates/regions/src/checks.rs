@@ -289,12 +289,12 @@ impl Invariant<Server> for MultiRegionDurability {
 ///
 /// After a restart, a node must still have the promised epoch and the log of each of its shards.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub(super) struct NoBrokenPromises(SortedMap<NodeId, (u32, Vec<DurableState>)>);
+pub(super) struct EpochPromiseSafety(SortedMap<NodeId, (u32, Vec<DurableState>)>);
 
 /// A replica's promised epoch and log version, which must survive a crash.
 type DurableState = (ShardId, Epoch, Version);
 
-impl Invariant<Server> for NoBrokenPromises {
+impl Invariant<Server> for EpochPromiseSafety {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let (Some(server), node) = (step.state, step.node) else { return Ok(()) };
         for message in step.messages() {
@@ -448,7 +448,7 @@ mod tests {
         let message = Message::Promise(ShardId(0), Epoch(2), log(1, &[]).into());
         let promises = [Effect::Send { to: Destination::One(NodeId(2)), message }];
         let (mut check, unbound, mut bound) =
-            (NoBrokenPromises::default(), node(1, None), node(1, None));
+            (EpochPromiseSafety::default(), node(1, None), node(1, None));
         bound.restart_from([Record::Promised(ShardId(0), Epoch(2))]);
         let error = check.observe(&step(1, &unbound, &promises));
         assert_eq!(

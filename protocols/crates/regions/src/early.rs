@@ -2,14 +2,14 @@
 //! how replies count towards a quorum.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
 };
 use sim_protocol_parts::prelude::*;
 
 use super::{Epoch, Message, Server};
 
 impl DurableProtocol for Server {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         for (shard, replica) in &self.replicas {
             state.part("promised epoch", &(shard, replica.promised));
             state.part("log", &(shard, replica.version(), replica.log.last()));

@@ -15,7 +15,7 @@ use super::{
 pub struct LeaseholderState {
     peers: SortedMap<NodeId, PeerProgress>,
     /// The rows that cannot be read yet, because of an uncommitted write or a transaction's lock.
-    pub(super) busy: SortedMap<Key, UnblockCondition>,
+    pub(super) busy: SortedMap<Key, RowUnblockCondition>,
     /// The requests to answer when an entry commits, keyed by the entry's log position.
     pub(super) writing: SortedMap<u64, Vec<ForwardedRequest>>,
     /// The requests that are waiting for the lease to become valid or for a transaction to finish.
@@ -33,7 +33,7 @@ pub struct LeaseholderState {
 
 /// The event after which a blocked row can be read again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum UnblockCondition {
+pub(super) enum RowUnblockCondition {
     /// The row is unblocked when the entry at this log position commits.
     Committed(u64),
     /// The row is unblocked when the outcome of the transaction that locked it becomes known.
@@ -56,7 +56,7 @@ struct PeerProgress {
 impl LeaseholderState {
     /// Creates the state of a new leaseholder. The `locked` rows stay blocked until their transactions finish.
     pub(super) fn new<'a>(locked: impl IntoIterator<Item = &'a Key>) -> Self {
-        let busy = locked.into_iter().map(|key| (*key, UnblockCondition::Outcome)).collect();
+        let busy = locked.into_iter().map(|key| (*key, RowUnblockCondition::Outcome)).collect();
         Self { busy, ..Self::default() }
     }
 
@@ -91,9 +91,9 @@ impl Server {
         let Some(leaseholder) = &mut replica.leaseholder_state else { return };
         leaseholder
             .busy
-            .extend(write.key().map(|key| (key, UnblockCondition::Committed(from + 1))));
+            .extend(write.key().map(|key| (key, RowUnblockCondition::Committed(from + 1))));
         if let ShardCommand::Prepare(txn) = write {
-            leaseholder.busy.insert(txn.keys.1, UnblockCondition::Outcome);
+            leaseholder.busy.insert(txn.keys.1, RowUnblockCondition::Outcome);
         }
         leaseholder.writing.entry(from + 1).or_default().extend(asked);
         cx.persist(record);
@@ -230,7 +230,8 @@ impl Server {
             }
             let Some(leaseholder) = &mut replica.leaseholder_state else { continue };
             if let Some(key) = entry.write.key()
-                && leaseholder.busy.get(&key) == Some(&UnblockCondition::Committed(version.length))
+                && leaseholder.busy.get(&key)
+                    == Some(&RowUnblockCondition::Committed(version.length))
             {
                 leaseholder.busy.remove(&key);
             }

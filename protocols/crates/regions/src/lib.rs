@@ -239,7 +239,7 @@ impl Protocol for Server {
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Heartbeat, self.config.heartbeat);
-        if self.config.hot < Chance::ALWAYS {
+        if self.config.hot < Probability::ALWAYS {
             cx.set_timer(Timer::Balance, LOAD_INTERVAL);
         }
         let until = cx.now().saturating_add(self.config.lease);

@@ -4,7 +4,7 @@ use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::Output;
 use sim_protocol_parts::prelude::*;
 
-use super::leaseholder::UnblockCondition;
+use super::leaseholder::RowUnblockCondition;
 use super::replica::index;
 use super::{
     ClientOperation, Cx, ForwardedRequest, Message, Reply, Request, Server, ShardCommand, ShardId,
@@ -69,7 +69,7 @@ impl Server {
             return self.finish_request(cx, asked);
         }
         let until = leaseholder.busy.get(&ask.key()).copied();
-        if !has_lease || is_moving_out || until == Some(UnblockCondition::Outcome) && waits {
+        if !has_lease || is_moving_out || until == Some(RowUnblockCondition::Outcome) && waits {
             return leaseholder.wait(asked);
         }
         let committed = replica.rows.version;
@@ -77,7 +77,7 @@ impl Server {
         let pending = pending.find(|(_, entry)| entry.write.request() == Some(id));
         match (ask, pending) {
             (ClientOperation::Get(_) | ClientOperation::GetWithin(..), _) => match until {
-                Some(UnblockCondition::Committed(length)) => {
+                Some(RowUnblockCondition::Committed(length)) => {
                     leaseholder.writing.entry(length).or_default().push(asked);
                 }
                 _ => self.finish_request(cx, asked),

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::leaseholder::{LeaseholderState, UnblockCondition};
+use super::leaseholder::{LeaseholderState, RowUnblockCondition};
 use super::{Cx, Record, Replica, Server, ShardCommand, ShardId, rules};
 
 impl LeaseholderState {
@@ -62,7 +62,7 @@ impl Server {
             return; // The new shard was already recovered from disk.
         }
         cx.persist(Record::Divided(new, rows.clone()));
-        let busy = rows.locks.keys().map(|key| (*key, UnblockCondition::Outcome)).collect();
+        let busy = rows.locks.keys().map(|key| (*key, RowUnblockCondition::Outcome)).collect();
         let mut replica = Replica::new(Some(leaseholder), rows.version.epoch, rows);
         (replica.fresh, replica.lease) = (fresh, cx.now().saturating_add(self.config.lease));
         if leaseholder == me {

@@ -8,7 +8,7 @@ use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
 
-use super::checks::NoBrokenPromises;
+use super::checks::EpochPromiseSafety;
 use super::flaw::Flaw;
 use super::placement::RegionMap;
 use super::released::MUTANTS;
@@ -37,7 +37,7 @@ impl Subject for RegionsSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["home", "replica"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["put", "get", "get nearby", "put async", "put both", "move", "split"],
         orders: 1,
         draw,
@@ -45,12 +45,12 @@ impl Subject for RegionsSubject {
         parse_told: |text| Ok(Reply { output: parse_output(text)?, version: Version::default() }),
         reading,
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
-        .without(&[Hazard::StoppedClocks])
+        .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 6])
         .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
         .may_not_answer(&["split"])
@@ -62,7 +62,7 @@ impl Subject for RegionsSubject {
         RegionMap::new(NodeId(0), cluster).quorum()
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let cluster = review.cluster();
         let nodes = || (0..cluster.size()).map(NodeId);
         let regions = RegionMap::new(NodeId(0), cluster).regions();
@@ -82,7 +82,7 @@ impl Subject for RegionsSubject {
         if let Some(node) = nodes().find(|node| are_named && cluster.region(*node).is_none()) {
             let reason = "a node without a region cannot be the leaseholder of any row, and its replicas \
                   do not count towards any region";
-            review.remark(node, subject::Finding::NoRegion, reason);
+            review.remark(node, subject::ConfigDiagnosticKind::NoRegion, reason);
         }
     }
 }
@@ -170,7 +170,7 @@ fn reading(_: RequestId, request: &Request, reply: Option<&Reply>) -> Option<Gen
     Some(kv::reading(&command, reply.map(|reply| &reply.output)))
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("read_nearby", "a node served a read from its local replica"),
     point(
         "too_old",
@@ -185,10 +185,10 @@ const POINTS: &[Point] = &[
     point("divided", "a shard was split"),
 ];
 
-const QUANTITIES: &[Quantity<RegionsSubject>] = &[Quantity {
+const QUANTITIES: &[MetricDefinition<RegionsSubject>] = &[MetricDefinition {
     name: "busiest_node",
     about: "the busiest node's share of all requests served by leaseholders",
-    gauge: Gauge::Share(busiest_node),
+    gauge: MeasurementFn::Share(busiest_node),
 }];
 
 fn busiest_node(run: &RunOf<RegionsSubject>) -> (u64, u64) {
@@ -201,7 +201,7 @@ const PROPERTIES: &[Property<RegionsSubject>] = &[
     Property::invariant::<LeaseExclusivity>(),
     Property::invariant::<CommittedLogAgreement>(),
     Property::invariant::<MultiRegionDurability>(),
-    Property::invariant::<NoBrokenPromises>(),
+    Property::invariant::<EpochPromiseSafety>(),
     Property::invariant::<Atomicity>(),
     Property::invariant::<OneShardPerRow>(),
     Property::invariant::<DataResidency>(),

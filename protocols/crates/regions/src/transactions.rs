@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::leaseholder::UnblockCondition;
+use super::leaseholder::RowUnblockCondition;
 use super::replica::index;
 use super::{Cx, ForwardedRequest, Message, Server, ShardCommand, ShardId, Transaction};
 
@@ -86,7 +86,7 @@ impl Server {
         let is_moving_out = self.is_moving_out(shard, key);
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         if !is_moving_out
-            && leaseholder.busy.get(&key) != Some(&UnblockCondition::Outcome)
+            && leaseholder.busy.get(&key) != Some(&RowUnblockCondition::Outcome)
             && let Some(first) = leaseholder.locking.iter().position(|txn| txn.keys.1 == key)
         {
             let txn = leaseholder.locking.remove(first);
@@ -114,8 +114,8 @@ impl Server {
         let shard = self.shard(txn.keys.0);
         let is_moving_out = self.is_moving_out(shard, txn.keys.0);
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
-        let is_locked =
-            is_moving_out || leaseholder.busy.get(&txn.keys.0) == Some(&UnblockCondition::Outcome);
+        let is_locked = is_moving_out
+            || leaseholder.busy.get(&txn.keys.0) == Some(&RowUnblockCondition::Outcome);
         match leaseholder.open.get_mut(&txn) {
             None => self.send_outcome(cx, txn),
             Some(open) if open.step == TransactionPhase::Decided => {}
@@ -161,7 +161,7 @@ impl Server {
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         match write {
             ShardCommand::Prepare(txn) => {
-                leaseholder.busy.insert(txn.keys.1, UnblockCondition::Outcome);
+                leaseholder.busy.insert(txn.keys.1, RowUnblockCondition::Outcome);
                 self.send_to_leaseholder(cx, self.shard(txn.keys.0), Message::Prepared(txn));
             }
             ShardCommand::Commit(txn) => {

@@ -1,19 +1,19 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
 use super::{DiscoveryNode, Timer};
 
 impl DurableProtocol for DiscoveryNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         if let Self::Registry(registry) = self {
             state.part("list of services", registry.list());
         }
     }
 }
 
-impl RequiredTimers for DiscoveryNode {
+impl TimerRequirements for DiscoveryNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Registry(registry) => {

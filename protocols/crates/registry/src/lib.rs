@@ -45,12 +45,14 @@ pub use self::checks::{
     EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
 };
 pub use self::flaw::Flaw;
-pub use self::released::{Change, Discovered, Discovery, Leased, List, Remembers, UpToDate};
+pub use self::released::{
+    Change, Discovered, Discovery, Leased, List, Remembers, ServiceDiscovery, UpToDate,
+};
 pub use self::server::Registry;
-pub use self::subject::ServiceDiscovery;
+pub use self::subject::RegistrySubject;
 pub use self::wire::{Message, RegistryChange, Request, ServiceList, Timer};
 
-sim_protocol_parts::engine!(ServiceDiscovery);
+sim_protocol_parts::engine!(RegistrySubject);
 
 /// The ID of the registry, which is always the first node. All other nodes are services.
 pub const REGISTRY: NodeId = NodeId(0);

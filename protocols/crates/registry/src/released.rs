@@ -12,5 +12,7 @@ pub use crate::NoMissedNotifications as UpToDate;
 pub use crate::RegistryChange as Change;
 /// The former name of `RegistryDurability`, kept for backward compatibility.
 pub use crate::RegistryDurability as Remembers;
+/// The former name of [`RegistrySubject`](crate::RegistrySubject), kept for backward compatibility.
+pub use crate::RegistrySubject as ServiceDiscovery;
 /// The former name of `ServiceList`, kept for backward compatibility.
 pub use crate::ServiceList as List;

@@ -13,9 +13,9 @@ use super::{
 
 /// Services that register with a lease, and clients that watch the service list.
 #[derive(Clone, Copy, Debug)]
-pub struct ServiceDiscovery;
+pub struct RegistrySubject;
 
-impl Subject for ServiceDiscovery {
+impl Subject for RegistrySubject {
     type Protocol = DiscoveryNode;
     type Client = SingleReplyClient<DiscoveryNode>;
 
@@ -26,19 +26,19 @@ impl Subject for ServiceDiscovery {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["registry", "service"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
-        .without(&[Hazard::StoppedClocks])
+        .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[2, 3, 4, 6])
-        .survives(PermanentFailures::OneAfter(1))
+        .survives(PermanentCrashTolerance::OneAfter(1))
         .varies(&[("lease", &["200ms", "2s"])])
         .may_not_answer(&["watch"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 
-const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
+const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {
     names: &["list", "watch"],
     draw: |kind, _, _, _| if kind == 0 { Request::List } else { Request::Watch },
     parse: |text, _| parse_word(text, &[Request::List, Request::Watch]),
@@ -50,16 +50,16 @@ const OPERATIONS: OperationsOf<ServiceDiscovery> = Operations {
             .collect::<Result<_, _>>()
             .map(ServiceList),
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("registered", "a service was added to the list"),
     point("lease_over", "a service was removed from the list because its lease had expired"),
     point("told_of_a_change", "a watching client was notified of a change"),
 ];
 
-const PROPERTIES: &[Property<ServiceDiscovery>] = &[
+const PROPERTIES: &[Property<RegistrySubject>] = &[
     Property::invariant::<NoExpiredServices>(),
     Property::invariant::<NoMissedNotifications>(),
     Property::invariant::<RegistryDurability>(),

@@ -6,7 +6,7 @@ use super::flaw::Flaw;
 use super::leader::LeaderState;
 use super::log::Log;
 use super::wire::{DiskRecord, LeaderAndIsr, Message, Record, Timer};
-use super::{CONTROLLER, Config, ReplicatedLog};
+use super::{CONTROLLER, Config, ReplicatedLogNode};
 
 /// A broker node, which stores one replica of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -73,7 +73,7 @@ impl Broker {
 
     /// Starts the broker as a follower. If it was the leader before it crashed, it must wait for a new epoch before
     /// leading again, because a request that it sent before the crash could still reach the controller.
-    pub(super) fn start(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn start(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         if self.state.leader != Some(self.me) {
             self.follow(cx);
         }
@@ -81,7 +81,7 @@ impl Broker {
     }
 
     /// Sends a heartbeat to the controller, and resends any pending `AlterIsr` request.
-    pub(super) fn send_heartbeat(&self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn send_heartbeat(&self, cx: &mut Context<ReplicatedLogNode>) {
         let version = self.state.version;
         let resigns = self.state.leader == Some(self.me) && !self.is_leader();
         cx.send(CONTROLLER, Message::Heartbeat { version, resigns });
@@ -94,7 +94,7 @@ impl Broker {
     /// Adopts a new leader and set of in-sync replicas, unless the update is outdated.
     pub(super) fn on_leader_and_isr(
         &mut self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         next: LeaderAndIsr,
     ) {
         if next.version <= self.state.version {
@@ -118,7 +118,7 @@ impl Broker {
     }
 
     /// Appends a record to the log without flushing it.
-    pub(super) fn append(&mut self, cx: &mut Context<ReplicatedLog>, record: Record) {
+    pub(super) fn append(&mut self, cx: &mut Context<ReplicatedLogNode>, record: Record) {
         self.log.append(record);
         cx.write(DiskRecord::Appended(record));
     }
@@ -131,7 +131,7 @@ impl Broker {
 
     /// Advances the high watermark to `offset`. The new value is written but not flushed. If it is lost in a crash,
     /// subsequent fetches will restore it.
-    pub(super) fn commit_up_to(&mut self, cx: &mut Context<ReplicatedLog>, offset: u64) {
+    pub(super) fn commit_up_to(&mut self, cx: &mut Context<ReplicatedLogNode>, offset: u64) {
         if offset > self.high_watermark {
             self.high_watermark = offset;
             cx.write(DiskRecord::HighWatermark(offset));

@@ -5,11 +5,11 @@ use sim_protocol_parts::rows::grow_to;
 
 use super::operations::Reply;
 use super::wire::Epoch;
-use super::{Broker, CONTROLLER, Config, ReplicatedLog};
+use super::{Broker, CONTROLLER, Config, ReplicatedLogNode};
 
-const fn broker<'a>(step: &Step<'a, ReplicatedLog>) -> Option<&'a Broker> {
+const fn broker<'a>(step: &Step<'a, ReplicatedLogNode>) -> Option<&'a Broker> {
     match step.state {
-        Some(ReplicatedLog::Broker(broker)) => Some(broker),
+        Some(ReplicatedLogNode::Broker(broker)) => Some(broker),
         _ => None,
     }
 }
@@ -20,8 +20,8 @@ pub struct OneLeaderPerEpoch {
     leaders: SortedMap<Epoch, NodeId>,
 }
 
-impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+impl Invariant<ReplicatedLogNode> for OneLeaderPerEpoch {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         let Some(broker) = broker(step).filter(|broker| broker.is_leader()) else { return Ok(()) };
         let epoch = broker.state().epoch;
         let first = *self.leaders.entry(epoch).or_insert(step.node);
@@ -34,7 +34,7 @@ impl Invariant<ReplicatedLog> for OneLeaderPerEpoch {
 
 /// Tracks the records confirmed to clients, and checks that the latest leader has them.
 #[derive(Clone, Default, Hash, Debug)]
-struct ConfirmedRecords {
+struct ConfirmedRecordTracker {
     latest: Epoch,
     /// The longest log prefix that was confirmed to a client in each epoch. Once the checker has verified that the
     /// latest leader has a prefix, it stores that prefix under the leader's epoch instead.
@@ -51,11 +51,11 @@ struct ConfirmedPrefix {
     epoch: Epoch,
 }
 
-impl ConfirmedRecords {
+impl ConfirmedRecordTracker {
     /// Checks a step. `offset_in` extracts the confirmed offset from a reply.
     fn observe(
         &mut self,
-        step: &Step<'_, ReplicatedLog>,
+        step: &Step<'_, ReplicatedLogNode>,
         offset_in: impl Fn(&Reply) -> Option<u64>,
     ) -> Result<(), String> {
         let Some(broker) = broker(step).filter(|broker| broker.is_leader()) else { return Ok(()) };
@@ -97,10 +97,10 @@ impl ConfirmedRecords {
 
 /// `acknowledged_is_kept`: an acknowledged record is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoLostAcknowledgedRecords(ConfirmedRecords);
+pub struct NoLostAcknowledgedRecords(ConfirmedRecordTracker);
 
-impl Invariant<ReplicatedLog> for NoLostAcknowledgedRecords {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+impl Invariant<ReplicatedLogNode> for NoLostAcknowledgedRecords {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Offset(offset) => Some(*offset),
             _ => None,
@@ -110,10 +110,10 @@ impl Invariant<ReplicatedLog> for NoLostAcknowledgedRecords {
 
 /// `read_is_kept`: a record that a consumer has read is in the log of every later leader.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoLostConsumedRecords(ConfirmedRecords);
+pub struct NoLostConsumedRecords(ConfirmedRecordTracker);
 
-impl Invariant<ReplicatedLog> for NoLostConsumedRecords {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+impl Invariant<ReplicatedLogNode> for NoLostConsumedRecords {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         self.0.observe(step, |reply| match reply {
             Reply::Record { offset, .. } => Some(*offset),
             _ => None,
@@ -131,8 +131,8 @@ pub struct CommittedPrefixAgreement {
     compared: Vec<Option<u64>>,
 }
 
-impl Invariant<ReplicatedLog> for CommittedPrefixAgreement {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+impl Invariant<ReplicatedLogNode> for CommittedPrefixAgreement {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         let Some(broker) = broker(step) else { return Ok(()) };
         let (node, end) = (step.node, broker.high_watermark());
         // Check only the newly committed records. The range is empty if a crash has moved the high watermark backwards.
@@ -163,10 +163,10 @@ impl Invariant<ReplicatedLog> for CommittedPrefixAgreement {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct ContiguousOffsets;
 
-impl Invariant<ReplicatedLog> for ContiguousOffsets {
+impl Invariant<ReplicatedLogNode> for ContiguousOffsets {
     /// Checks that the last record's offset equals its position in the log. Records are appended in order, so a gap
     /// anywhere in the log would make the two differ.
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         let Some(log) = broker(step).map(Broker::log) else { return Ok(()) };
         let last = log.end().offset.checked_sub(1);
         match last.and_then(|last| log.get(last)).map(|record| record.offset) {
@@ -190,8 +190,8 @@ pub struct NoDuplicateRecords {
     seen: u64,
 }
 
-impl Invariant<ReplicatedLog> for NoDuplicateRecords {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) -> Result<(), String> {
+impl Invariant<ReplicatedLogNode> for NoDuplicateRecords {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) -> Result<(), String> {
         let Some(broker) = broker(step) else { return Ok(()) };
         while self.seen < broker.high_watermark()
             && let Some(record) = broker.log().get(self.seen)
@@ -233,9 +233,9 @@ impl IsrConvergence {
     }
 }
 
-impl LivenessChecker<ReplicatedLog> for IsrConvergence {
-    fn observe(&mut self, step: &Step<'_, ReplicatedLog>) {
-        if let Some(ReplicatedLog::Controller(controller)) = step.state {
+impl LivenessChecker<ReplicatedLogNode> for IsrConvergence {
+    fn observe(&mut self, step: &Step<'_, ReplicatedLogNode>) {
+        if let Some(ReplicatedLogNode::Controller(controller)) = step.state {
             self.update(step.time, controller.state().isr.len());
         }
     }

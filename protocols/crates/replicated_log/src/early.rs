@@ -1,12 +1,12 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
-use super::{DiskRecord, ReplicatedLog, Timer};
+use super::{DiskRecord, ReplicatedLogNode, Timer};
 
-impl DurableProtocol for ReplicatedLog {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for ReplicatedLogNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Controller(controller) => {
                 state.part("leader and in-sync replicas", &controller.state)
@@ -26,7 +26,7 @@ impl DurableProtocol for ReplicatedLog {
     }
 }
 
-impl RequiredTimers for ReplicatedLog {
+impl TimerRequirements for ReplicatedLogNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Controller(controller) => {

@@ -2,20 +2,20 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::ReplicatedLog;
+use super::ReplicatedLogNode;
 use super::broker::Broker;
 use super::wire::{DiskRecord, Epoch, LogEnd, Message, Record, Timer};
 
 impl Broker {
     /// Starts following the leader, in a new epoch or after a restart.
-    pub(super) fn follow(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn follow(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         self.begin_to_follow(cx);
         self.fetch(cx);
     }
 
     /// Requests more records from the leader. The request also acknowledges the records that this follower has already
     /// stored.
-    pub(super) fn fetch(&self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn fetch(&self, cx: &mut Context<ReplicatedLogNode>) {
         let Some(leader) = self.state.leader.filter(|leader| *leader != self.me) else { return };
         cx.send(leader, Message::Fetch { epoch: self.state.epoch, end: self.log.end() });
         cx.set_timer(Timer::Fetch, self.config.fetch_wait);
@@ -24,7 +24,7 @@ impl Broker {
     /// Appends the records fetched from the leader.
     pub(super) fn on_fetched(
         &mut self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         epoch: Epoch,
         after: u64,
         records: &Rc<[Record]>,
@@ -47,7 +47,7 @@ impl Broker {
     /// still differ, the next fetch detects the remaining divergence (KIP-279).
     pub(super) fn on_diverged(
         &mut self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         epoch: Epoch,
         after: LogEnd,
         shared: LogEnd,
@@ -64,7 +64,7 @@ impl Broker {
     /// already has, or refer to records that it has since truncated.
     fn is_current_response(
         &self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         epoch: Epoch,
         is_next: bool,
     ) -> bool {
@@ -74,7 +74,7 @@ impl Broker {
         epoch == self.state.epoch && is_next
     }
 
-    pub(super) fn remove_from(&mut self, cx: &mut Context<ReplicatedLog>, offset: u64) {
+    pub(super) fn remove_from(&mut self, cx: &mut Context<ReplicatedLogNode>, offset: u64) {
         self.truncate(offset);
         cx.persist(DiskRecord::Truncated(offset));
     }
@@ -82,7 +82,7 @@ impl Broker {
 
 #[cfg(test)]
 mod tests {
-    use super::super::ReplicatedLog;
+    use super::super::ReplicatedLogNode;
     use super::super::flaw::Flaw;
     use super::super::testing::{Node, end, node, record, registered};
     use super::*;
@@ -100,7 +100,7 @@ mod tests {
     }
 
     fn length(node: &Node) -> u64 {
-        let ReplicatedLog::Broker(broker) = &**node else { panic!("expected a broker") };
+        let ReplicatedLogNode::Broker(broker) = &**node else { panic!("expected a broker") };
         broker.log().end().offset
     }
 

@@ -2,13 +2,13 @@
 //! replicas have them.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 
 use super::broker::Broker;
 use super::config::Acks;
 use super::operations::{Reply, Request};
 use super::wire::{Epoch, LogEnd, Message, Record, Timer};
-use super::{CONTROLLER, ReplicatedLog};
+use super::{CONTROLLER, ReplicatedLogNode};
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -38,7 +38,7 @@ struct FollowerProgress {
 impl Broker {
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         id: RequestId,
         request: Request,
     ) {
@@ -52,7 +52,7 @@ impl Broker {
     }
 
     /// Appends a record, unless the request is a retry and its record is in the log.
-    fn produce(&mut self, cx: &mut Context<ReplicatedLog>, id: RequestId, value: u64) {
+    fn produce(&mut self, cx: &mut Context<ReplicatedLogNode>, id: RequestId, value: u64) {
         let known = self.known(cx, id);
         let too_few = self.state.isr.len() < self.config.min_insync_replicas.get();
         if known.is_none() && too_few && self.config.acks == Acks::All {
@@ -76,7 +76,7 @@ impl Broker {
     }
 
     /// Reads the record at `offset`. If `offset` is `None`, reads the latest record that consumers are allowed to see.
-    fn consume(&self, cx: &mut Context<ReplicatedLog>, id: RequestId, offset: Option<u64>) {
+    fn consume(&self, cx: &mut Context<ReplicatedLogNode>, id: RequestId, offset: Option<u64>) {
         let end = self.readable();
         let offset = offset.or_else(|| end.checked_sub(1)).filter(|offset| *offset < end);
         let record = offset.and_then(|offset| {
@@ -87,7 +87,7 @@ impl Broker {
 }
 
 /// Replies must match the leader's log, and consumers must see every record below the high watermark.
-impl ReplyOracle for ReplicatedLog {
+impl ReplyValidator for ReplicatedLogNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let Self::Broker(Broker { log, high_watermark, .. }) = self else { return Ok(()) };
         let is_right = match (*request, *reply) {
@@ -117,7 +117,7 @@ impl ReplyOracle for ReplicatedLog {
 /// Replicating records to followers and committing them.
 impl Broker {
     /// Becomes the leader of the current epoch.
-    pub(super) fn lead(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn lead(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         let (followers, waiting) = (SortedMap::new(), SortedMap::new());
         let start = self.log.end().offset;
         self.leadership = Some(LeaderState { start, followers, requested_isr: None, waiting });
@@ -130,7 +130,7 @@ impl Broker {
     /// Handles a follower's fetch request.
     pub(super) fn on_fetch(
         &mut self,
-        cx: &mut Context<ReplicatedLog>,
+        cx: &mut Context<ReplicatedLogNode>,
         from: NodeId,
         epoch: Epoch,
         end: LogEnd,
@@ -164,7 +164,12 @@ impl Broker {
 
     /// Notes that a follower has replicated `follower_end` records. Returns the largest number of records that this
     /// follower has reported so far.
-    fn count(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, follower_end: u64) -> u64 {
+    fn count(
+        &mut self,
+        cx: &mut Context<ReplicatedLogNode>,
+        from: NodeId,
+        follower_end: u64,
+    ) -> u64 {
         let Some(leadership) = &mut self.leadership else { return follower_end };
         let new = FollowerProgress { end: 0, due: leadership.start, waits: false };
         let follower = leadership.followers.entry(from).or_insert(new);
@@ -185,7 +190,12 @@ impl Broker {
 
     /// Sends a follower the records that it lacks. If there are none, the fetch is held until a record arrives or the
     /// follower retries.
-    fn answer_fetch(&mut self, cx: &mut Context<ReplicatedLog>, from: NodeId, follower_end: u64) {
+    fn answer_fetch(
+        &mut self,
+        cx: &mut Context<ReplicatedLogNode>,
+        from: NodeId,
+        follower_end: u64,
+    ) {
         let end = self.log.end().offset;
         let leadership = self.leadership.as_mut();
         let Some(follower) = leadership.and_then(|leads| leads.followers.get_mut(&from)) else {
@@ -198,7 +208,7 @@ impl Broker {
     }
 
     /// Sends the latest records to each follower whose fetch request is being held.
-    fn answer_waiting_fetches(&mut self, cx: &mut Context<ReplicatedLog>) {
+    fn answer_waiting_fetches(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         let Some(leadership) = &mut self.leadership else { return };
         let mut waiting = Vec::new();
         for (&node, follower) in &mut leadership.followers {
@@ -218,7 +228,7 @@ impl Broker {
     }
 
     /// Commits the records that have reached every in-sync replica, and acknowledges them to their producers.
-    pub(super) fn advance(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn advance(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         let Some(leadership) = &self.leadership else { return };
         if self.state.isr.len() < self.config.min_insync_replicas.get() {
             return;
@@ -248,7 +258,7 @@ impl Broker {
     }
 
     /// Asks the controller to remove a lagging follower from the in-sync replicas.
-    pub(super) fn on_lag(&mut self, cx: &mut Context<ReplicatedLog>, follower: NodeId) {
+    pub(super) fn on_lag(&mut self, cx: &mut Context<ReplicatedLogNode>, follower: NodeId) {
         let Some(leadership) = &self.leadership else { return };
         if leadership.requested_isr.is_some() {
             return cx.set_timer(Timer::Lag(follower), self.config.heartbeat);
@@ -259,7 +269,7 @@ impl Broker {
         }
     }
 
-    fn request_isr(&mut self, cx: &mut Context<ReplicatedLog>, isr: NodeSet) {
+    fn request_isr(&mut self, cx: &mut Context<ReplicatedLogNode>, isr: NodeSet) {
         if let Some(leadership) = &mut self.leadership {
             leadership.requested_isr = Some(isr.clone());
             cx.send(CONTROLLER, Message::AlterIsr { version: self.state.version, isr });
@@ -268,7 +278,7 @@ impl Broker {
 
     /// Handles a change to the set of in-sync replicas. The new set may differ from the set that this leader requested.
     /// Any pending `AlterIsr` request is dropped, because it refers to an outdated version.
-    pub(super) fn on_isr(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn on_isr(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         if let Some(leadership) = &mut self.leadership {
             leadership.requested_isr = None;
             self.advance(cx);

@@ -34,8 +34,13 @@ pub enum Reply {
 }
 
 /// Parsers and random generators for the log's operations.
-pub(super) const OPERATIONS: Operations<Request, Request, Reply> =
-    Operations { names: &["produce", "consume"], draw, parse, parse_told, ..Operations::NONE };
+pub(super) const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
+    names: &["produce", "consume"],
+    draw,
+    parse,
+    parse_told,
+    ..OperationTable::NONE
+};
 
 /// Generates a request of the given kind. Every `Produce` request gets a unique value.
 fn draw(operation: usize, _: OperationBounds, id: RequestId, _: &mut KeyedRng) -> Request {

@@ -4,18 +4,18 @@ use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
 use super::operations::Reply;
-use super::{Broker, ReplicatedLog, ReplicatedLogSubject};
+use super::{Broker, ReplicatedLogNode, ReplicatedLogSubject};
 
-pub(super) const QUANTITIES: &[Quantity<ReplicatedLogSubject>] = &[Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<ReplicatedLogSubject>] = &[MetricDefinition {
     name: "lost",
     about: "the share of acknowledged records that are missing from the last leader's log at the \
      end of the run",
-    gauge: Gauge::Share(lost),
+    gauge: MeasurementFn::Share(lost),
 }];
 
 fn lost(run: &RunOf<ReplicatedLogSubject>) -> (u64, u64) {
     let brokers = run.processes().filter_map(|process| match process {
-        ReplicatedLog::Broker(broker) => Some(broker),
+        ReplicatedLogNode::Broker(broker) => Some(broker),
         _ => None,
     });
     let leaders = brokers.filter(|broker| broker.is_leader());

@@ -16,6 +16,8 @@ pub use crate::NoDuplicateRecords as AppendedOnce;
 pub use crate::NoLostAcknowledgedRecords as AcknowledgedIsKept;
 /// The former name of `NoLostConsumedRecords`, kept for backward compatibility.
 pub use crate::NoLostConsumedRecords as ReadIsKept;
+/// The former name of [`ReplicatedLogNode`](crate::ReplicatedLogNode), kept for backward compatibility.
+pub use crate::ReplicatedLogNode as ReplicatedLog;
 /// The former name of `ReplicatedLogSubject`, kept for backward compatibility.
 pub use crate::ReplicatedLogSubject as PartitionLog;
 

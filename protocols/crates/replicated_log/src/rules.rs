@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::ReplicatedLog;
+use super::ReplicatedLogNode;
 use super::broker::Broker;
 use super::controller::Controller;
 use super::flaw::Flaw;
@@ -21,7 +21,7 @@ impl Broker {
     /// If the request is a retry and its record is already in the log, returns the offset of that record. This prevents
     /// the record from being appended twice (KIP-98).
     #[track_caller]
-    pub(super) fn known(&self, cx: &mut Context<ReplicatedLog>, id: RequestId) -> Option<u64> {
+    pub(super) fn known(&self, cx: &mut Context<ReplicatedLogNode>, id: RequestId) -> Option<u64> {
         let known = self.log.find(id);
         if known.is_some() {
             cx.reached("asked_again");
@@ -60,7 +60,7 @@ impl Broker {
     /// their logs diverge. Truncating to the local high watermark is unsafe, because that value lags behind the
     /// leader's and records above it may already be committed (KIP-101).
     #[track_caller]
-    pub(super) fn begin_to_follow(&mut self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn begin_to_follow(&mut self, cx: &mut Context<ReplicatedLogNode>) {
         if self.has_flaw(Flaw::TruncatesToHighWatermark) {
             self.remove_from(cx, self.high_watermark);
         }
@@ -75,7 +75,7 @@ impl Broker {
     /// Flushes the fetched records to disk before the next fetch request acknowledges them. Otherwise this follower
     /// could lose acknowledged records in a crash and then become leader.
     #[track_caller]
-    pub(super) fn make_durable(&self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn make_durable(&self, cx: &mut Context<ReplicatedLogNode>) {
         if !self.has_flaw(Flaw::FetchesUnflushed) {
             cx.flush();
         }
@@ -137,7 +137,7 @@ impl Controller {
     /// Persists the controller's state before that state is announced. Otherwise, the controller could crash and then
     /// assign the same epoch to a different leader.
     #[track_caller]
-    pub(super) fn store(&self, cx: &mut Context<ReplicatedLog>) {
+    pub(super) fn store(&self, cx: &mut Context<ReplicatedLogNode>) {
         let state = DiskRecord::LeaderAndIsr(self.state.clone());
         if self.flaw != Some(Flaw::EpochNotDurable) {
             cx.persist(state);

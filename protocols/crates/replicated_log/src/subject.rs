@@ -12,7 +12,8 @@ use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
     CommittedPrefixAgreement, Config, ContiguousOffsets, IsrConvergence, NoDuplicateRecords,
-    NoLostAcknowledgedRecords, NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLog, Request,
+    NoLostAcknowledgedRecords, NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLogNode,
+    Request,
 };
 
 /// The `replicated_log` protocol: the log of a single Kafka partition.
@@ -20,8 +21,8 @@ use super::{
 pub struct ReplicatedLogSubject;
 
 impl Subject for ReplicatedLogSubject {
-    type Protocol = ReplicatedLog;
-    type Client = SingleReplyClient<ReplicatedLog>;
+    type Protocol = ReplicatedLogNode;
+    type Client = SingleReplyClient<ReplicatedLogNode>;
 
     const NAME: &'static str = "replicated_log";
     const PROMISE: &'static str = "an acknowledged record is in the log of every later leader, as long as one in-sync replica is left";
@@ -29,12 +30,12 @@ impl Subject for ReplicatedLogSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["controller", "leader", "follower"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
-        .without(&[Hazard::SilentClients])
+        .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[3, 4, 6])
         .varies(&[
             ("min_insync_replicas", &["1", "2"]),
@@ -54,7 +55,7 @@ impl Subject for ReplicatedLogSubject {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("took_over", "a follower became the leader"),
     point("leader_deposed", "a leader learned that its epoch had ended"),
     point("follower_left", "a lagging follower left the in-sync replicas"),
@@ -90,7 +91,9 @@ const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
         "same_log",
         "all brokers that are up have the same log and the same high watermark",
     ),
-    Property::of::<IsrConvergence>(Check::Goal(|cluster| Box::new(IsrConvergence::new(cluster)))),
-    Property::invariant::<StateDurability<ReplicatedLog>>(),
-    Property::invariant::<NoMissingTimers<ReplicatedLog>>(),
+    Property::of::<IsrConvergence>(CheckerFactory::Goal(|cluster| {
+        Box::new(IsrConvergence::new(cluster))
+    })),
+    Property::invariant::<StateDurability<ReplicatedLogNode>>(),
+    Property::invariant::<NoMissingTimers<ReplicatedLogNode>>(),
 ];

@@ -5,9 +5,9 @@ use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
 use super::wire::{Epoch, LeaderAndIsr, LogEnd, Record};
-use super::{Config, Log, ReplicatedLog};
+use super::{Config, Log, ReplicatedLogNode};
 
-pub(super) type Node = TestNode<ReplicatedLog>;
+pub(super) type Node = TestNode<ReplicatedLogNode>;
 
 /// Creates node `me` of a four-node cluster, in which node 0 is the controller.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

@@ -3,7 +3,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Attempt, CallOutcome, Message, Timer};
-use super::{Config, RetryNode, SERVICE};
+use super::{Config, RetryProtocolNode, SERVICE};
 
 /// A node that calls the service on behalf of clients and retries with back-off.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -46,20 +46,20 @@ impl Caller {
     }
 
     /// Calls the service for a client's request, unless that request is already in progress.
-    pub(super) fn on_request(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
+    pub(super) fn on_request(&mut self, cx: &mut Context<RetryProtocolNode>, id: RequestId) {
         if !self.calls.contains_key(&id) {
             self.call(cx, Attempt { id, number: 1 });
         }
     }
 
-    fn call(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
+    fn call(&mut self, cx: &mut Context<RetryProtocolNode>, attempt: Attempt) {
         self.calls.insert(attempt.id, PendingCall { attempts: attempt.number, since: cx.now() });
         cx.send(SERVICE, Message::Call(attempt));
         cx.set_timer(Timer::Silence(attempt.id), self.config.timeout);
     }
 
     /// Completes a request when the service replies, even if the reply is to an earlier attempt.
-    pub(super) fn on_answer(&mut self, cx: &mut Context<RetryNode>, attempt: Attempt) {
+    pub(super) fn on_answer(&mut self, cx: &mut Context<RetryProtocolNode>, attempt: Attempt) {
         if self.calls.contains_key(&attempt.id) {
             cx.cancel_timer(Timer::Silence(attempt.id));
             cx.cancel_timer(Timer::Pause(attempt.id));
@@ -68,7 +68,7 @@ impl Caller {
     }
 
     /// Handles a call timeout by scheduling a retry or giving up.
-    pub(super) fn on_timeout(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
+    pub(super) fn on_timeout(&mut self, cx: &mut Context<RetryProtocolNode>, id: RequestId) {
         let Some(call) = self.calls.get_mut(&id) else { return };
         call.since = cx.now();
         let attempts = call.attempts;
@@ -81,14 +81,14 @@ impl Caller {
     }
 
     /// Retries a call once its back-off delay has elapsed.
-    pub(super) fn on_pause_over(&mut self, cx: &mut Context<RetryNode>, id: RequestId) {
+    pub(super) fn on_pause_over(&mut self, cx: &mut Context<RetryProtocolNode>, id: RequestId) {
         let Some(&PendingCall { attempts, since }) = self.calls.get(&id) else { return };
         cx.reached("retried");
         self.statistics.retries.push((cx.now(), cx.now().since(since)));
         self.call(cx, Attempt { id, number: attempts + 1 });
     }
 
-    fn end(&mut self, cx: &mut Context<RetryNode>, id: RequestId, outcome: CallOutcome) {
+    fn end(&mut self, cx: &mut Context<RetryProtocolNode>, id: RequestId, outcome: CallOutcome) {
         self.statistics.attempts.extend(self.calls.remove(&id).map(|call| call.attempts));
         cx.reply(id, outcome);
     }
@@ -103,7 +103,7 @@ mod tests {
     const ID: RequestId = request(1);
     const SILENCE: &str = "timer Silence(c1#1) in 200ms";
 
-    fn caller(flaw: Option<Flaw>) -> TestNode<RetryNode> {
+    fn caller(flaw: Option<Flaw>) -> TestNode<RetryProtocolNode> {
         TestNode::new(1, 3, Config { flaw, ..Config::default() })
     }
 

@@ -3,15 +3,15 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{CallOutcome, Message};
-use super::{Config, RetryNode};
+use super::{Config, RetryProtocolNode};
 
 /// Maps each caller and request to its latest attempt: the attempt number, and the time at which the attempt was made.
 type LatestAttempts = SortedMap<(NodeId, RequestId), (u32, Time)>;
 
 /// Returns the configuration of the node that took `step`, or `None` if that node is not a caller.
-fn config(step: &Step<'_, RetryNode>) -> Option<Config> {
+fn config(step: &Step<'_, RetryProtocolNode>) -> Option<Config> {
     match step.state {
-        Some(RetryNode::Caller(caller)) => Some(caller.config),
+        Some(RetryProtocolNode::Caller(caller)) => Some(caller.config),
         _ => None,
     }
 }
@@ -22,8 +22,8 @@ pub struct MinimumBackoff {
     calls: LatestAttempts,
 }
 
-impl Invariant<RetryNode> for MinimumBackoff {
-    fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
+impl Invariant<RetryProtocolNode> for MinimumBackoff {
+    fn observe(&mut self, step: &Step<'_, RetryProtocolNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         for message in step.messages() {
             let Message::Call(attempt) = message else { continue };
@@ -53,12 +53,12 @@ impl Invariant<RetryNode> for MinimumBackoff {
 
 /// `tries_enough`: a caller gives up after exactly the configured number of attempts.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ExactAttemptLimit {
+pub struct GivesUpAtAttemptLimit {
     calls: LatestAttempts,
 }
 
-impl Invariant<RetryNode> for ExactAttemptLimit {
-    fn observe(&mut self, step: &Step<'_, RetryNode>) -> Result<(), String> {
+impl Invariant<RetryProtocolNode> for GivesUpAtAttemptLimit {
+    fn observe(&mut self, step: &Step<'_, RetryProtocolNode>) -> Result<(), String> {
         let Some(config) = config(step) else { return Ok(()) };
         let attempts = config.attempts.get();
         for message in step.messages() {
@@ -96,15 +96,15 @@ mod tests {
     /// Passes `check` a step that occurs `millis` milliseconds into the run and produces `effect`.
     fn at(
         millis: u64,
-        check: &mut impl Invariant<RetryNode>,
-        effect: Effect<RetryNode>,
+        check: &mut impl Invariant<RetryProtocolNode>,
+        effect: Effect<RetryProtocolNode>,
     ) -> Result<(), String> {
-        let node: TestNode<RetryNode> = TestNode::new(1, 2, Config::default());
+        let node: TestNode<RetryProtocolNode> = TestNode::new(1, 2, Config::default());
         let time = Time::ZERO + Duration::from_millis(millis);
         check.observe(&Step { time, ..step(1, &node, &[effect]) })
     }
 
-    fn calls(number: u32) -> Effect<RetryNode> {
+    fn calls(number: u32) -> Effect<RetryProtocolNode> {
         let message = Message::Call(Attempt { id: request(1), number });
         Effect::Send { to: Destination::One(SERVICE), message }
     }
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn a_caller_gives_up_after_three_calls() {
-        let mut check = ExactAttemptLimit::default();
+        let mut check = GivesUpAtAttemptLimit::default();
         assert_eq!(at(0, &mut check, calls(3)), Ok(()));
         assert_eq!(
             at(1, &mut check, calls(4)),

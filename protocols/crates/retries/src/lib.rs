@@ -44,7 +44,7 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::turns::in_turn;
 
 pub use self::caller::Caller;
-pub use self::checks::{ExactAttemptLimit, MinimumBackoff};
+pub use self::checks::{GivesUpAtAttemptLimit, MinimumBackoff};
 pub use self::flaw::Flaw;
 pub use self::released::{BacksOff, Outcome, RetriedCalls, Retries, TriesEnough};
 pub use self::subject::RetriesSubject;
@@ -87,14 +87,14 @@ impl Default for Config {
 
 /// A node that acts as either the service or a caller.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum RetryNode {
+pub enum RetryProtocolNode {
     /// The service, which replies to every call that reaches it.
     Service,
     /// A node that calls the service on behalf of clients.
     Caller(Caller),
 }
 
-impl Protocol for RetryNode {
+impl Protocol for RetryProtocolNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

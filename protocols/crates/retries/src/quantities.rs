@@ -3,32 +3,32 @@
 use sim_protocol_parts::prelude::*;
 
 use super::caller::{Caller, RetryStatistics};
-use super::{RetriesSubject, RetryNode};
+use super::{RetriesSubject, RetryProtocolNode};
 
 pub(super) const NUMBERS: &[&str] = &["attempts", "peak"];
 
-pub(super) const QUANTITIES: &[Quantity<RetriesSubject>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<RetriesSubject>] = &[
+    MetricDefinition {
         name: "pause",
         about: "the time between a failed call and the next one",
-        gauge: Gauge::Lengths(|run| {
+        gauge: MeasurementFn::Lengths(|run| {
             all(run)
                 .flat_map(|statistics| statistics.retries.iter().map(|(_, pause)| *pause))
                 .collect()
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "attempts",
         about: "the number of calls made for a request",
-        gauge: Gauge::Lengths(|run| {
+        gauge: MeasurementFn::Lengths(|run| {
             let attempts = all(run).flat_map(|statistics| &statistics.attempts);
             attempts.map(|attempts| Duration::from_secs(u64::from(*attempts))).collect()
         }),
     },
-    Quantity {
+    MetricDefinition {
         name: "peak",
         about: "the number of retries that the service receives in its busiest 100 ms",
-        gauge: Gauge::Lengths(|run| {
+        gauge: MeasurementFn::Lengths(|run| {
             let times = all(run)
                 .flat_map(|statistics| statistics.retries.iter().map(|(time, _)| *time))
                 .collect();
@@ -39,8 +39,8 @@ pub(super) const QUANTITIES: &[Quantity<RetriesSubject>] = &[
 
 fn all(run: &RunOf<RetriesSubject>) -> impl Iterator<Item = &RetryStatistics> {
     run.processes().filter_map(|node| match node {
-        RetryNode::Caller(Caller { statistics, .. }) => Some(statistics),
-        RetryNode::Service => None,
+        RetryProtocolNode::Caller(Caller { statistics, .. }) => Some(statistics),
+        RetryProtocolNode::Service => None,
     })
 }
 

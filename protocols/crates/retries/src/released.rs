@@ -2,11 +2,11 @@
 
 /// The former name of `CallOutcome`, kept for backward compatibility.
 pub use crate::CallOutcome as Outcome;
-/// The former name of `ExactAttemptLimit`, kept for backward compatibility.
-pub use crate::ExactAttemptLimit as TriesEnough;
+/// The former name of `GivesUpAtAttemptLimit`, kept for backward compatibility.
+pub use crate::GivesUpAtAttemptLimit as TriesEnough;
 /// The former name of `MinimumBackoff`, kept for backward compatibility.
 pub use crate::MinimumBackoff as BacksOff;
 /// The former name of `RetriesSubject`, kept for backward compatibility.
 pub use crate::RetriesSubject as RetriedCalls;
-/// The former name of `RetryNode`, kept for backward compatibility.
-pub use crate::RetryNode as Retries;
+/// The former name of `RetryProtocolNode`, kept for backward compatibility.
+pub use crate::RetryProtocolNode as Retries;

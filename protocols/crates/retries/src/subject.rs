@@ -6,15 +6,15 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{CallOutcome, Message, Request, Timer};
-use super::{ExactAttemptLimit, MinimumBackoff, RetryNode};
+use super::{GivesUpAtAttemptLimit, MinimumBackoff, RetryProtocolNode};
 
 /// Retried calls to a service that may be down.
 #[derive(Clone, Copy, Debug)]
 pub struct RetriesSubject;
 
 impl Subject for RetriesSubject {
-    type Protocol = RetryNode;
-    type Client = SingleReplyClient<RetryNode>;
+    type Protocol = RetryProtocolNode;
+    type Client = SingleReplyClient<RetryProtocolNode>;
 
     const NAME: &'static str = "retries";
     const PROMISE: &'static str = "exponential back-off with jitter: callers spread out their retries to a service \
@@ -23,9 +23,9 @@ impl Subject for RetriesSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 6])
@@ -38,21 +38,21 @@ impl Subject for RetriesSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 
-const OPERATIONS: OperationsOf<RetriesSubject> = Operations {
+const OPERATIONS: OperationsOf<RetriesSubject> = OperationTable {
     names: &["call"],
     draw: |_, _, _, _| Request,
     parse: |text, _| parse_word(text, &[Request]),
     parse_told: |text| parse_word(text, &[CallOutcome::Answered, CallOutcome::GaveUp]),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("retried", "a caller retried after a back-off delay"),
     point("gave_up", "a caller received no reply to its final attempt"),
 ];
 
 const PROPERTIES: &[Property<RetriesSubject>] =
-    &[Property::invariant::<MinimumBackoff>(), Property::invariant::<ExactAttemptLimit>()];
+    &[Property::invariant::<MinimumBackoff>(), Property::invariant::<GivesUpAtAttemptLimit>()];
 
 #[cfg(test)]
 mod tests {

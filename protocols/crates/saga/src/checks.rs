@@ -3,12 +3,12 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
-use super::{NamedSagaNode, Saga, SagaProtocol, Service};
+use super::{NamedSagaNode, SagaNode, SagaProtocol, Service};
 
 /// Returns the state of the node that took `step`, or `None` if that node is not a running service.
 fn service<'a, P: SagaProtocol>(step: &Step<'a, P>) -> Option<&'a Service> {
     match step.state.map(P::saga) {
-        Some(Saga::Service(service)) => Some(service),
+        Some(SagaNode::Service(service)) => Some(service),
         _ => None,
     }
 }
@@ -49,7 +49,7 @@ impl ReservationTracker {
                 Record::Begun { .. } | Record::Failed { .. } | Record::Ended { .. } => {}
             }
         }
-        if let Some(Saga::Coordinator(node)) = step.state.map(P::saga)
+        if let Some(SagaNode::Coordinator(node)) = step.state.map(P::saga)
             && self.coordinator != step.incarnation
         {
             self.coordinator = step.incarnation;
@@ -232,8 +232,8 @@ impl SagaTermination {
     }
 }
 
-impl LivenessChecker<Saga> for SagaTermination {
-    fn observe(&mut self, step: &Step<'_, Saga>) {
+impl LivenessChecker<SagaNode> for SagaTermination {
+    fn observe(&mut self, step: &Step<'_, SagaNode>) {
         self.update(step);
     }
 
@@ -278,7 +278,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::step;
 
-    fn writes(records: &[Record]) -> Vec<Effect<Saga>> {
+    fn writes(records: &[Record]) -> Vec<Effect<SagaNode>> {
         records.iter().map(|record| Effect::Write { record: *record }).collect()
     }
 
@@ -291,7 +291,9 @@ mod tests {
 
     /// Tests invariant `I` on a synthetic run. Two services start, and then each record in `records` is written by the
     /// node that it is paired with.
-    fn run_check<I: Invariant<Saga> + Default>(records: &[(u32, Record)]) -> Result<(), String> {
+    fn run_check<I: Invariant<SagaNode> + Default>(
+        records: &[(u32, Record)],
+    ) -> Result<(), String> {
         let mut check = I::default();
         let starts = [1, 2].map(|service| (service, None));
         let wrote = records.iter().map(|(node, record)| (*node, Some(*record)));
@@ -316,7 +318,7 @@ mod tests {
     #[test]
     fn a_seat_outlives_a_crash() {
         let mut check = SagaAtomicity::default();
-        let mut observe = |me, incarnation, state: &Saga, record: Record| {
+        let mut observe = |me, incarnation, state: &SagaNode, record: Record| {
             let effects = writes(&[record]);
             check.observe(&Step { incarnation, ..step(me, state, &effects) })
         };

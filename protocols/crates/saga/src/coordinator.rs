@@ -6,7 +6,7 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{BookingRequest, Message, Outcome, Record, Timer};
-use super::{COORDINATOR, Config, DefinitionName, Saga};
+use super::{COORDINATOR, Config, SagaDefinitionName, SagaNode};
 
 /// The node that books a trip by making a reservation with each service in turn. If one reservation fails, it
 /// compensates by cancelling the earlier reservations.
@@ -20,13 +20,13 @@ pub struct Coordinator {
     /// All services, in order.
     pub(super) services: Vec<NodeId>,
     /// The saga definitions, by name. Each lists the services to call, in order.
-    pub(super) definitions: SortedMap<DefinitionName, Vec<NodeId>>,
+    pub(super) definitions: SortedMap<SagaDefinitionName, Vec<NodeId>>,
     /// The requests that were answered without starting a trip. They are remembered so that retries can be recognised.
     /// Such a request either defined a saga, or tried to book a trip with an unknown definition.
     answered: Sessions<()>,
     /// For each trip, the name of its saga definition and the steps that the definition had when the trip started. A
     /// trip with no entry here uses all services.
-    pub(super) trip_steps: SortedMap<RequestId, (DefinitionName, Vec<NodeId>)>,
+    pub(super) trip_steps: SortedMap<RequestId, (SagaDefinitionName, Vec<NodeId>)>,
     pub(super) flaw: Option<Flaw>,
 }
 
@@ -82,13 +82,18 @@ impl Coordinator {
         self.answered.remember(id, ());
     }
 
-    pub(super) fn define(&mut self, id: RequestId, name: DefinitionName, steps: Vec<NodeId>) {
+    pub(super) fn define(&mut self, id: RequestId, name: SagaDefinitionName, steps: Vec<NodeId>) {
         self.answer(id);
         self.definitions.insert(name, steps);
     }
 
     /// Records the steps of a trip that is about to start, so that later changes to its definition do not affect it.
-    pub(super) fn pin_steps(&mut self, id: RequestId, name: DefinitionName, steps: Vec<NodeId>) {
+    pub(super) fn pin_steps(
+        &mut self,
+        id: RequestId,
+        name: SagaDefinitionName,
+        steps: Vec<NodeId>,
+    ) {
         self.trip_steps.insert(id, (name, steps));
     }
 
@@ -114,7 +119,7 @@ impl Coordinator {
     /// Starts a trip, unless the request is a retry.
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<Saga>,
+        cx: &mut Context<SagaNode>,
         id: RequestId,
         BookingRequest(day): BookingRequest,
     ) {
@@ -130,7 +135,7 @@ impl Coordinator {
     }
 
     /// Asks the trip's current service to perform or undo its step.
-    pub(super) fn send_request(&self, cx: &mut Context<Saga>, id: RequestId) {
+    pub(super) fn send_request(&self, cx: &mut Context<SagaNode>, id: RequestId) {
         let Some(trip) = self.trips.get(&id) else { return };
         match trip.failed {
             None => cx.send(trip.service, Message::Do { id, day: trip.day }),
@@ -140,7 +145,7 @@ impl Coordinator {
     }
 
     /// Handles a service's confirmation of a reservation, and proceeds to the next service.
-    pub(super) fn on_done(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
+    pub(super) fn on_done(&mut self, cx: &mut Context<SagaNode>, from: NodeId, id: RequestId) {
         let (_, next) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id).filter(|trip| trip.failed.is_none()) else {
             return;
@@ -154,14 +159,14 @@ impl Coordinator {
     }
 
     /// Handles a reply that a service is sold out, by cancelling the trip's earlier reservations.
-    pub(super) fn on_full(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
+    pub(super) fn on_full(&mut self, cx: &mut Context<SagaNode>, from: NodeId, id: RequestId) {
         if self.awaited(from, id).is_some_and(|trip| trip.failed.is_none()) {
             self.compensate(cx, id, Outcome::SoldOut);
         }
     }
 
     /// Handles a service's confirmation of a cancellation, and proceeds to cancel the previous service's reservation.
-    pub(super) fn on_undone(&mut self, cx: &mut Context<Saga>, from: NodeId, id: RequestId) {
+    pub(super) fn on_undone(&mut self, cx: &mut Context<SagaNode>, from: NodeId, id: RequestId) {
         let (before, _) = self.neighbours(id, from);
         let Some(trip) = self.awaited(from, id) else { return };
         match (trip.failed, before) {
@@ -175,7 +180,7 @@ impl Coordinator {
     }
 
     /// Handles a request timeout. The service may have performed its step anyway, or may still do so.
-    pub(super) fn on_timeout(&mut self, cx: &mut Context<Saga>, id: RequestId) {
+    pub(super) fn on_timeout(&mut self, cx: &mut Context<SagaNode>, id: RequestId) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
         trip.timeouts += 1;
         let (service, is_over) = (trip.service, trip.timeouts >= self.config.attempts);
@@ -193,7 +198,12 @@ impl Coordinator {
     /// Undoes a trip's steps in reverse order, starting with the last service that may have received a request for the
     /// trip. Once this has begun, booking must never resume, because a service may have undone its step even if its
     /// reply never arrives.
-    pub(super) fn compensate(&mut self, cx: &mut Context<Saga>, id: RequestId, outcome: Outcome) {
+    pub(super) fn compensate(
+        &mut self,
+        cx: &mut Context<SagaNode>,
+        id: RequestId,
+        outcome: Outcome,
+    ) {
         let Some(trip) = self.trips.get_mut(&id) else { return };
         cx.reached("went_back");
         trip.failed = Some(outcome);
@@ -202,7 +212,7 @@ impl Coordinator {
         self.send_request(cx, id);
     }
 
-    fn end(&mut self, cx: &mut Context<Saga>, id: RequestId, outcome: Outcome) {
+    fn end(&mut self, cx: &mut Context<SagaNode>, id: RequestId, outcome: Outcome) {
         self.forget(id, outcome);
         cx.cancel_timer(Timer::Silence(id));
         self.persist(cx, Record::Ended { id, outcome });
@@ -238,7 +248,7 @@ impl Coordinator {
     /// Resumes all unfinished trips after a restart. The disk does not record which step a trip had reached. A trip
     /// that was being booked therefore restarts at its first service, and a trip that was being compensated restarts at
     /// its last.
-    pub(super) fn resume(&mut self, cx: &mut Context<Saga>) {
+    pub(super) fn resume(&mut self, cx: &mut Context<SagaNode>) {
         for id in self.trips.keys().copied().collect_vec() {
             let last = self.steps(id).last().copied();
             if let (Some(trip), Some(last)) = (self.trips.get_mut(&id), last) {
@@ -261,7 +271,7 @@ mod tests {
 
     const RETRY: &str = "timer Silence(c1#1) in 100ms";
 
-    fn coordinator(flaw: Option<Flaw>) -> TestNode<Saga> {
+    fn coordinator(flaw: Option<Flaw>) -> TestNode<SagaNode> {
         testing::node(0, flaw)
     }
 
@@ -308,7 +318,7 @@ mod tests {
             assert_eq!(correct.fire_timer(Timer::Silence(ID)), ["-> n2 Do(c1#1, x)", RETRY]);
         }
         let mut flawed = correct.clone();
-        if let Saga::Coordinator(coordinator) = &mut *flawed {
+        if let SagaNode::Coordinator(coordinator) = &mut *flawed {
             coordinator.flaw = Some(Flaw::SkipsWhoIsSilent);
         }
         let back = correct.fire_timer(Timer::Silence(ID));

@@ -3,12 +3,12 @@
 use sim_core::context::EffectAdapter;
 use sim_protocol_parts::prelude::*;
 
-use super::{BookingRequest, COORDINATOR, Config, Message, Outcome, Record, Saga, Timer};
+use super::{BookingRequest, COORDINATOR, Config, Message, Outcome, Record, SagaNode, Timer};
 
 /// The name by which a booking refers to a saga definition.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{_0}")]
-pub struct DefinitionName(pub String);
+pub struct SagaDefinitionName(pub String);
 
 /// A client's request.
 #[derive(Clone, PartialEq, Eq, CustomDebug)]
@@ -19,11 +19,11 @@ pub enum Request {
     Book(BookingRequest),
     /// Books a trip using the named definition.
     #[debug("{_0:?} as {_1:?}")]
-    BookAs(BookingRequest, DefinitionName),
+    BookAs(BookingRequest, SagaDefinitionName),
     /// Defines a saga that books a seat at each of these services, in order. Trips in progress keep their original
     /// steps.
     #[debug("define {_0:?} {}", _1.iter().format(","))]
-    Define(DefinitionName, Vec<NodeId>),
+    Define(SagaDefinitionName, Vec<NodeId>),
 }
 
 /// The reply to a client.
@@ -50,24 +50,24 @@ pub enum NamedSagaRecord {
     Saga(Record),
     /// A new or updated definition.
     #[debug("Defined({_0}, {_1:?}, {})", _2.iter().format(","))]
-    Defined(RequestId, DefinitionName, Vec<NodeId>),
+    Defined(RequestId, SagaDefinitionName, Vec<NodeId>),
     /// Records that a booking was rejected because its definition did not exist. This ensures that a delayed duplicate
     /// of the request is also rejected.
     #[debug("Unknown({_0})")]
     Unknown(RequestId),
     /// The definition and steps of a trip that is about to start.
     #[debug("Steps({_0}, {_1:?}, {})", _2.iter().format(","))]
-    Steps(RequestId, DefinitionName, Vec<NodeId>),
+    Steps(RequestId, SagaDefinitionName, Vec<NodeId>),
 }
 
 /// A saga node that also supports named definitions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct NamedSagaNode(pub(super) Saga);
+pub struct NamedSagaNode(pub(super) SagaNode);
 
-/// Gives the invariants uniform access to [`Saga`] and [`NamedSagaNode`].
+/// Gives the invariants uniform access to [`SagaNode`] and [`NamedSagaNode`].
 pub trait SagaProtocol: Protocol<Message = Message> {
     /// Returns the underlying coordinator or service.
-    fn saga(&self) -> &Saga;
+    fn saga(&self) -> &SagaNode;
 
     /// Extracts the saga record from `record`, if it contains one.
     fn record(record: &Self::Record) -> Option<Record>;
@@ -79,8 +79,8 @@ pub trait SagaProtocol: Protocol<Message = Message> {
     }
 }
 
-impl SagaProtocol for Saga {
-    fn saga(&self) -> &Saga {
+impl SagaProtocol for SagaNode {
+    fn saga(&self) -> &SagaNode {
         self
     }
 
@@ -90,7 +90,7 @@ impl SagaProtocol for Saga {
 }
 
 impl SagaProtocol for NamedSagaNode {
-    fn saga(&self) -> &Saga {
+    fn saga(&self) -> &SagaNode {
         &self.0
     }
 
@@ -109,10 +109,10 @@ impl SagaProtocol for NamedSagaNode {
     }
 }
 
-/// Converts the effects of the inner [`Saga`] to effects of [`NamedSagaNode`].
-struct SagaAdapter;
+/// Converts the effects of the inner [`SagaNode`] to effects of [`NamedSagaNode`].
+struct SagaEffectAdapter;
 
-impl EffectAdapter<Saga> for SagaAdapter {
+impl EffectAdapter<SagaNode> for SagaEffectAdapter {
     type Outer = NamedSagaNode;
 
     fn message(&mut self, message: Message) -> Message {
@@ -141,40 +141,42 @@ impl Protocol for NamedSagaNode {
     type Record = NamedSagaRecord;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
-        Self(Saga::new(me, cluster))
+        Self(SagaNode::new(me, cluster))
     }
 
     fn restore(&mut self, found: RecoveredRecords<NamedSagaRecord>) {
         for entry in found.records() {
             match (&mut self.0, entry) {
-                (Saga::Coordinator(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
-                (Saga::Service(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
-                (Saga::Coordinator(node), NamedSagaRecord::Defined(id, name, steps)) => {
+                (SagaNode::Coordinator(node), NamedSagaRecord::Saga(record)) => {
+                    node.restore(&record)
+                }
+                (SagaNode::Service(node), NamedSagaRecord::Saga(record)) => node.restore(&record),
+                (SagaNode::Coordinator(node), NamedSagaRecord::Defined(id, name, steps)) => {
                     node.define(id, name, steps);
                 }
-                (Saga::Coordinator(node), NamedSagaRecord::Steps(id, name, steps)) => {
+                (SagaNode::Coordinator(node), NamedSagaRecord::Steps(id, name, steps)) => {
                     node.pin_steps(id, name, steps);
                 }
-                (Saga::Coordinator(node), NamedSagaRecord::Unknown(id)) => node.answer(id),
-                (Saga::Service(_), _) => {}
+                (SagaNode::Coordinator(node), NamedSagaRecord::Unknown(id)) => node.answer(id),
+                (SagaNode::Service(_), _) => {}
             }
         }
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        cx.within(&mut SagaAdapter, |cx| self.0.on_start(cx));
+        cx.within(&mut SagaEffectAdapter, |cx| self.0.on_start(cx));
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
-        cx.within(&mut SagaAdapter, |cx| self.0.on_message(cx, from, message));
+        cx.within(&mut SagaEffectAdapter, |cx| self.0.on_message(cx, from, message));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
-        cx.within(&mut SagaAdapter, |cx| self.0.on_timer(cx, timer));
+        cx.within(&mut SagaEffectAdapter, |cx| self.0.on_timer(cx, timer));
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
-        let Saga::Coordinator(node) = &mut self.0 else {
+        let SagaNode::Coordinator(node) = &mut self.0 else {
             return cx.redirect(id, Some(COORDINATOR));
         };
         let trip = match request {
@@ -201,7 +203,7 @@ impl Protocol for NamedSagaNode {
                 return cx.reply(id, Reply::Defined);
             }
         };
-        cx.within(&mut SagaAdapter, |cx| self.0.on_request(cx, id, trip));
+        cx.within(&mut SagaEffectAdapter, |cx| self.0.on_request(cx, id, trip));
     }
 
     fn kind(message: &Message) -> MessageKindId {
@@ -213,7 +215,7 @@ impl Protocol for NamedSagaNode {
     }
 }
 
-/// The variants that wrap a plain [`Saga`] value have the same hash as the wrapped value. A run's fingerprint includes
+/// The variants that wrap a plain [`SagaNode`] value have the same hash as the wrapped value. A run's fingerprint includes
 /// the hashes of its requests, replies and records, so this leaves the fingerprint unchanged for runs that do not use
 /// named definitions.
 impl Hash for Request {
@@ -254,8 +256,8 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{TestNode, request};
 
-    fn name() -> DefinitionName {
-        DefinitionName("tour".into())
+    fn name() -> SagaDefinitionName {
+        SagaDefinitionName("tour".into())
     }
 
     fn define(node: &mut TestNode<NamedSagaNode>, number: u32, steps: &[u32]) -> Vec<String> {
@@ -288,8 +290,10 @@ mod tests {
         assert_eq!(sent(node.deliver_message(1, Message::Undone(id))), ["-> n3 Undo(c1#2)"]);
         let ends = node.deliver_message(3, Message::Undone(id));
         assert_eq!(ends.last(), Some(&"=> c1#2 sold_out".to_owned()));
-        let other = node
-            .deliver_request(3, Request::BookAs(BookingRequest(X), DefinitionName("walk".into())));
+        let other = node.deliver_request(
+            3,
+            Request::BookAs(BookingRequest(X), SagaDefinitionName("walk".into())),
+        );
         assert_eq!(other, ["write Unknown(c1#3)", "flush", "=> c1#3 unknown"]);
         assert_eq!(
             sent(node.deliver_request(4, Request::Book(BookingRequest(X)))),

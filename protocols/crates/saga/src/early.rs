@@ -1,13 +1,13 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
 use super::definitions::NamedSagaNode;
-use super::{Saga, Timer};
+use super::{SagaNode, Timer};
 
-impl DurableProtocol for Saga {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for SagaNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Coordinator(coordinator) => {
                 for (id, trip) in &coordinator.trips {
@@ -26,12 +26,12 @@ impl DurableProtocol for Saga {
 }
 
 impl DurableProtocol for NamedSagaNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         self.0.must_survive(state);
     }
 }
 
-impl RequiredTimers for Saga {
+impl TimerRequirements for SagaNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         if let Self::Coordinator(coordinator) = self {
             coordinator.trips.keys().for_each(|id| needs(Timer::Silence(*id)));
@@ -39,7 +39,7 @@ impl RequiredTimers for Saga {
     }
 }
 
-impl RequiredTimers for NamedSagaNode {
+impl TimerRequirements for NamedSagaNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         self.0.needed_timers(needs);
     }

@@ -63,11 +63,11 @@ pub use self::checks::{
 };
 pub use self::coordinator::Coordinator;
 pub use self::definitions::{
-    DefinitionName, NamedSagaNode, NamedSagaRecord, Reply, Request, SagaProtocol,
+    NamedSagaNode, NamedSagaRecord, Reply, Request, SagaDefinitionName, SagaProtocol,
 };
 pub use self::released::{
     AllOrNothing, AllSettled, DoneOnce, Entry, Flaw, Isolated, KindsOfTrips, LastFirst, Name, Node,
-    Sagas, Settled, Trip, Trips,
+    Saga, Sagas, Settled, Trip, Trips,
 };
 pub use self::service::Service;
 pub use self::subject::{NamedSagaSubject, SagaSubject};
@@ -100,14 +100,14 @@ impl Default for Config {
 
 /// A node that acts as either the coordinator or a service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Saga {
+pub enum SagaNode {
     /// Executes and compensates the steps of each trip.
     Coordinator(Coordinator),
     /// Performs one step of each trip.
     Service(Service),
 }
 
-impl Protocol for Saga {
+impl Protocol for SagaNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

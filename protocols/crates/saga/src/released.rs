@@ -2,8 +2,6 @@
 
 /// The former name of `BookingRequest`, kept for backward compatibility.
 pub use crate::BookingRequest as Trip;
-/// The former name of `DefinitionName`, kept for backward compatibility.
-pub use crate::DefinitionName as Name;
 /// The former name of `NamedSagaNode`, kept for backward compatibility.
 pub use crate::NamedSagaNode as Node;
 /// The former name of `NamedSagaRecord`, kept for backward compatibility.
@@ -18,8 +16,12 @@ pub use crate::NoDuplicateSteps as DoneOnce;
 pub use crate::ReverseCompensationOrder as LastFirst;
 /// The former name of `SagaAtomicity`, kept for backward compatibility.
 pub use crate::SagaAtomicity as AllOrNothing;
+/// The former name of `SagaDefinitionName`, kept for backward compatibility.
+pub use crate::SagaDefinitionName as Name;
 /// The former name of `SagaIsolation`, kept for backward compatibility.
 pub use crate::SagaIsolation as Isolated;
+/// The former name of [`SagaNode`](crate::SagaNode), kept for backward compatibility.
+pub use crate::SagaNode as Saga;
 /// The former name of `SagaProtocol`, kept for backward compatibility.
 pub use crate::SagaProtocol as Sagas;
 /// The former name of `SagaSubject`, kept for backward compatibility.

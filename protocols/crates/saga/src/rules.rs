@@ -7,14 +7,14 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record};
-use super::{Coordinator, Saga, Service};
+use super::{Coordinator, SagaNode, Service};
 
 impl Coordinator {
     /// Syncs a record to disk before the coordinator acts on it. After a crash, the coordinator needs these records to
     /// finish or compensate every trip that it started. They also prevent it from resuming a trip that is being
     /// compensated, or rerunning a trip whose result it has already reported.
     #[track_caller]
-    pub(super) fn persist(&self, cx: &mut Context<Saga>, record: Record) {
+    pub(super) fn persist(&self, cx: &mut Context<SagaNode>, record: Record) {
         cx.write(record);
         let skips_sync = match record {
             Record::Begun { .. } => self.flaw == Some(Flaw::BeginsUnwritten),
@@ -37,7 +37,7 @@ impl Coordinator {
     /// Asks one service to undo its step. Steps are undone one at a time in reverse order, because a later step may
     /// depend on an earlier one.
     #[track_caller]
-    pub(super) fn send_undo(&self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
+    pub(super) fn send_undo(&self, cx: &mut Context<SagaNode>, service: NodeId, id: RequestId) {
         if self.flaw != Some(Flaw::UndoesAllAtOnce) {
             cx.send(service, Message::Undo(id));
         } else {
@@ -47,7 +47,12 @@ impl Coordinator {
 
     /// Retries a compensation until the service confirms it. Otherwise the seat could stay reserved forever.
     #[track_caller]
-    pub(super) fn retry_undo(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
+    pub(super) fn retry_undo(
+        &mut self,
+        cx: &mut Context<SagaNode>,
+        service: NodeId,
+        id: RequestId,
+    ) {
         if self.flaw != Some(Flaw::GivesUpUndoing) {
             self.send_request(cx, id);
         } else {
@@ -58,7 +63,7 @@ impl Coordinator {
     /// Starts compensating a trip because the service for its current step is not responding. That step is undone too,
     /// because the service may have performed it even though no reply arrived.
     #[track_caller]
-    pub(super) fn give_up(&mut self, cx: &mut Context<Saga>, service: NodeId, id: RequestId) {
+    pub(super) fn give_up(&mut self, cx: &mut Context<SagaNode>, service: NodeId, id: RequestId) {
         self.compensate(cx, id, Outcome::GivenUp);
         if self.flaw == Some(Flaw::SkipsWhoIsSilent) {
             self.on_undone(cx, service, id);
@@ -75,7 +80,7 @@ impl Service {
     /// Syncs a reservation to disk before it is confirmed. The coordinator assumes that a confirmed reservation
     /// survives a crash of this service.
     #[track_caller]
-    pub(super) fn persist(&self, cx: &mut Context<Saga>, done: Record) {
+    pub(super) fn persist(&self, cx: &mut Context<SagaNode>, done: Record) {
         cx.write(done);
         if self.flaw != Some(Flaw::DoneUnwritten) {
             cx.flush();

@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Record};
-use super::{COORDINATOR, Config, Saga};
+use super::{COORDINATOR, Config, SagaNode};
 
 /// A service node, which reserves seats. It records its reservations on its own disk, because the coordinator does not
 /// log individual steps.
@@ -34,7 +34,7 @@ impl Service {
     }
 
     /// Handles a reservation request, which may be a duplicate or may arrive after the trip was cancelled.
-    pub(super) fn on_do(&mut self, cx: &mut Context<Saga>, id: RequestId, day: Key) {
+    pub(super) fn on_do(&mut self, cx: &mut Context<SagaNode>, id: RequestId, day: Key) {
         if self.undone.contains(&id) {
             return cx.reached("came_too_late");
         }
@@ -52,7 +52,7 @@ impl Service {
     }
 
     /// Cancels a trip's reservation. This also works if the cancellation arrives before the reservation request.
-    pub(super) fn on_undo(&mut self, cx: &mut Context<Saga>, id: RequestId) {
+    pub(super) fn on_undo(&mut self, cx: &mut Context<SagaNode>, id: RequestId) {
         if !self.undone.contains(&id) {
             if !self.seats.contains_key(&id) {
                 cx.reached("undone_unseen");
@@ -71,7 +71,7 @@ impl Service {
         }
     }
 
-    pub(super) fn resume(&self, cx: &mut Context<Saga>) {
+    pub(super) fn resume(&self, cx: &mut Context<SagaNode>) {
         if !self.seats.is_empty() {
             cx.reached("service_back");
         }
@@ -86,11 +86,11 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::TestNode;
 
-    fn service(flaw: Option<Flaw>) -> TestNode<Saga> {
+    fn service(flaw: Option<Flaw>) -> TestNode<SagaNode> {
         testing::node(1, flaw)
     }
 
-    fn reserve(node: &mut TestNode<Saga>, id: RequestId) -> Vec<String> {
+    fn reserve(node: &mut TestNode<SagaNode>, id: RequestId) -> Vec<String> {
         node.deliver_message(0, Message::Do { id, day: X })
     }
 

@@ -2,7 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{
-    DurableProtocol, NoMissingTimers, RequiredTimers, StateDurability,
+    DurableProtocol, NoMissingTimers, StateDurability, TimerRequirements,
 };
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::{below, parse_node};
@@ -13,9 +13,9 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{BookingRequest, Message, Outcome, Timer};
 use super::{
-    COORDINATOR, Config, DefinitionName, NamedSagaNode, NamedSagaTermination, NoDuplicateSteps,
-    Reply, Request, ReverseCompensationOrder, Saga, SagaAtomicity, SagaIsolation, SagaProtocol,
-    SagaTermination,
+    COORDINATOR, Config, NamedSagaNode, NamedSagaTermination, NoDuplicateSteps, Reply, Request,
+    ReverseCompensationOrder, SagaAtomicity, SagaDefinitionName, SagaIsolation, SagaNode,
+    SagaProtocol, SagaTermination,
 };
 
 /// Sagas that book a trip at every service, in node order.
@@ -23,8 +23,8 @@ use super::{
 pub struct SagaSubject;
 
 impl Subject for SagaSubject {
-    type Protocol = Saga;
-    type Client = SingleReplyClient<Saga>;
+    type Protocol = SagaNode;
+    type Client = SingleReplyClient<SagaNode>;
 
     const NAME: &'static str = "saga";
     const PROMISE: &'static str =
@@ -32,7 +32,7 @@ impl Subject for SagaSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = ROLES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["book"],
         draw: |_, scope, _, draw| trip(scope, draw),
         parse: |text, _| match text.split_once(' ') {
@@ -40,15 +40,15 @@ impl Subject for SagaSubject {
             _ => Err("write `book x`, or name another day, such as `y` or `k7`".into()),
         },
         parse_told: parse_outcome,
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.needs_nodes(2, "the first node is the agency, and it needs a service to book");
         review.at_least(
             "attempts",
@@ -72,7 +72,7 @@ impl Subject for NamedSagaSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = ROLES;
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["book", "book as", "define"],
         orders: 2,
         draw,
@@ -82,11 +82,11 @@ impl Subject for NamedSagaSubject {
             "unknown" => Ok(Reply::Unknown),
             _ => parse_outcome(text).map(Reply::Ended),
         },
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
-    const UNJUDGED: &'static [Point] = UNJUDGED;
+    const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
@@ -99,13 +99,13 @@ impl Subject for NamedSagaSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         SagaSubject::review(review);
     }
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[Point] = &[
+const UNJUDGED: &[CoveragePoint] = &[
     point(
         "book",
         "no property compares the outcome returned to a client with the trip's actual outcome",
@@ -122,8 +122,8 @@ fn trip(scope: OperationBounds, draw: &mut KeyedRng) -> BookingRequest {
     BookingRequest(Key(below(scope.keys, draw)))
 }
 
-fn name(draw: &mut KeyedRng) -> DefinitionName {
-    DefinitionName(format!("kind{}", 1 + draw.below(3)))
+fn name(draw: &mut KeyedRng) -> SagaDefinitionName {
+    SagaDefinitionName(format!("kind{}", 1 + draw.below(3)))
 }
 
 /// Generates a random request. A request that defines a saga picks one of three names and a random subset of the
@@ -151,9 +151,10 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
     const HELP: &str = "write `book x`, `book x as sale` or `define sale A,B`";
     match *text.split_whitespace().collect::<Vec<_>>().as_slice() {
         ["book", day] => Ok(Request::Book(BookingRequest(parse_key(day)?))),
-        ["book", day, "as", name] => {
-            Ok(Request::BookAs(BookingRequest(parse_key(day)?), DefinitionName(name.to_owned())))
-        }
+        ["book", day, "as", name] => Ok(Request::BookAs(
+            BookingRequest(parse_key(day)?),
+            SagaDefinitionName(name.to_owned()),
+        )),
         ["define", name, steps] => {
             let mut services = Vec::new();
             for step in steps.split(',') {
@@ -167,7 +168,7 @@ fn parse(text: &str, node: NodeByName<'_>) -> Result<Request, String> {
                     service => services.push(service),
                 }
             }
-            Ok(Request::Define(DefinitionName(name.to_owned()), services))
+            Ok(Request::Define(SagaDefinitionName(name.to_owned()), services))
         }
         _ => Err(HELP.into()),
     }
@@ -177,7 +178,7 @@ fn parse_outcome(text: &str) -> Result<Outcome, String> {
     parse_word(text, &[Outcome::Booked, Outcome::SoldOut, Outcome::GivenUp])
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "went_back",
         "a trip booking was rolled back because a service was sold out or did not reply",
@@ -202,7 +203,7 @@ const POINTS: &[Point] = &[
 
 const fn properties<S, G>() -> [Property<S>; 7]
 where
-    S: Subject<Protocol: SagaProtocol + DurableProtocol + RequiredTimers>,
+    S: Subject<Protocol: SagaProtocol + DurableProtocol + TimerRequirements>,
     G: LivenessChecker<S::Protocol> + Default + 'static,
 {
     [

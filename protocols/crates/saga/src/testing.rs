@@ -4,12 +4,12 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::testing::{TestNode, request};
 
 use super::flaw::Flaw;
-use super::{Config, Saga};
+use super::{Config, SagaNode};
 
 pub(super) const ID: RequestId = request(1);
 pub(super) const X: Key = Key(0);
 
 /// Creates node `me` of a three-node cluster, in which node 0 is the coordinator.
-pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<Saga> {
+pub(super) fn node(me: u32, flaw: Option<Flaw>) -> TestNode<SagaNode> {
     TestNode::flawed(me, 3, Config::default(), flaw.map(|flaw| flaw.name()))
 }

@@ -9,7 +9,7 @@ use sim_protocol_parts::waiting::BlockedNodeTracker;
 
 use super::edit_map::EditMap;
 use super::wire::{Edit, Reply, TextChange};
-use super::{NodeConfig, SharedText};
+use super::{NodeConfig, SharedTextNode};
 
 /// The interface through which the generic invariants inspect a collaborative editor. It allows them to check other
 /// editor implementations too.
@@ -22,7 +22,7 @@ pub trait CollaborativeEditor: ConvergentReplica<Copy = String> {
     fn confirms(reply: &Self::Reply) -> bool;
 }
 
-impl<C: NodeConfig> CollaborativeEditor for SharedText<C> {
+impl<C: NodeConfig> CollaborativeEditor for SharedTextNode<C> {
     fn knows(&self) -> Cow<'_, [u32]> {
         self.known().into()
     }
@@ -42,8 +42,8 @@ pub struct UniqueEditIds {
     edits: EditMap<Edit>,
 }
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for UniqueEditIds {
-    fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
+impl<C: NodeConfig> Invariant<SharedTextNode<C>> for UniqueEditIds {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
         for edit in edits(step) {
             let first = self.edits.get_or_insert(edit.name, *edit);
             if first != edit {
@@ -127,8 +127,8 @@ pub struct TextIntegrity {
     nodes: SortedMap<NodeId, (u32, EditMap<()>)>,
 }
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for TextIntegrity {
-    fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
+impl<C: NodeConfig> Invariant<SharedTextNode<C>> for TextIntegrity {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let shown = || state.text().letters().iter().filter(|letter| !letter.is_erased);
         let (incarnation, typed) = self.nodes.entry(step.node).or_default();
@@ -160,10 +160,10 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for TextIntegrity {
 /// `keeps_its_place`: a letter stays between the two letters that were its neighbours when it was
 /// typed.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct InsertionOrderPreservation;
+pub struct StableCharacterOrder;
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderPreservation {
-    fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
+impl<C: NodeConfig> Invariant<SharedTextNode<C>> for StableCharacterOrder {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for edit in edits(step) {
             let TextChange::Type { letter, after, before, .. } = edit.change else { continue };
@@ -190,8 +190,8 @@ impl<C: NodeConfig> Invariant<SharedText<C>> for InsertionOrderPreservation {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoInterleaving;
 
-impl<C: NodeConfig> Invariant<SharedText<C>> for NoInterleaving {
-    fn observe(&mut self, step: &Step<'_, SharedText<C>>) -> Result<(), String> {
+impl<C: NodeConfig> Invariant<SharedTextNode<C>> for NoInterleaving {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         if state.settings().collect_tombstones {
             return Ok(());
@@ -217,9 +217,9 @@ pub struct BoundedTombstones {
     many: BlockedNodeTracker<(usize, usize)>,
 }
 
-impl<C: NodeConfig> LivenessChecker<SharedText<C>> for BoundedTombstones {
-    fn observe(&mut self, step: &Step<'_, SharedText<C>>) {
-        let Some(text) = step.state.map(SharedText::text) else { return };
+impl<C: NodeConfig> LivenessChecker<SharedTextNode<C>> for BoundedTombstones {
+    fn observe(&mut self, step: &Step<'_, SharedTextNode<C>>) {
+        let Some(text) = step.state.map(SharedTextNode::text) else { return };
         let (erased, visible) = (text.tombstones(), text.visible());
         self.many.see(step.time, step.node, (erased > visible).then_some((erased, visible)));
     }
@@ -241,7 +241,9 @@ impl<C: NodeConfig> LivenessChecker<SharedText<C>> for BoundedTombstones {
 }
 
 /// The edits that a node made or received in a step.
-fn edits<'a, C: NodeConfig>(step: &'a Step<'_, SharedText<C>>) -> impl Iterator<Item = &'a Edit> {
+fn edits<'a, C: NodeConfig>(
+    step: &'a Step<'_, SharedTextNode<C>>,
+) -> impl Iterator<Item = &'a Edit> {
     step.records().flat_map(|record| record.edits.iter())
 }
 
@@ -255,7 +257,7 @@ mod tests {
     use super::*;
     use sim_protocol_parts::testing::{request, step};
 
-    fn writes(message: &Message) -> [Effect<SharedText>; 1] {
+    fn writes(message: &Message) -> [Effect<SharedTextNode>; 1] {
         let Message::Edits(edits) = message else { panic!("expected an `Edits` message") };
         [Effect::Write { record: Record { edits: edits.clone(), asked: None } }]
     }
@@ -323,12 +325,12 @@ mod tests {
         let a = typed(&mut writer, 1, "ab", 0);
         let mut shows = TextIntegrity::default();
         assert_eq!(shows.observe(&step(0, &writer, &writes(&a))), Ok(()));
-        assert_eq!(InsertionOrderPreservation.observe(&step(0, &writer, &writes(&a))), Ok(()));
+        assert_eq!(StableCharacterOrder.observe(&step(0, &writer, &writes(&a))), Ok(()));
         let c = typed(&mut writer, 2, "c", 1);
         let other = node(1, None);
         assert!(shows.observe(&step(0, &other, &writes(&c))).is_err(), "nothing is shown");
         assert!(
-            InsertionOrderPreservation.observe(&step(0, &other, &writes(&c))).is_err(),
+            StableCharacterOrder.observe(&step(0, &other, &writes(&c))).is_err(),
             "the letter is missing"
         );
     }

@@ -8,9 +8,9 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Edit, TextChange};
-use super::{NodeConfig, SharedText};
+use super::{NodeConfig, SharedTextNode};
 
-impl<C: NodeConfig> SharedText<C> {
+impl<C: NodeConfig> SharedTextNode<C> {
     /// Records which edits the peer `from` has on disk, as given by its version vector.
     pub(super) fn note_report(&mut self, from: NodeId, peer_version: &[u32]) {
         if peer_version[from.index()] > self.known[from.index()] {
@@ -50,15 +50,15 @@ mod tests {
     use sim_core::check::Invariant;
     use sim_core::context::{Destination, Effect};
     use sim_core::id::{ClientId, RequestId};
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
     use sim_core::{Cluster, Protocol};
     use sim_protocol_parts::testing::step;
 
     use super::super::wire::{Command, Message, Timer};
-    use super::super::{InsertionOrderPreservation, Settings, StrongConvergence, TextIntegrity};
+    use super::super::{Settings, StableCharacterOrder, StrongConvergence, TextIntegrity};
     use super::*;
 
-    type Node = SharedText<Settings>;
+    type Node = SharedTextNode<Settings>;
 
     /// Three nodes edit the text and collect tombstones while messages are reordered, duplicated and lost.
     #[test]
@@ -67,7 +67,7 @@ mod tests {
         let cluster = Cluster::new(vec![settings; 3]);
         let mut collected = 0;
         for seed in 0..100 {
-            let mut draw = Key::new(seed).draw();
+            let mut draw = RngKey::new(seed).draw();
             let mut below = |most: usize| {
                 u32::try_from(draw.below(most as u64)).expect("the number fits in 32 bits")
             };
@@ -75,7 +75,7 @@ mod tests {
             let mut invariants: [Box<dyn Invariant<Node>>; 3] = [
                 Box::new(StrongConvergence::default()),
                 Box::new(TextIntegrity::default()),
-                Box::new(InsertionOrderPreservation),
+                Box::new(StableCharacterOrder),
             ];
             let mut messages: Vec<(u32, u32, Message)> = Vec::new();
             for number in 1..400 {

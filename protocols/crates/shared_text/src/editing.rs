@@ -3,9 +3,9 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Command, Edit, EditId, Message, Record, Reply, TextChange};
-use super::{NodeConfig, PropagationMode, SharedText};
+use super::{NodeConfig, PropagationMode, SharedTextNode};
 
-impl<C: NodeConfig> SharedText<C> {
+impl<C: NodeConfig> SharedTextNode<C> {
     /// Executes a request locally without waiting for other nodes, and broadcasts the resulting edits.
     pub(super) fn edit(&mut self, cx: &mut Context<Self>, id: RequestId, command: &Command) {
         if self.done.get(&id.client).is_some_and(|done| *done >= id.number) {

@@ -70,14 +70,14 @@ use sim_protocol_parts::copies::ConvergentReplica;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    BoundedTombstones, CollaborativeEditor, InsertionOrderPreservation, NoInterleaving,
-    NoLostEdits, StrongConvergence, TextIntegrity, UniqueEditIds,
+    BoundedTombstones, CollaborativeEditor, NoInterleaving, NoLostEdits, StableCharacterOrder,
+    StrongConvergence, TextIntegrity, UniqueEditIds,
 };
 pub use self::config::{Config, NodeConfig, PropagationMode, Settings};
 pub use self::released::{
     AnsweredIsKept, Change, CollaborativeText, Configures, Editor, FewTombstones, Flaw,
-    KeepsItsPlace, Name, OneEditPerName, SameEditsSameText, ShowsWhatWasTyped, Side, Spread,
-    WordsStayWhole, WrittenTogether,
+    KeepsItsPlace, Name, OneEditPerName, SameEditsSameText, SharedText, ShowsWhatWasTyped, Side,
+    Spread, WordsStayWhole, WrittenTogether,
 };
 pub use self::subject::{LegacySharedTextSubject, SharedTextSubject};
 pub use self::text::{Letter, Text};
@@ -87,7 +87,7 @@ sim_protocol_parts::engine!(SharedTextSubject);
 
 /// A node with a copy of the text. `C` is either [`Config`] or [`Settings`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct SharedText<C = Config> {
+pub struct SharedTextNode<C = Config> {
     me: NodeId,
     config: C,
     /// The known bug that is enabled on this node, if any.
@@ -105,7 +105,7 @@ pub struct SharedText<C = Config> {
     collected: Vec<u32>,
 }
 
-impl<C: NodeConfig> SharedText<C> {
+impl<C: NodeConfig> SharedTextNode<C> {
     /// This node's copy of the text.
     #[must_use]
     pub const fn text(&self) -> &Text {
@@ -123,7 +123,7 @@ impl<C: NodeConfig> SharedText<C> {
     }
 }
 
-impl<C: NodeConfig> ConvergentReplica for SharedText<C> {
+impl<C: NodeConfig> ConvergentReplica for SharedTextNode<C> {
     type Copy = String;
 
     fn copy(&self) -> String {
@@ -131,7 +131,7 @@ impl<C: NodeConfig> ConvergentReplica for SharedText<C> {
     }
 }
 
-impl<C: NodeConfig> Protocol for SharedText<C> {
+impl<C: NodeConfig> Protocol for SharedTextNode<C> {
     type Config = C;
     type Message = Message;
     type Timer = Timer;

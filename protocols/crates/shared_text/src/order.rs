@@ -9,13 +9,13 @@ const MAX_ENTRIES: usize = 32;
 
 /// The characters of a text, in document order. Each character is identified by a numeric ID that the caller assigns.
 #[derive(Clone, Debug)]
-pub(super) struct LetterSequence {
+pub(super) struct CharacterSequence {
     nodes: Vec<BTreeNode>,
     root: u32,
     /// Indexes of empty nodes that can be reused.
     unused: Vec<u32>,
     /// The location of each letter in the tree.
-    locations: Vec<LetterLocation>,
+    locations: Vec<CharacterLocation>,
 }
 
 #[derive(Clone, Debug)]
@@ -24,38 +24,39 @@ struct BTreeNode {
     is_leaf: bool,
     /// In a leaf, the IDs of its characters. In an internal node, the indexes of its children.
     entries: Vec<u32>,
-    below: LetterCount,
+    below: CharacterCounts,
     /// In a leaf, a cached string of its visible characters.
     text: String,
 }
 
 /// The total number of letters in a subtree, and how many of them are visible.
 #[derive(Clone, Copy, Default, Debug)]
-struct LetterCount {
+struct CharacterCounts {
     letters: u32,
     visible: u32,
 }
 
+/// The B-tree leaf that holds a character.
 #[derive(Clone, Copy, Default, Debug)]
-struct LetterLocation {
+struct CharacterLocation {
     leaf: Option<u32>,
     /// The character, or `None` if the letter is hidden.
     visible: Option<char>,
 }
 
-impl LetterSequence {
+impl CharacterSequence {
     /// Creates a sequence that contains only letter 0, an invisible marker for the start of the text.
     pub(super) fn new() -> Self {
-        let below = LetterCount { letters: 1, visible: 0 };
+        let below = CharacterCounts { letters: 1, visible: 0 };
         let leaf =
             BTreeNode { parent: None, is_leaf: true, entries: vec![0], below, text: String::new() };
-        let position = LetterLocation { leaf: Some(0), visible: None };
+        let position = CharacterLocation { leaf: Some(0), visible: None };
         Self { nodes: vec![leaf], root: 0, unused: Vec::new(), locations: vec![position] }
     }
 
     /// Returns the total number of letters and the number of visible letters.
     pub(super) fn size(&self) -> (usize, usize) {
-        let LetterCount { letters, visible } = self.nodes[self.root as usize].below;
+        let CharacterCounts { letters, visible } = self.nodes[self.root as usize].below;
         (letters as usize, visible as usize)
     }
 
@@ -75,9 +76,9 @@ impl LetterSequence {
         let at = position_of(entries, beside) + usize::from(side == ChildSide::After);
         entries.insert(at, letter);
         let length = self.locations.len().max(letter as usize + 1);
-        self.locations.resize(length, LetterLocation::default());
+        self.locations.resize(length, CharacterLocation::default());
         self.locations[letter as usize] =
-            LetterLocation { leaf: Some(leaf), visible: Some(character) };
+            CharacterLocation { leaf: Some(leaf), visible: Some(character) };
         self.count(leaf, |below| {
             below.letters += 1;
             below.visible += 1;
@@ -132,7 +133,7 @@ impl LetterSequence {
         self.find(nth, |count| count.letters)
     }
 
-    fn find(&self, nth: usize, of: impl Fn(LetterCount) -> u32) -> Option<u32> {
+    fn find(&self, nth: usize, of: impl Fn(CharacterCounts) -> u32) -> Option<u32> {
         let mut left = u32::try_from(nth).ok()?;
         let mut node = &self.nodes[self.root as usize];
         loop {
@@ -206,17 +207,17 @@ impl LetterSequence {
         text.extend(entries.iter().filter_map(|letter| self.locations[*letter as usize].visible));
     }
 
-    fn below(&self, is_letter: bool, entry: u32) -> LetterCount {
+    fn below(&self, is_letter: bool, entry: u32) -> CharacterCounts {
         if is_letter {
             let visible = self.locations[entry as usize].visible.is_some().into();
-            LetterCount { letters: 1, visible }
+            CharacterCounts { letters: 1, visible }
         } else {
             self.nodes[entry as usize].below
         }
     }
 
     /// Applies `change` to the counts of `node` and all of its ancestors.
-    fn count(&mut self, node: u32, change: impl Fn(&mut LetterCount)) {
+    fn count(&mut self, node: u32, change: impl Fn(&mut CharacterCounts)) {
         let mut next = Some(node);
         while let Some(node) = next {
             let node = &mut self.nodes[node as usize];
@@ -241,7 +242,7 @@ impl LetterSequence {
                 self.root
             }
         };
-        let mut below = LetterCount::default();
+        let mut below = CharacterCounts::default();
         for &entry in &entries {
             let count = self.below(is_leaf, entry);
             below.letters += count.letters;
@@ -285,14 +286,14 @@ fn position_of(entries: &[u32], entry: u32) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
 
     use super::*;
 
     #[test]
     fn it_agrees_with_a_plain_list_through_all_changes() {
-        let mut draw = Key::new(1).draw();
-        let mut order = LetterSequence::new();
+        let mut draw = RngKey::new(1).draw();
+        let mut order = CharacterSequence::new();
         let mut list = vec![(0, false)];
         let mut letters = 1;
         let read = |letter| char::from_u32(u32::from('a') + letter % 100).expect("a letter");

@@ -79,13 +79,13 @@ fn between(
 
 #[cfg(test)]
 mod tests {
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
 
     use super::*;
 
     #[test]
     fn there_is_a_path_between_any_two() {
-        let mut draw = Key::new(1).draw();
+        let mut draw = RngKey::new(1).draw();
         let mut paths: Vec<Vec<PathSegment>> = Vec::new();
         for _ in 0..2_000 {
             let at = usize::try_from(draw.below(paths.len() as u64 + 1))

@@ -8,8 +8,6 @@ pub use crate::ChildSide as Side;
 pub use crate::CollaborativeEditor as Editor;
 /// The former name of `EditId`, kept for backward compatibility.
 pub use crate::EditId as Name;
-/// The former name of `InsertionOrderPreservation`, kept for backward compatibility.
-pub use crate::InsertionOrderPreservation as KeepsItsPlace;
 /// The former name of `LegacySharedTextSubject`, kept for backward compatibility.
 pub use crate::LegacySharedTextSubject as WrittenTogether;
 /// The former name of `NoInterleaving`, kept for backward compatibility.
@@ -20,8 +18,12 @@ pub use crate::NoLostEdits as AnsweredIsKept;
 pub use crate::NodeConfig as Configures;
 /// The former name of `PropagationMode`, kept for backward compatibility.
 pub use crate::PropagationMode as Spread;
+/// The former name of [`SharedTextNode`](crate::SharedTextNode), kept for backward compatibility.
+pub use crate::SharedTextNode as SharedText;
 /// The former name of `SharedTextSubject`, kept for backward compatibility.
 pub use crate::SharedTextSubject as CollaborativeText;
+/// The former name of `StableCharacterOrder`, kept for backward compatibility.
+pub use crate::StableCharacterOrder as KeepsItsPlace;
 /// The former name of `StrongConvergence`, kept for backward compatibility.
 pub use crate::StrongConvergence as SameEditsSameText;
 /// The former name of `TextChange`, kept for backward compatibility.

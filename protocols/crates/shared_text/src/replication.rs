@@ -4,7 +4,7 @@
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Edit, EditId, Message, Record, TextChange, Timer};
-use super::{NodeConfig, PropagationMode, Settings, SharedText};
+use super::{NodeConfig, PropagationMode, Settings, SharedTextNode};
 
 /// The result of receiving an edit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -17,7 +17,7 @@ pub(super) enum ApplyOutcome {
     TooEarly,
 }
 
-impl<C: NodeConfig> SharedText<C> {
+impl<C: NodeConfig> SharedTextNode<C> {
     /// Asks a random peer for missing edits, or sends it the full state, depending on the configuration.
     pub(super) fn sync_with_peer(&mut self, cx: &mut Context<Self>) {
         let Settings { spread, collect_tombstones, anti_entropy, .. } = self.settings();
@@ -173,7 +173,8 @@ mod tests {
     #[test]
     fn states_are_merged_in_any_order_and_any_number_of_times() {
         let settings = Settings { spread: PropagationMode::State, ..Settings::default() };
-        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedText<Settings>>::new(me, 3, settings));
+        let mut nodes =
+            [0, 1, 2].map(|me| TestNode::<SharedTextNode<Settings>>::new(me, 3, settings));
         let types = |word: &str| Command::Type { word: word.into(), at: 0 };
         let does = nodes[0].deliver_request(1, types("ab"));
         assert_eq!(does.len(), 3, "it writes, flushes and replies: {does:?}");
@@ -194,7 +195,8 @@ mod tests {
     #[test]
     fn an_erased_letter_is_dropped_when_all_nodes_have_the_erasure_on_disk() {
         let settings = Settings { collect_tombstones: true, ..Settings::default() };
-        let mut nodes = [0, 1, 2].map(|me| TestNode::<SharedText<Settings>>::new(me, 3, settings));
+        let mut nodes =
+            [0, 1, 2].map(|me| TestNode::<SharedTextNode<Settings>>::new(me, 3, settings));
         nodes[0].deliver_request(1, Command::Type { word: "abc".into(), at: 0 });
         nodes[0].deliver_request(2, Command::Erase { letters: 1, at: 1 });
         let edits = Message::Edits(nodes[0].edits.as_slice().into());
@@ -202,7 +204,7 @@ mod tests {
         nodes[2].deliver_message(0, edits);
         let d = Command::Type { word: "d".into(), at: 0 };
         nodes[2].deliver_request(1, d);
-        let tombstones = |nodes: &mut [TestNode<SharedText<Settings>>; 3]| {
+        let tombstones = |nodes: &mut [TestNode<SharedTextNode<Settings>>; 3]| {
             nodes[0].fire_timer(Timer::AntiEntropy);
             nodes[0].text().tombstones()
         };

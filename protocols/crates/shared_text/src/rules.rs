@@ -7,10 +7,10 @@ use super::flaw::Flaw;
 use super::positions::LogootPositions;
 use super::text::Text;
 use super::wire::{ChildSide, Edit, EditId, Message, Record, TextChange};
-use super::{NodeConfig, PropagationMode, SharedText};
+use super::{NodeConfig, PropagationMode, SharedTextNode};
 
 /// Rules for edits.
-impl<C: NodeConfig> SharedText<C> {
+impl<C: NodeConfig> SharedTextNode<C> {
     /// Makes edits durable before they are broadcast, so that this node cannot reuse their IDs after a crash.
     #[track_caller]
     pub(super) fn persist(&self, cx: &mut Context<Self>, edits: Record) {

@@ -1,7 +1,7 @@
 //! Declares the protocol's operations, properties and fault model for use in scenarios.
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::copies::EventualReplicaEquality;
+use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
@@ -9,8 +9,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    BoundedTombstones, Config, InsertionOrderPreservation, NoInterleaving, NoLostEdits, NodeConfig,
-    Settings, SharedText, StrongConvergence, TextIntegrity, UniqueEditIds,
+    BoundedTombstones, Config, NoInterleaving, NoLostEdits, NodeConfig, Settings, SharedTextNode,
+    StableCharacterOrder, StrongConvergence, TextIntegrity, UniqueEditIds,
 };
 
 /// A text that users edit together.
@@ -24,7 +24,7 @@ pub struct LegacySharedTextSubject;
 macro_rules! subject {
     ($subject:ty, $config:ty) => {
         impl Subject for $subject {
-            type Protocol = SharedText<$config>;
+            type Protocol = SharedTextNode<$config>;
             type Client = StickyClient<Command>;
 
             const NAME: &'static str = "shared_text";
@@ -34,9 +34,9 @@ macro_rules! subject {
             const MESSAGES: &'static [&'static str] = Message::NAMES;
             const TIMERS: &'static [&'static str] = Timer::NAMES;
             const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-            const POINTS: &'static [Point] = POINTS;
+            const POINTS: &'static [CoveragePoint] = POINTS;
             const PROPERTIES: &'static [Property<Self>] = &properties();
-            const UNJUDGED: &'static [Point] = UNJUDGED;
+            const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
             const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3, 4, 5]).varies(&[("spread", &["edits", "state"]), ("anti_entropy", &["50ms", "250ms"]), ("collect_tombstones", &["true"])]).does_not_guarantee(&["few_tombstones"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
             const MUTANTS: &'static [&'static str] = MUTANTS;
@@ -52,7 +52,7 @@ macro_rules! subject {
 subject!(SharedTextSubject, Settings);
 subject!(LegacySharedTextSubject, Config);
 
-const OPERATIONS: OperationsOf<LegacySharedTextSubject> = Operations {
+const OPERATIONS: OperationsOf<LegacySharedTextSubject> = OperationTable {
     names: &["type", "erase", "read"],
     draw,
     parse: |text, _| command(text),
@@ -63,7 +63,7 @@ const OPERATIONS: OperationsOf<LegacySharedTextSubject> = Operations {
             text => Reply::Text(text.into()),
         })
     },
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// Generates a random command of the given kind.
@@ -99,13 +99,13 @@ pub(super) fn command(text: &str) -> Result<Command, String> {
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.
-const UNJUDGED: &[Point] = &[point(
+const UNJUDGED: &[CoveragePoint] = &[point(
     "read",
     "a node may be missing any of the other nodes' edits; the nodes' texts are compared \
      instead",
 )];
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "typed_at_one_place",
         "a node received a letter that was typed at the same position as a concurrent one",
@@ -122,15 +122,15 @@ const POINTS: &[Point] = &[
     ),
 ];
 
-const fn properties<C: NodeConfig, S: Subject<Protocol = SharedText<C>>>() -> [Property<S>; 8] {
+const fn properties<C: NodeConfig, S: Subject<Protocol = SharedTextNode<C>>>() -> [Property<S>; 8] {
     [
         Property::invariant::<StrongConvergence>(),
         Property::invariant::<TextIntegrity>(),
-        Property::invariant::<InsertionOrderPreservation>(),
+        Property::invariant::<StableCharacterOrder>(),
         Property::invariant::<NoInterleaving>(),
         Property::invariant::<UniqueEditIds>(),
         Property::invariant::<NoLostEdits>(),
-        Property::eventually::<EventualReplicaEquality<String>>(
+        Property::eventually::<ReplicaConvergence<String>>(
             "same_text",
             "all nodes that are up have the same text",
         ),

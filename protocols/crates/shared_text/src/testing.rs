@@ -5,9 +5,9 @@ use sim_protocol_parts::testing::TestNode;
 
 use super::flaw::Flaw;
 use super::wire::{Command, Edit, Message};
-use super::{Config, SharedText};
+use super::{Config, SharedTextNode};
 
-pub(super) type Node = TestNode<SharedText>;
+pub(super) type Node = TestNode<SharedTextNode>;
 
 /// Creates node `me` of a three-node cluster.
 pub(super) fn node(me: u32, flaw: Option<Flaw>) -> Node {

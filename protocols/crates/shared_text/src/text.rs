@@ -9,7 +9,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::edit_map::EditMap;
 use super::flaw::Flaw;
-use super::order::LetterSequence;
+use super::order::CharacterSequence;
 use super::positions::LogootPositions;
 use super::rules::paths;
 use super::wire::{ChildSide, Edit, EditId, TextChange};
@@ -19,11 +19,11 @@ use super::wire::{ChildSide, Edit, EditId, TextChange};
 pub struct Text {
     /// The nodes of the tree, which refer to each other by index. Index 0 is the root, which marks the start of the
     /// text.
-    tree: Vec<LetterNode>,
+    tree: Vec<CharacterNode>,
     indexes: EditMap<u32>,
     /// The indexes in `tree` that were freed when letters were discarded, and can be reused.
     unused: Vec<u32>,
-    pub(super) order: LetterSequence,
+    pub(super) order: CharacterSequence,
     /// A cache for `letters()`, which is cleared on every change.
     letters_cache: OnceLock<Vec<Letter>>,
     /// Whether tombstones are eventually discarded, in which case new letters must not refer to them.
@@ -49,7 +49,7 @@ pub struct Letter {
 
 /// A letter in the tree.
 #[derive(Clone, Debug)]
-struct LetterNode {
+struct CharacterNode {
     letter: Letter,
     parent: (u32, ChildSide),
     /// The key by which this letter is sorted among its siblings. This is the letter's own ID, unless the letter took
@@ -71,7 +71,7 @@ impl Text {
             tree: Vec::new(),
             indexes: EditMap::default(),
             unused: Vec::new(),
-            order: LetterSequence::new(),
+            order: CharacterSequence::new(),
             letters_cache: OnceLock::new(),
             collects_tombstones,
             flaw,
@@ -120,7 +120,7 @@ impl Text {
         left.followers > 0 && right.letter.after != left.letter.name
     }
 
-    fn at(&self, index: u32) -> &LetterNode {
+    fn at(&self, index: u32) -> &CharacterNode {
         &self.tree[index as usize]
     }
 
@@ -240,8 +240,14 @@ impl Text {
         }
         let letter = Letter { name, letter: ' ', is_erased: true, after: EditId::BEGINNING };
         let (parent, children) = ((BEGINNING, ChildSide::After), [Vec::new(), Vec::new()]);
-        let node =
-            LetterNode { letter, parent, key: name, children, followers: 0, is_collectable: false };
+        let node = CharacterNode {
+            letter,
+            parent,
+            key: name,
+            children,
+            followers: 0,
+            is_collectable: false,
+        };
         let index = if let Some(unused) = self.unused.pop() {
             self.tree[unused as usize] = node;
             unused
@@ -300,7 +306,7 @@ impl Text {
         while self.at(next).is_collectable
             && self.at(next).children.iter().map(Vec::len).sum::<usize>() < 2
         {
-            let LetterNode { letter: Letter { name, .. }, parent: (parent, side), key, .. } =
+            let CharacterNode { letter: Letter { name, .. }, parent: (parent, side), key, .. } =
                 *self.at(next);
             let only_child = self.at(next).children.iter().flatten().next().copied();
             let siblings = &mut self.tree[parent as usize].children[side as usize];
@@ -362,7 +368,7 @@ impl fmt::Debug for Text {
 #[cfg(test)]
 mod tests {
     use sim_core::id::NodeId;
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
 
     use super::*;
 
@@ -424,7 +430,7 @@ mod tests {
     /// texts must stay equal.
     #[test]
     fn texts_are_equal_whenever_erased_letters_are_dropped() {
-        let mut draw = Key::new(1).draw();
+        let mut draw = RngKey::new(1).draw();
         let [mut one, mut other] = [(), ()].map(|()| Text::new(true, None));
         let mut erased = Vec::new();
         for number in 1..3_000 {

@@ -5,17 +5,17 @@ use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::wire::{Health, MemberStatus, Payload, Timer};
-use super::{Config, Swim};
+use super::wire::{Health, MemberStatus, ProbePayload, Timer};
+use super::{Config, SwimNode};
 
-/// A node with a failure detector. Implementing this lets [`Completeness`] and [`Accuracy`] check protocols other than
+/// A node with a failure detector. Implementing this lets [`FailureDetectorCompleteness`] and [`FailureDetectorAccuracy`] check protocols other than
 /// SWIM.
 pub trait FailureDetector: Protocol {
     /// Returns the members that this node believes to be dead.
     fn dead(&self) -> &NodeSet;
 }
 
-impl FailureDetector for Swim {
+impl FailureDetector for SwimNode {
     fn dead(&self) -> &NodeSet {
         self.dead()
     }
@@ -29,10 +29,10 @@ pub struct IncarnationValidity {
     latest: Vec<u32>,
 }
 
-impl Invariant<Swim> for IncarnationValidity {
-    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
+impl Invariant<SwimNode> for IncarnationValidity {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) -> Result<(), String> {
         let own = grow_to(&mut self.latest, step.node.index());
-        let current = step.state.map_or(0, Swim::incarnation).max(*own);
+        let current = step.state.map_or(0, SwimNode::incarnation).max(*own);
         *own = step.messages().map(|message| message.incarnation).fold(current, u32::max);
         for (member, status) in step.messages().flat_map(|message| message.news.iter()) {
             let latest = self.latest.get(member.index()).copied().unwrap_or_default();
@@ -60,8 +60,8 @@ pub struct MonotonicMemberStatus {
     reported: Vec<SortedMap<NodeId, Report>>,
 }
 
-impl Invariant<Swim> for MonotonicMemberStatus {
-    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
+impl Invariant<SwimNode> for MonotonicMemberStatus {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) -> Result<(), String> {
         for &(member, status) in step.messages().flat_map(|message| message.news.iter()) {
             let now = (step.incarnation, status);
             let reported =
@@ -101,8 +101,8 @@ impl MinimumSuspicionPeriod {
     }
 }
 
-impl Invariant<Swim> for MinimumSuspicionPeriod {
-    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
+impl Invariant<SwimNode> for MinimumSuspicionPeriod {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) -> Result<(), String> {
         for effect in step.effects {
             match effect {
                 Effect::SetTimer { timer: Timer::Suspicion { of, incarnation }, .. } => {
@@ -136,12 +136,12 @@ impl Invariant<Swim> for MinimumSuspicionPeriod {
 #[derive(Clone, Copy, Default, Hash, Debug, Described)]
 pub struct NoProbesViaDeadPeers;
 
-impl Invariant<Swim> for NoProbesViaDeadPeers {
-    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
+impl Invariant<SwimNode> for NoProbesViaDeadPeers {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for effect in step.effects {
             if let Effect::Send { to: Destination::One(helper), message } = effect
-                && let Payload::PingReq { target, .. } = message.what
+                && let ProbePayload::PingReq { target, .. } = message.what
                 && (state.dead().contains(*helper) || *helper == target)
             {
                 let node = step.node;
@@ -174,9 +174,9 @@ impl BoundedGossip {
     }
 }
 
-impl Invariant<Swim> for BoundedGossip {
-    fn observe(&mut self, step: &Step<'_, Swim>) -> Result<(), String> {
-        let (Some(Swim { config, .. }), node) = (step.state, step.node) else { return Ok(()) };
+impl Invariant<SwimNode> for BoundedGossip {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) -> Result<(), String> {
+        let (Some(SwimNode { config, .. }), node) = (step.state, step.node) else { return Ok(()) };
         for effect in step.effects {
             let Effect::Send { to: Destination::One(to), message } = effect else { continue };
             let news = message.news.iter().filter(|(member, _)| member != to);
@@ -203,7 +203,7 @@ impl Invariant<Swim> for BoundedGossip {
 /// Tracks which members are up, and which members each of them believes to be dead. The totals are updated
 /// incrementally, so the cost of observing a step is proportional to the number of changes in that step.
 #[derive(Clone, Default, Hash, Debug)]
-struct BeliefTracker {
+struct MembershipViewTracker {
     up: NodeSet,
     count: u64,
     /// For each running member, the members that it believes to be dead.
@@ -216,7 +216,7 @@ struct BeliefTracker {
     true_positives: u64,
 }
 
-impl BeliefTracker {
+impl MembershipViewTracker {
     fn new(nodes: usize) -> Self {
         Self { dead: vec![NodeSet::new(); nodes], believers: vec![0; nodes], ..Self::default() }
     }
@@ -297,16 +297,16 @@ impl BeliefTracker {
 
 /// `completeness`: every running member has marked every crashed member as dead.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct Completeness {
-    beliefs: BeliefTracker,
+pub struct FailureDetectorCompleteness {
+    beliefs: MembershipViewTracker,
     since: Option<Time>,
 }
 
-impl Completeness {
+impl FailureDetectorCompleteness {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
-        Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
+        Self { beliefs: MembershipViewTracker::new(cluster.len()), since: None }
     }
 
     /// Observes a step of any protocol that implements [`FailureDetector`].
@@ -323,8 +323,8 @@ impl Completeness {
     }
 }
 
-impl LivenessChecker<Swim> for Completeness {
-    fn observe(&mut self, step: &Step<'_, Swim>) {
+impl LivenessChecker<SwimNode> for FailureDetectorCompleteness {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) {
         self.see(step);
     }
 
@@ -344,16 +344,16 @@ impl LivenessChecker<Swim> for Completeness {
 
 /// `accuracy`: no running member is believed to be dead.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct Accuracy {
-    beliefs: BeliefTracker,
+pub struct FailureDetectorAccuracy {
+    beliefs: MembershipViewTracker,
     since: Option<Time>,
 }
 
-impl Accuracy {
+impl FailureDetectorAccuracy {
     /// Creates the checker for `cluster`.
     #[must_use]
     pub fn new<C>(cluster: &Cluster<C>) -> Self {
-        Self { beliefs: BeliefTracker::new(cluster.len()), since: None }
+        Self { beliefs: MembershipViewTracker::new(cluster.len()), since: None }
     }
 
     /// Observes a step of any protocol that implements [`FailureDetector`].
@@ -369,8 +369,8 @@ impl Accuracy {
     }
 }
 
-impl LivenessChecker<Swim> for Accuracy {
-    fn observe(&mut self, step: &Step<'_, Swim>) {
+impl LivenessChecker<SwimNode> for FailureDetectorAccuracy {
+    fn observe(&mut self, step: &Step<'_, SwimNode>) {
         self.see(step);
     }
 
@@ -402,22 +402,23 @@ mod tests {
     }
 
     /// Returns a member that has learned that n2 has the given status.
-    fn believing(me: u32, status: MemberStatus) -> Swim {
-        let mut node = Swim::new(NodeId(me), &cluster());
+    fn believing(me: u32, status: MemberStatus) -> SwimNode {
+        let mut node = SwimNode::new(NodeId(me), &cluster());
         node.learn(&mut Context::bare(NodeId(me), 3), NodeId(2), status);
         node
     }
 
-    fn reports(incarnation: u32, health: Health) -> Vec<Effect<Swim>> {
+    fn reports(incarnation: u32, health: Health) -> Vec<Effect<SwimNode>> {
         let news = [(NodeId(2), MemberStatus { incarnation, health })].into();
-        let what = Payload::Ping { number: 1, asked_by: None };
+        let what = ProbePayload::Ping { number: 1, asked_by: None };
         let message = Message { what, incarnation: 0, news };
         vec![Effect::Send { to: Destination::One(NodeId(1)), message }]
     }
 
     #[test]
     fn only_a_member_itself_begins_an_incarnation_of_it() {
-        let (mut check, node) = (IncarnationValidity::default(), Swim::new(NodeId(0), &cluster()));
+        let (mut check, node) =
+            (IncarnationValidity::default(), SwimNode::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
         let later = reports(1, Health::Alive);
         let error = check.clone().observe(&step(0, &node, &later)).expect_err("not begun");
@@ -425,7 +426,7 @@ mod tests {
             error.ends_with("n2 as `Alive 1`, but that member had only reached incarnation 0"),
             "{error}"
         );
-        let mut third = Swim::new(NodeId(2), &cluster());
+        let mut third = SwimNode::new(NodeId(2), &cluster());
         let suspected = MemberStatus { incarnation: 0, health: Health::Suspect };
         third.learn(&mut Context::bare(NodeId(2), 3), NodeId(2), suspected);
         assert_eq!(check.observe(&step(2, &third, &[])), Ok(()));
@@ -435,7 +436,7 @@ mod tests {
     #[test]
     fn a_reported_status_never_regresses() {
         let (mut check, node) =
-            (MonotonicMemberStatus::default(), Swim::new(NodeId(0), &cluster()));
+            (MonotonicMemberStatus::default(), SwimNode::new(NodeId(0), &cluster()));
         assert_eq!(check.observe(&step(0, &node, &reports(0, Health::Dead))), Ok(()));
         let error = check.clone().observe(&step(0, &node, &reports(0, Health::Suspect)));
         assert_eq!(
@@ -449,7 +450,7 @@ mod tests {
     #[test]
     fn a_suspected_member_has_time() {
         let (mut check, node) =
-            (MinimumSuspicionPeriod::new(&cluster()), Swim::new(NodeId(0), &cluster()));
+            (MinimumSuspicionPeriod::new(&cluster()), SwimNode::new(NodeId(0), &cluster()));
         let suspicion = Config::default().suspicion;
         let timer = Timer::Suspicion { of: NodeId(2), incarnation: 0 };
         let suspects = [Effect::SetTimer { timer, delay: suspicion.into() }];
@@ -466,11 +467,11 @@ mod tests {
 
     #[test]
     fn a_helper_is_believed_to_be_alive() {
-        let what = Payload::PingReq { number: 1, target: NodeId(1) };
+        let what = ProbePayload::PingReq { number: 1, target: NodeId(1) };
         let message = Message { what, incarnation: 0, news: [].into() };
         let asks = [Effect::Send { to: Destination::One(NodeId(2)), message }];
         let dead = believing(0, MemberStatus { incarnation: 0, health: Health::Dead });
-        let alive = Swim::new(NodeId(0), &cluster());
+        let alive = SwimNode::new(NodeId(0), &cluster());
         assert_eq!(NoProbesViaDeadPeers.observe(&step(0, &alive, &asks)), Ok(()));
         let error = "n0 asked n2 to ping n1, although it believed that n2 was dead";
         assert_eq!(NoProbesViaDeadPeers.observe(&step(0, &dead, &asks)), Err(error.into()));
@@ -479,14 +480,16 @@ mod tests {
     #[test]
     fn the_dead_are_believed_to_be_dead_and_no_others() {
         let dead = MemberStatus { incarnation: 0, health: Health::Dead };
-        let (mut complete, mut accurate) =
-            (Completeness::new(&cluster()), Accuracy::new(&cluster()));
-        let all_alive = |me| Swim::new(NodeId(me), &cluster());
+        let (mut complete, mut accurate) = (
+            FailureDetectorCompleteness::new(&cluster()),
+            FailureDetectorAccuracy::new(&cluster()),
+        );
+        let all_alive = |me| SwimNode::new(NodeId(me), &cluster());
         for me in 0..3 {
             complete.observe(&step(me, &all_alive(me), &[]));
             accurate.observe(&step(me, &all_alive(me), &[]));
         }
-        let met = |complete: &Completeness, accurate: &Accuracy| {
+        let met = |complete: &FailureDetectorCompleteness, accurate: &FailureDetectorAccuracy| {
             (complete.met_since().is_some(), accurate.met_since().is_some())
         };
         assert_eq!(met(&complete, &accurate), (true, true));
@@ -505,7 +508,7 @@ mod tests {
     #[test]
     fn updates_are_limited_in_repetitions_and_per_message() {
         let (mut check, mut node) =
-            (BoundedGossip::new(&cluster()), Swim::new(NodeId(0), &cluster()));
+            (BoundedGossip::new(&cluster()), SwimNode::new(NodeId(0), &cluster()));
         let reports_dead = reports(0, Health::Dead);
         for _ in 0..6 {
             assert_eq!(check.observe(&step(0, &node, &reports_dead)), Ok(()));

@@ -63,24 +63,24 @@ use sim_protocol_parts::prelude::*;
 use self::probe::ProbeState;
 
 pub use self::checks::{
-    Accuracy, Completeness, FailureDetector, IncarnationValidity, MinimumSuspicionPeriod,
-    MonotonicMemberStatus, NoProbesViaDeadPeers,
+    FailureDetector, FailureDetectorAccuracy, FailureDetectorCompleteness, IncarnationValidity,
+    MinimumSuspicionPeriod, MonotonicMemberStatus, NoProbesViaDeadPeers,
 };
 pub use self::config::{Config, TargetSelection};
 pub use self::flaw::Flaw;
 pub use self::released::{
-    Detector, HelpersAreAlive, Membership, News, OwnIncarnation, Status, Targets, TimeToRefute,
-    View, ViewsNeverRegress, What,
+    Accuracy, Completeness, Detector, HelpersAreAlive, Membership, News, OwnIncarnation, Status,
+    Swim, Targets, TimeToRefute, View, ViewsNeverRegress, What,
 };
 pub use self::subject::SwimSubject;
 pub use self::views::PeerView;
-pub use self::wire::{Health, MemberStatus, MembershipUpdates, Message, Payload, Timer};
+pub use self::wire::{Health, MemberStatus, MembershipUpdates, Message, ProbePayload, Timer};
 
 sim_protocol_parts::engine!(SwimSubject);
 
 /// A member of a SWIM group.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Swim {
+pub struct SwimNode {
     me: NodeId,
     config: Config,
     /// This member's incarnation number.
@@ -94,7 +94,7 @@ pub struct Swim {
     probe: ProbeState,
 }
 
-impl Swim {
+impl SwimNode {
     /// Returns this member's incarnation number.
     #[must_use]
     pub const fn incarnation(&self) -> u32 {
@@ -114,7 +114,7 @@ impl Swim {
     }
 }
 
-impl Protocol for Swim {
+impl Protocol for SwimNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -141,9 +141,9 @@ impl Protocol for Swim {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         self.receive_updates(cx, from, message.incarnation, &message.news);
         match message.what {
-            Payload::Ping { number, asked_by } => self.on_ping(cx, from, number, asked_by),
-            Payload::PingReq { number, target } => self.on_ping_req(cx, from, number, target),
-            Payload::Ack { number, of, asked_by } => self.on_ack(cx, number, of, asked_by),
+            ProbePayload::Ping { number, asked_by } => self.on_ping(cx, from, number, asked_by),
+            ProbePayload::PingReq { number, target } => self.on_ping_req(cx, from, number, target),
+            ProbePayload::Ack { number, of, asked_by } => self.on_ack(cx, number, of, asked_by),
         }
     }
 

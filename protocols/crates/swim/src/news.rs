@@ -2,12 +2,12 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Swim;
-use super::wire::{Health, MemberStatus, MembershipUpdates, Message, Payload};
+use super::SwimNode;
+use super::wire::{Health, MemberStatus, MembershipUpdates, Message, ProbePayload};
 
-impl Swim {
+impl SwimNode {
     /// Sends a message with piggybacked updates.
-    pub(super) fn send(&mut self, cx: &mut Context<Self>, to: NodeId, what: Payload) {
+    pub(super) fn send(&mut self, cx: &mut Context<Self>, to: NodeId, what: ProbePayload) {
         let news = self.updates_for(cx, to);
         cx.send(to, Message { what, incarnation: self.incarnation, news });
     }

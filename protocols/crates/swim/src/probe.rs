@@ -3,8 +3,8 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::wire::{Payload, Timer};
-use super::{Swim, TargetSelection};
+use super::wire::{ProbePayload, Timer};
+use super::{SwimNode, TargetSelection};
 
 /// Tracks the probe in progress, and how far this member has got in pinging all its peers in round-robin order.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
@@ -19,7 +19,7 @@ pub(super) struct ProbeState {
     stride: u32,
 }
 
-impl Swim {
+impl SwimNode {
     /// Ends the current probe and starts the next.
     pub(super) fn on_period(&mut self, cx: &mut Context<Self>) {
         cx.set_timer(Timer::Period, self.config.period);
@@ -30,7 +30,7 @@ impl Swim {
         self.probe.number += 1;
         self.probe.awaited = Some(target);
         let number = self.probe.number;
-        self.send(cx, target, Payload::Ping { number, asked_by: None });
+        self.send(cx, target, ProbePayload::Ping { number, asked_by: None });
         cx.set_timer(Timer::Timeout, self.config.timeout);
     }
 
@@ -38,7 +38,7 @@ impl Swim {
     pub(super) fn on_timeout(&mut self, cx: &mut Context<Self>) {
         let (Some(target), number) = (self.probe.awaited, self.probe.number) else { return };
         for helper in self.helpers(cx, target).iter() {
-            self.send(cx, helper, Payload::PingReq { number, target });
+            self.send(cx, helper, ProbePayload::PingReq { number, target });
         }
     }
 
@@ -49,7 +49,7 @@ impl Swim {
         number: u32,
         target: NodeId,
     ) {
-        self.send(cx, target, Payload::Ping { number, asked_by: Some(from) });
+        self.send(cx, target, ProbePayload::Ping { number, asked_by: Some(from) });
     }
 
     pub(super) fn on_ping(
@@ -59,7 +59,7 @@ impl Swim {
         number: u32,
         asked_by: Option<NodeId>,
     ) {
-        self.send(cx, from, Payload::Ack { number, of: self.me, asked_by });
+        self.send(cx, from, ProbePayload::Ack { number, of: self.me, asked_by });
     }
 
     pub(super) fn on_ack(
@@ -70,7 +70,11 @@ impl Swim {
         asked_by: Option<NodeId>,
     ) {
         if let Some(asked_by) = asked_by.filter(|member| *member != self.me) {
-            return self.send(cx, asked_by, Payload::Ack { number, of, asked_by: Some(asked_by) });
+            return self.send(
+                cx,
+                asked_by,
+                ProbePayload::Ack { number, of, asked_by: Some(asked_by) },
+            );
         }
         if self.probe.awaited != Some(of) || self.probe.number != number {
             return cx.reached("late_ack");
@@ -135,7 +139,7 @@ mod tests {
         for nodes in 2..40 {
             let me = NodeId(nodes / 3);
             let config = Config::default();
-            let mut member = Swim::new(me, &Cluster::new(vec![config; nodes as usize]));
+            let mut member = SwimNode::new(me, &Cluster::new(vec![config; nodes as usize]));
             for seed in 0..5 {
                 let mut cx = Context::bare(me, nodes);
                 cx.script(vec![seed % u64::from(nodes - 1), seed * 7 % u64::from(nodes - 1)]);

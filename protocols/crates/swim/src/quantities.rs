@@ -5,21 +5,21 @@ use sim_protocol_parts::prelude::*;
 
 use super::SwimSubject;
 
-pub(super) const QUANTITIES: &[Quantity<SwimSubject>] = &[
-    Quantity {
+pub(super) const QUANTITIES: &[MetricDefinition<SwimSubject>] = &[
+    MetricDefinition {
         name: "detection_time",
         about: "the time from a scheduled crash until another member suspects it, in whole periods",
-        gauge: Gauge::Lengths(detection_times),
+        gauge: MeasurementFn::Lengths(detection_times),
     },
-    Quantity {
+    MetricDefinition {
         name: "spreading_time",
         about: "the time from the first suspicion until all members that are up have heard of it",
-        gauge: Gauge::Lengths(spreading_times),
+        gauge: MeasurementFn::Lengths(spreading_times),
     },
-    Quantity {
+    MetricDefinition {
         name: "load",
         about: "the number of messages that a member sends per period (200% means two)",
-        gauge: Gauge::Share(load),
+        gauge: MeasurementFn::Share(load),
     },
 ];
 

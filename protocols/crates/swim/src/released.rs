@@ -2,6 +2,10 @@
 
 /// The former name of `FailureDetector`, kept for backward compatibility.
 pub use crate::FailureDetector as Detector;
+/// The former name of [`FailureDetectorAccuracy`](crate::FailureDetectorAccuracy), kept for backward compatibility.
+pub use crate::FailureDetectorAccuracy as Accuracy;
+/// The former name of [`FailureDetectorCompleteness`](crate::FailureDetectorCompleteness), kept for backward compatibility.
+pub use crate::FailureDetectorCompleteness as Completeness;
 /// The former name of `IncarnationValidity`, kept for backward compatibility.
 pub use crate::IncarnationValidity as OwnIncarnation;
 /// The former name of `MemberStatus`, kept for backward compatibility.
@@ -14,10 +18,12 @@ pub use crate::MinimumSuspicionPeriod as TimeToRefute;
 pub use crate::MonotonicMemberStatus as ViewsNeverRegress;
 /// The former name of `NoProbesViaDeadPeers`, kept for backward compatibility.
 pub use crate::NoProbesViaDeadPeers as HelpersAreAlive;
-/// The former name of `Payload`, kept for backward compatibility.
-pub use crate::Payload as What;
 /// The former name of `PeerView`, kept for backward compatibility.
 pub use crate::PeerView as View;
+/// The former name of `Payload`, kept for backward compatibility.
+pub use crate::ProbePayload as What;
+/// The former name of [`SwimNode`](crate::SwimNode), kept for backward compatibility.
+pub use crate::SwimNode as Swim;
 /// The former name of `SwimSubject`, kept for backward compatibility.
 pub use crate::SwimSubject as Membership;
 /// The former name of `TargetSelection`, kept for backward compatibility.

@@ -7,9 +7,9 @@ use sim_protocol_parts::peers::sample_without;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Health, MemberStatus};
-use super::{Flaw, Swim};
+use super::{Flaw, SwimNode};
 
-impl Swim {
+impl SwimNode {
     fn has_flaw(&self, flaw: Flaw) -> bool {
         self.config.flaw == Some(flaw)
     }

@@ -7,10 +7,10 @@ use super::checks::BoundedGossip;
 use super::flaw::Flaw;
 use super::laws::LAWS;
 use super::quantities::QUANTITIES;
-use super::wire::{Payload, Timer};
+use super::wire::{ProbePayload, Timer};
 use super::{
-    Accuracy, Completeness, Config, IncarnationValidity, MinimumSuspicionPeriod,
-    MonotonicMemberStatus, NoProbesViaDeadPeers, Swim,
+    Config, FailureDetectorAccuracy, FailureDetectorCompleteness, IncarnationValidity,
+    MinimumSuspicionPeriod, MonotonicMemberStatus, NoProbesViaDeadPeers, SwimNode,
 };
 
 /// Group membership with the SWIM protocol.
@@ -18,21 +18,21 @@ use super::{
 pub struct SwimSubject;
 
 impl Subject for SwimSubject {
-    type Protocol = Swim;
+    type Protocol = SwimNode;
     type Client = NoClient;
 
     const NAME: &'static str = "swim";
     const PROMISE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
          has failed";
-    const MESSAGES: &'static [&'static str] = Payload::NAMES;
+    const MESSAGES: &'static [&'static str] = ProbePayload::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = QUANTITIES;
+    const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[3, 5, 8, 20])
-        .survives(PermanentFailures::Minority)
+        .survives(PermanentCrashTolerance::Minority)
         .varies(&[
             ("helpers", &["1", "3"]),
             ("suspicion", &["500ms", "2s"]),
@@ -42,14 +42,14 @@ impl Subject for SwimSubject {
         .recovers_within(Duration::from_secs(6));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         let others = review.cluster().size().saturating_sub(2);
         let reason = "neither the probing node nor its target can be a helper";
         review.at_most("helpers", |config| config.helpers, others, reason);
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("helped", "a member answered an indirect ping after the direct ping had failed"),
     point("late_ack", "an acknowledgement arrived after its probe had ended"),
     point("declared_dead", "a suspected member did not refute the suspicion in time"),
@@ -60,13 +60,17 @@ const POINTS: &[Point] = &[
 const PROPERTIES: &[Property<SwimSubject>] = &[
     Property::invariant::<IncarnationValidity>(),
     Property::invariant::<MonotonicMemberStatus>(),
-    Property::of::<MinimumSuspicionPeriod>(Check::Invariant(|cluster| {
+    Property::of::<MinimumSuspicionPeriod>(CheckerFactory::Invariant(|cluster| {
         Box::new(MinimumSuspicionPeriod::new(cluster))
     })),
     Property::invariant::<NoProbesViaDeadPeers>(),
-    Property::of::<BoundedGossip>(Check::Invariant(|cluster| {
+    Property::of::<BoundedGossip>(CheckerFactory::Invariant(|cluster| {
         Box::new(BoundedGossip::new(cluster))
     })),
-    Property::of::<Completeness>(Check::Goal(|cluster| Box::new(Completeness::new(cluster)))),
-    Property::of::<Accuracy>(Check::Goal(|cluster| Box::new(Accuracy::new(cluster)))),
+    Property::of::<FailureDetectorCompleteness>(CheckerFactory::Goal(|cluster| {
+        Box::new(FailureDetectorCompleteness::new(cluster))
+    })),
+    Property::of::<FailureDetectorAccuracy>(CheckerFactory::Goal(|cluster| {
+        Box::new(FailureDetectorAccuracy::new(cluster))
+    })),
 ];

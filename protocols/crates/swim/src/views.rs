@@ -3,7 +3,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use super::Swim;
+use super::SwimNode;
 use super::wire::{Health, MemberStatus, Timer};
 
 /// What a member knows about one peer.
@@ -15,7 +15,7 @@ pub struct PeerView {
     pub doubted: Option<Time>,
 }
 
-impl Swim {
+impl SwimNode {
     /// Returns the latest known status of `member`.
     #[must_use]
     pub fn status_of(&self, member: NodeId) -> MemberStatus {
@@ -83,7 +83,7 @@ mod tests {
         MemberStatus { incarnation, health }
     }
 
-    fn learns(member: &mut Swim, of: u32, reported: MemberStatus) -> Vec<String> {
+    fn learns(member: &mut SwimNode, of: u32, reported: MemberStatus) -> Vec<String> {
         let mut cx = Context::bare(member.me, 3);
         member.learn(&mut cx, NodeId(of), reported);
         formatted_effects(&cx)
@@ -92,7 +92,7 @@ mod tests {
     #[test]
     fn a_suspected_member_is_declared_dead_unless_it_begins_a_new_incarnation() {
         let cluster = Cluster::new(vec![Config::default(); 3]);
-        let [mut one, mut other] = [0, 1].map(|me| Swim::new(NodeId(me), &cluster));
+        let [mut one, mut other] = [0, 1].map(|me| SwimNode::new(NodeId(me), &cluster));
         let suspects = ["timer Suspicion(n1, 0) in 1s"];
         assert_eq!(learns(&mut one, 1, status(0, Health::Suspect)), suspects);
         learns(&mut other, 1, status(0, Health::Suspect));
@@ -108,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_restarted_member_goes_on_from_the_incarnation_that_others_know() {
-        let mut member = Swim::new(NodeId(1), &Cluster::new(vec![Config::default(); 3]));
+        let mut member = SwimNode::new(NodeId(1), &Cluster::new(vec![Config::default(); 3]));
         learns(&mut member, 1, status(4, Health::Alive));
         assert_eq!(member.incarnation(), 4);
         learns(&mut member, 1, status(4, Health::Dead));

@@ -37,7 +37,7 @@ pub type MembershipUpdates = Rc<[(NodeId, MemberStatus)]>;
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct Message {
     /// The kind of the message and its fields.
-    pub what: Payload,
+    pub what: ProbePayload,
     /// The sender's current incarnation number.
     pub incarnation: u32,
     /// The piggybacked membership updates.
@@ -46,7 +46,7 @@ pub struct Message {
 
 /// The part of a message that belongs to the probe protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Named)]
-pub enum Payload {
+pub enum ProbePayload {
     /// Checks whether the receiver is alive.
     Ping {
         /// The probe's sequence number, which the acknowledgement repeats.
@@ -101,10 +101,10 @@ impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}(", self.what.name())?;
         match self.what {
-            Payload::Ping { number, asked_by: None } => write!(f, "{number}")?,
-            Payload::Ping { number, asked_by: Some(by) } => write!(f, "{number} for {by}")?,
-            Payload::PingReq { number, target } => write!(f, "{number}, {target}")?,
-            Payload::Ack { number, of, .. } => write!(f, "{number}, {of}")?,
+            ProbePayload::Ping { number, asked_by: None } => write!(f, "{number}")?,
+            ProbePayload::Ping { number, asked_by: Some(by) } => write!(f, "{number} for {by}")?,
+            ProbePayload::PingReq { number, target } => write!(f, "{number}, {target}")?,
+            ProbePayload::Ack { number, of, .. } => write!(f, "{number}, {of}")?,
         }
         for (member, status) in self.news.iter() {
             write!(f, ", {member} {status:?}")?;

@@ -25,16 +25,16 @@ impl Subject for TableCommitsSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["catalogue", "store", "engine"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: transactions::OPERATIONS.names.split_at(2).0,
         ..transactions::OPERATIONS
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const QUANTITIES: &'static [Quantity<Self>] = &[Quantity {
+    const QUANTITIES: &'static [MetricDefinition<Self>] = &[MetricDefinition {
         name: "files",
         about: "the number of files in the store at the end of the run",
-        gauge: Gauge::Lengths(|run| match run.process(MachineId(STORE.0)) {
+        gauge: MeasurementFn::Lengths(|run| match run.process(MachineId(STORE.0)) {
             Some(Node::Store(store)) => vec![Duration::from_secs(store.files.len() as u64)],
             _ => Vec::new(),
         }),
@@ -42,9 +42,9 @@ impl Subject for TableCommitsSubject {
     const NUMBERS: &'static [&'static str] = &["files"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Never stop clocks, because a query engine uses the current time to generate unique file names.
-        .without(&[Hazard::StoppedClocks])
+        .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])
-        .survives(PermanentFailures::OneAfter(2))
+        .survives(PermanentCrashTolerance::OneAfter(2))
         // The protocol assumes that a commit takes less than half the retention period. Make the period long enough
         // that no injected fault can break this assumption.
         .configured(&[("retention", "24s")])
@@ -53,7 +53,7 @@ impl Subject for TableCommitsSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("conflict", "a commit was based on a snapshot that was no longer current"),
     point("already_committed", "a query engine learned that a request had already been committed"),
     point("orphan_removed", "the store removed a file that no snapshot needed"),

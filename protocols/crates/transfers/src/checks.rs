@@ -2,7 +2,7 @@
 
 use sim_core::check::linearizable::Model;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replies::ReplyOracle;
+use sim_protocol_parts::replies::ReplyValidator;
 use sim_protocol_parts::rows::grow_to;
 use sim_raft::Index;
 
@@ -112,7 +112,7 @@ impl LivenessChecker<BankNode> for EventualSettlement {
 
 /// Checks that a leader's reply matches the transaction's outcome, as committed by the shard that holds the
 /// transaction's first account.
-impl ReplyOracle for BankNode {
+impl ReplyValidator for BankNode {
     fn account(&self, id: RequestId, _: &Request, reply: &Reply) -> Result<(), String> {
         match self.replicas.iter().find_map(|replica| replica.raft.machine().reply_to(id)) {
             Some(outcome) if outcome == *reply => Ok(()),

@@ -2,16 +2,17 @@
 //! how replies count towards a quorum, and which timers must be running.
 
 use sim_protocol_parts::early::{
-    DurableProtocol, DurableState, QuorumProtocol, ReplyTally, RequiredTimers, RoundMessageKind,
+    DurableProtocol, DurableStateCollector, QuorumProtocol, ReplyTally, RoundMessageKind,
+    TimerRequirements,
 };
-use sim_protocol_parts::embed::Host;
+use sim_protocol_parts::embed::HostProtocol;
 use sim_protocol_parts::prelude::*;
 use sim_raft::{Raft, Term};
 
 use super::{BankNode, Timer};
 
 impl DurableProtocol for BankNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         self.guests().for_each(|raft| raft.must_survive(state));
     }
 }
@@ -29,7 +30,7 @@ impl QuorumProtocol for BankNode {
     }
 }
 
-impl RequiredTimers for BankNode {
+impl TimerRequirements for BankNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         needs(Timer::Resend);
         for (shard, raft) in self.shards().zip(self.guests()) {

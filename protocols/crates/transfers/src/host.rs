@@ -1,13 +1,13 @@
-//! Implements `Host`, so that a node can run an embedded Raft instance for each shard.
+//! Implements `HostProtocol`, so that a node can run an embedded Raft instance for each shard.
 
-use sim_protocol_parts::embed::{GuestRecords, Host};
+use sim_protocol_parts::embed::{GuestRecords, HostProtocol};
 use sim_protocol_parts::prelude::*;
 use sim_raft::Raft;
 
 use super::wire::ShardWrite;
 use super::{BankNode, Ledger, Message, Record, ShardId, Timer};
 
-impl Host<Raft<Ledger>> for BankNode {
+impl HostProtocol<Raft<Ledger>> for BankNode {
     fn guests(&self) -> impl Iterator<Item = &Raft<Ledger>> {
         self.replicas.iter().map(|replica| &replica.raft)
     }

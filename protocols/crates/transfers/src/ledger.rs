@@ -1,6 +1,6 @@
 //! The state machine of a shard: its accounts, their locks, and the outcomes of transactions.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{PreparedTransaction, Reply, Request};
@@ -161,7 +161,7 @@ impl Ledger {
     }
 }
 
-impl Machine for Ledger {
+impl StateMachine for Ledger {
     type Command = Command;
     type Output = ();
 

@@ -49,7 +49,7 @@ impl Replica {
         let (from, to) = if is_preferred { (halves(2), halves(3)) } else { (halves(4), halves(6)) };
         let raft = sim_raft::Config {
             heartbeat: config.heartbeat,
-            election_timeout: Delay::Uniform { from, to },
+            election_timeout: DelayDistribution::Uniform { from, to },
             // Enable pre-vote, so that a node in a region that was cut off does not force the leader to step down when
             // it reconnects.
             pre_vote: true,

@@ -23,14 +23,14 @@ impl Subject for TransfersSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["transfer", "balance", "audit"],
         draw,
         parse: |text, _| parse(text),
         parse_told,
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1, 3, 4, 5])
@@ -43,7 +43,7 @@ impl Subject for TransfersSubject {
         cluster.len() / 2 + 1
     }
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.first_node_decides("shards", |config| config.shards);
     }
 }
@@ -89,7 +89,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     reply.ok_or_else(|| "write `done`, `insufficient`, `70` or `70 and 130`".into())
 }
 
-const POINTS: &[Point] = sim_raft::with_raft_points![
+const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![
     point("transferred", "a client was told that its transfer had succeeded"),
     point("insufficient", "a transfer was refused because the payer had insufficient funds"),
     point("asked_again", "a shard was asked for an outcome that it had already decided"),

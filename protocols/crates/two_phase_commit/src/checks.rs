@@ -1,15 +1,15 @@
 //! The invariants and liveness property of atomic commit, checked against messages and disk records.
 
-use sim_core::hash::Unordered;
+use sim_core::hash::OrderInsensitive;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
 
-use super::TwoPhaseCommit;
+use super::TwoPhaseCommitNode;
 use super::wire::{Message, Outcome, Record};
 
 /// Returns the transactions that a participant committed or aborted in `step`, with their outcomes.
 fn settled<'a>(
-    step: &Step<'a, TwoPhaseCommit>,
+    step: &Step<'a, TwoPhaseCommitNode>,
 ) -> impl Iterator<Item = (RequestId, Outcome)> + use<'a> {
     step.records().filter_map(|record| match *record {
         Record::Settled { id, outcome } => Some((id, outcome)),
@@ -18,7 +18,7 @@ fn settled<'a>(
 }
 
 /// Returns the transactions on which a participant voted yes in `step`.
-fn agreed<'a>(step: &Step<'a, TwoPhaseCommit>) -> impl Iterator<Item = RequestId> + use<'a> {
+fn agreed<'a>(step: &Step<'a, TwoPhaseCommitNode>) -> impl Iterator<Item = RequestId> + use<'a> {
     step.messages().filter_map(|message| match *message {
         Message::Vote { id, yes: true } => Some(id),
         _ => None,
@@ -31,8 +31,8 @@ pub struct Atomicity {
     first: BTreeMap<RequestId, (NodeId, Outcome)>,
 }
 
-impl Invariant<TwoPhaseCommit> for Atomicity {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
+impl Invariant<TwoPhaseCommitNode> for Atomicity {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         for (id, outcome) in settled(step) {
             let (first, other) = *self.first.entry(id).or_insert((step.node, outcome));
             if other != outcome {
@@ -49,8 +49,8 @@ pub struct UnanimousCommit {
     agreed: BTreeMap<RequestId, NodeSet>,
 }
 
-impl Invariant<TwoPhaseCommit> for UnanimousCommit {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
+impl Invariant<TwoPhaseCommitNode> for UnanimousCommit {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         for id in agreed(step) {
             self.agreed.entry(id).or_default().insert(step.node);
         }
@@ -71,12 +71,12 @@ impl Invariant<TwoPhaseCommit> for UnanimousCommit {
 /// `no_lone_decision`: a participant that has voted yes commits or aborts only as the coordinator has decided.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoUnilateralDecision {
-    agreed: Unordered<SortedSet<(NodeId, RequestId)>>,
+    agreed: OrderInsensitive<SortedSet<(NodeId, RequestId)>>,
     announced: BTreeSet<(RequestId, Outcome)>,
 }
 
-impl Invariant<TwoPhaseCommit> for NoUnilateralDecision {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
+impl Invariant<TwoPhaseCommitNode> for NoUnilateralDecision {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         for message in step.messages() {
             if let Message::Decision { id, outcome } = *message {
                 self.announced.insert((id, outcome));
@@ -100,13 +100,13 @@ impl Invariant<TwoPhaseCommit> for NoUnilateralDecision {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct VoteDurability {
     /// For each node, its last observed incarnation and the unfinished transactions on which it voted yes.
-    pending_votes: Unordered<SortedMap<NodeId, (u32, SortedSet<RequestId>)>>,
+    pending_votes: OrderInsensitive<SortedMap<NodeId, (u32, SortedSet<RequestId>)>>,
 }
 
-impl Invariant<TwoPhaseCommit> for VoteDurability {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
+impl Invariant<TwoPhaseCommitNode> for VoteDurability {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         let (incarnation, pending_votes) = self.pending_votes.entry(step.node).or_default();
-        if let Some(TwoPhaseCommit::Participant(participant)) = step.state
+        if let Some(TwoPhaseCommitNode::Participant(participant)) = step.state
             && *incarnation != step.incarnation
         {
             *incarnation = step.incarnation;
@@ -127,13 +127,13 @@ impl Invariant<TwoPhaseCommit> for VoteDurability {
 
 /// `true_answers`: the reply to a client matches the outcome at the participants.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct ReplyAccuracy {
+pub struct ReplyMatchesOutcome {
     /// For each transaction, the outcome that was reported to the client and the outcome that the participants applied.
     outcomes: BTreeMap<RequestId, (Option<Outcome>, Option<Outcome>)>,
 }
 
-impl Invariant<TwoPhaseCommit> for ReplyAccuracy {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) -> Result<(), String> {
+impl Invariant<TwoPhaseCommitNode> for ReplyMatchesOutcome {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         let compare = |id: RequestId, outcomes: (Option<Outcome>, Option<Outcome>)| match outcomes {
             (Some(reported), Some(actual)) if reported != actual => Err(format!(
                 "{id} was reported to its client as {reported}, but was actually {actual}"
@@ -162,9 +162,9 @@ pub struct TransactionTermination {
     in_doubt: BlockedNodeTracker<RequestId>,
 }
 
-impl LivenessChecker<TwoPhaseCommit> for TransactionTermination {
-    fn observe(&mut self, step: &Step<'_, TwoPhaseCommit>) {
-        let Some(TwoPhaseCommit::Participant(participant)) = step.state else { return };
+impl LivenessChecker<TwoPhaseCommitNode> for TransactionTermination {
+    fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) {
+        let Some(TwoPhaseCommitNode::Participant(participant)) = step.state else { return };
         self.in_doubt.see(step.time, step.node, participant.in_doubt().first().copied());
     }
 
@@ -195,15 +195,15 @@ mod tests {
 
     const ID: RequestId = request(1);
 
-    fn node(me: u32) -> TwoPhaseCommit {
-        TwoPhaseCommit::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]))
+    fn node(me: u32) -> TwoPhaseCommitNode {
+        TwoPhaseCommitNode::new(NodeId(me), &Cluster::new(vec![Config::default(); 3]))
     }
 
-    fn write(record: Record) -> Effect<TwoPhaseCommit> {
+    fn write(record: Record) -> Effect<TwoPhaseCommitNode> {
         Effect::Write { record }
     }
 
-    fn sends(message: Message) -> Effect<TwoPhaseCommit> {
+    fn sends(message: Message) -> Effect<TwoPhaseCommitNode> {
         Effect::Send { to: Destination::Others, message }
     }
 
@@ -273,7 +273,7 @@ mod tests {
     #[test]
     fn a_reply_must_match_the_outcome() {
         let (coordinator, participant) = (node(0), node(1));
-        let mut check = ReplyAccuracy::default();
+        let mut check = ReplyMatchesOutcome::default();
         let answer = [Effect::Reply { request: ID, reply: Outcome::Aborted }];
         assert_eq!(check.observe(&step(0, &coordinator, &answer)), Ok(()));
         let commits = [write(settled(Outcome::Committed))];

@@ -5,7 +5,7 @@ use sim_protocol_parts::sessions::Sessions;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Request, Timer};
-use super::{Config, TwoPhaseCommit};
+use super::{Config, TwoPhaseCommitNode};
 
 /// The node that collects votes and decides each transaction.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -36,7 +36,7 @@ impl Coordinator {
     /// Starts the first phase of the transaction that a client has requested.
     pub(super) fn on_request(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         id: RequestId,
         Request(participants): Request,
     ) {
@@ -49,7 +49,7 @@ impl Coordinator {
             .insert(id, TransactionPhase::Voting { participants, yes: NodeSet::new() });
     }
 
-    fn answer_again(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    fn answer_again(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         if let Some(&outcome) = self.answers.output(id) {
             cx.reached("answered_again");
             cx.reply(id, outcome);
@@ -59,7 +59,7 @@ impl Coordinator {
     /// Handles a participant's vote. A participant also resends its yes vote as a way to ask for the decision.
     pub(super) fn on_vote(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         from: NodeId,
         id: RequestId,
         yes: bool,
@@ -81,13 +81,13 @@ impl Coordinator {
     }
 
     /// Decides a transaction whose votes did not all arrive in time.
-    pub(super) fn on_vote_timeout(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn on_vote_timeout(&mut self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         cx.reached("vote_missing");
         self.decide(cx, id, self.outcome_without_vote());
     }
 
     /// Makes the decision final by writing it to the log, and then begins the second phase.
-    fn decide(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId, outcome: Outcome) {
+    fn decide(&mut self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId, outcome: Outcome) {
         let Some(TransactionPhase::Voting { participants, .. }) = self.transactions.remove(&id)
         else {
             return;
@@ -105,7 +105,7 @@ impl Coordinator {
 
     fn log_decision(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         id: RequestId,
         outcome: Outcome,
         participants: NodeSet,
@@ -116,7 +116,7 @@ impl Coordinator {
 
     /// Handles a query about a transaction that the coordinator has no record of. Replies that the transaction was
     /// aborted, and ensures that it can never commit later.
-    fn presume_abort(&mut self, cx: &mut Context<TwoPhaseCommit>, from: NodeId, id: RequestId) {
+    fn presume_abort(&mut self, cx: &mut Context<TwoPhaseCommitNode>, from: NodeId, id: RequestId) {
         cx.reached("abort_presumed");
         let outcome = Outcome::Aborted;
         if !self.answers.is_past(id) {
@@ -129,7 +129,7 @@ impl Coordinator {
     /// forgotten.
     pub(super) fn on_acknowledge(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         from: NodeId,
         id: RequestId,
     ) {
@@ -146,7 +146,7 @@ impl Coordinator {
     }
 
     /// Resends a commit to the participants that have not acknowledged it.
-    pub(super) fn resend_commit(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn resend_commit(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         let Some(TransactionPhase::Committed { unacknowledged }) = self.transactions.get(&id)
         else {
             return;
@@ -171,7 +171,7 @@ impl Coordinator {
 
     /// Resends unacknowledged commit decisions after a restart. Transactions that were undecided before the restart are
     /// forgotten.
-    pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommit>) {
+    pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommitNode>) {
         for &id in self.transactions.keys() {
             cx.reached("commit_resumed");
             self.resend_commit(cx, id);
@@ -188,7 +188,7 @@ mod tests {
 
     const ID: RequestId = request(1);
 
-    fn coordinator() -> TestNode<TwoPhaseCommit> {
+    fn coordinator() -> TestNode<TwoPhaseCommitNode> {
         TestNode::new(COORDINATOR.0, 3, Config::default())
     }
 
@@ -196,7 +196,7 @@ mod tests {
         [NodeId(1), NodeId(2)].into_iter().collect()
     }
 
-    fn send_request(node: &mut TestNode<TwoPhaseCommit>) -> Vec<String> {
+    fn send_request(node: &mut TestNode<TwoPhaseCommitNode>) -> Vec<String> {
         node.deliver_request(1, Request(both()))
     }
 

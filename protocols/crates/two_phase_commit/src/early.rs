@@ -1,13 +1,13 @@
 //! Tells the [generic invariants](sim_protocol_parts::early) which state must survive a restart and
 //! which timers must be running.
 
-use sim_protocol_parts::early::{DurableProtocol, DurableState, RequiredTimers};
+use sim_protocol_parts::early::{DurableProtocol, DurableStateCollector, TimerRequirements};
 
 use super::coordinator::TransactionPhase;
-use super::{Outcome, Record, Timer, TwoPhaseCommit};
+use super::{Outcome, Record, Timer, TwoPhaseCommitNode};
 
-impl DurableProtocol for TwoPhaseCommit {
-    fn must_survive(&self, state: &mut DurableState) {
+impl DurableProtocol for TwoPhaseCommitNode {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         match self {
             Self::Coordinator(coordinator) => {
                 for (id, phase) in &coordinator.transactions {
@@ -30,7 +30,7 @@ impl DurableProtocol for TwoPhaseCommit {
     }
 }
 
-impl RequiredTimers for TwoPhaseCommit {
+impl TimerRequirements for TwoPhaseCommitNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(Timer)) {
         match self {
             Self::Coordinator(coordinator) => {

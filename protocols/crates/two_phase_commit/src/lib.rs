@@ -54,13 +54,14 @@ mod wire;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
-    Atomicity, NoUnilateralDecision, ReplyAccuracy, TransactionTermination, UnanimousCommit,
+    Atomicity, NoUnilateralDecision, ReplyMatchesOutcome, TransactionTermination, UnanimousCommit,
     VoteDurability,
 };
 pub use self::coordinator::Coordinator;
 pub use self::participant::Participant;
 pub use self::released::{
-    Atomic, AtomicCommit, Flaw, NoLoneDecision, Resolved, TrueAnswers, Unanimous, VotesLast,
+    Atomic, AtomicCommit, Flaw, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
+    VotesLast,
 };
 pub use self::subject::TwoPhaseCommitSubject;
 pub use self::wire::{Message, Outcome, Record, Request, Timer};
@@ -79,7 +80,7 @@ pub struct Config {
     /// The interval at which unanswered messages are retransmitted.
     pub retry: Duration,
     /// The probability that a participant votes no.
-    pub refuse: Chance,
+    pub refuse: Probability,
     /// The known bug to switch on, if any.
     pub flaw: Option<Flaw>,
 }
@@ -89,7 +90,7 @@ impl Default for Config {
         Self {
             vote_timeout: Duration::from_millis(200),
             retry: Duration::from_millis(200),
-            refuse: Chance::from_percent(0),
+            refuse: Probability::from_percent(0),
             flaw: None,
         }
     }
@@ -97,14 +98,14 @@ impl Default for Config {
 
 /// A node: the coordinator or a participant.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum TwoPhaseCommit {
+pub enum TwoPhaseCommitNode {
     /// The node that decides whether each transaction commits or aborts.
     Coordinator(Coordinator),
     /// Votes on transactions.
     Participant(Participant),
 }
 
-impl Protocol for TwoPhaseCommit {
+impl Protocol for TwoPhaseCommitNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;

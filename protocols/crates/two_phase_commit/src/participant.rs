@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Message, Outcome, Record, Timer};
-use super::{COORDINATOR, Config, TwoPhaseCommit};
+use super::{COORDINATOR, Config, TwoPhaseCommitNode};
 
 /// A node that votes on transactions and follows the coordinator's decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -35,7 +35,7 @@ impl Participant {
     }
 
     /// Votes on a transaction. A participant never changes its vote.
-    pub(super) fn on_prepare(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn on_prepare(&mut self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         match self.settled.get(&id) {
             // The transaction has already finished, so this request is a delayed duplicate. If the transaction
             // committed, no reply is needed, because the coordinator must have received our yes vote.
@@ -62,13 +62,17 @@ impl Participant {
 
     /// Votes yes and sets a timer. If no decision arrives before the timer fires, the participant asks for the decision
     /// by resending its vote.
-    pub(super) fn vote_yes(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn vote_yes(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         cx.send(COORDINATOR, Message::Vote { id, yes: true });
         cx.set_timer(Timer::Doubt(id), self.config.retry);
     }
 
     /// Handles a timeout while waiting for the decision.
-    pub(super) fn on_decision_timeout(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn on_decision_timeout(
+        &mut self,
+        cx: &mut Context<TwoPhaseCommitNode>,
+        id: RequestId,
+    ) {
         cx.reached("blocked_in_doubt");
         self.wait(cx, id);
     }
@@ -76,7 +80,7 @@ impl Participant {
     /// Applies the coordinator's decision, and acknowledges it if it is a commit.
     pub(super) fn on_decision(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         id: RequestId,
         outcome: Outcome,
     ) {
@@ -96,7 +100,7 @@ impl Participant {
 
     pub(super) fn settle(
         &mut self,
-        cx: &mut Context<TwoPhaseCommit>,
+        cx: &mut Context<TwoPhaseCommitNode>,
         id: RequestId,
         outcome: Outcome,
     ) {
@@ -113,7 +117,7 @@ impl Participant {
     }
 
     /// Called after a restart. Asks the coordinator for the outcome of every transaction that is still in doubt.
-    pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommit>) {
+    pub(super) fn resume(&self, cx: &mut Context<TwoPhaseCommitNode>) {
         for &id in &self.in_doubt {
             cx.reached("still_in_doubt");
             self.vote_yes(cx, id);
@@ -123,7 +127,7 @@ impl Participant {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::chance::Chance;
+    use sim_core::chance::Probability;
     use sim_core::protocol::Protocol;
 
     use super::*;
@@ -131,8 +135,8 @@ mod tests {
 
     const ID: RequestId = request(1);
 
-    fn participant(flaw: Option<Flaw>) -> TestNode<TwoPhaseCommit> {
-        let config = Config { refuse: Chance::from_percent(10), ..Config::default() };
+    fn participant(flaw: Option<Flaw>) -> TestNode<TwoPhaseCommitNode> {
+        let config = Config { refuse: Probability::from_percent(10), ..Config::default() };
         TestNode::flawed(1, 3, config, flaw.map(|flaw| flaw.name()))
     }
 

@@ -5,9 +5,11 @@ pub use crate::Atomicity as Atomic;
 /// The former name of `NoUnilateralDecision`, kept for backward compatibility.
 pub use crate::NoUnilateralDecision as NoLoneDecision;
 /// The former name of `ReplyAccuracy`, kept for backward compatibility.
-pub use crate::ReplyAccuracy as TrueAnswers;
+pub use crate::ReplyMatchesOutcome as TrueAnswers;
 /// The former name of `TransactionTermination`, kept for backward compatibility.
 pub use crate::TransactionTermination as Resolved;
+/// The former name of [`TwoPhaseCommitNode`](crate::TwoPhaseCommitNode), kept for backward compatibility.
+pub use crate::TwoPhaseCommitNode as TwoPhaseCommit;
 /// The former name of `TwoPhaseCommitSubject`, kept for backward compatibility.
 pub use crate::TwoPhaseCommitSubject as AtomicCommit;
 /// The former name of `UnanimousCommit`, kept for backward compatibility.

@@ -7,7 +7,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::flaw::Flaw;
 use super::wire::{Outcome, Record};
-use super::{Coordinator, Participant, TwoPhaseCommit};
+use super::{Coordinator, Participant, TwoPhaseCommitNode};
 
 impl Coordinator {
     /// Returns the outcome of a transaction when a participant's vote does not arrive. The transaction must abort,
@@ -24,7 +24,12 @@ impl Coordinator {
     /// restarted coordinator would presume that the transaction had aborted, and would treat a retry of the request as
     /// a new transaction.
     #[track_caller]
-    pub(super) fn log(&self, cx: &mut Context<TwoPhaseCommit>, outcome: Outcome, decided: Record) {
+    pub(super) fn log(
+        &self,
+        cx: &mut Context<TwoPhaseCommitNode>,
+        outcome: Outcome,
+        decided: Record,
+    ) {
         let skips_record = self.flaw == Some(Flaw::AbortNotDurable) && outcome == Outcome::Aborted;
         if !skips_record {
             cx.write(decided);
@@ -45,7 +50,7 @@ impl Coordinator {
 impl Participant {
     /// Logs a yes vote durably before it is sent, because the participant must be able to commit even after a crash.
     #[track_caller]
-    pub(super) fn log_vote(&self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn log_vote(&self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         cx.write(Record::Prepared(id));
         if self.flaw != Some(Flaw::VoteNotDurable) {
             cx.flush();
@@ -55,7 +60,7 @@ impl Participant {
     /// Asks the coordinator for its decision again. A participant that has voted yes cannot decide on its own, because
     /// it does not know whether the other participants have committed or aborted.
     #[track_caller]
-    pub(super) fn wait(&mut self, cx: &mut Context<TwoPhaseCommit>, id: RequestId) {
+    pub(super) fn wait(&mut self, cx: &mut Context<TwoPhaseCommitNode>, id: RequestId) {
         if !matches!(self.flaw, Some(Flaw::AbortsWhenBlocked | Flaw::CommitsWhenBlocked)) {
             return self.vote_yes(cx, id);
         }

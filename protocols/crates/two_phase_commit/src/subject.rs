@@ -8,8 +8,8 @@ use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Outcome, Request, Timer};
 use super::{
-    Atomicity, COORDINATOR, Config, NoUnilateralDecision, ReplyAccuracy, TransactionTermination,
-    TwoPhaseCommit, UnanimousCommit, VoteDurability,
+    Atomicity, COORDINATOR, Config, NoUnilateralDecision, ReplyMatchesOutcome,
+    TransactionTermination, TwoPhaseCommitNode, UnanimousCommit, VoteDurability,
 };
 
 /// The `two_phase_commit` protocol: atomic commit of transactions that span several participants.
@@ -17,8 +17,8 @@ use super::{
 pub struct TwoPhaseCommitSubject;
 
 impl Subject for TwoPhaseCommitSubject {
-    type Protocol = TwoPhaseCommit;
-    type Client = SingleReplyClient<TwoPhaseCommit>;
+    type Protocol = TwoPhaseCommitNode;
+    type Client = SingleReplyClient<TwoPhaseCommitNode>;
 
     const NAME: &'static str = "two_phase_commit";
     const PROMISE: &'static str = "all participants commit a transaction or none does; they block while the coordinator is down";
@@ -26,7 +26,7 @@ impl Subject for TwoPhaseCommitSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["coordinator", "participant"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel =
         FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3, 4, 6]).varies(&[("refuse", &["10%"])]);
@@ -40,7 +40,7 @@ impl Subject for TwoPhaseCommitSubject {
     }
 }
 
-const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = Operations {
+const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = OperationTable {
     names: &["transaction"],
     draw: |_, scope, _, draw| {
         let participants = || (0..scope.nodes).map(NodeId).filter(|node| *node != COORDINATOR);
@@ -62,10 +62,10 @@ const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = Operations {
         names.split(',').map(participant).collect::<Result<_, _>>().map(Request)
     },
     parse_told: |text| parse_word(text, &[Outcome::Committed, Outcome::Aborted]),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point(
         "blocked_in_doubt",
         "a participant was blocked because it had voted yes and no decision arrived in time",
@@ -89,10 +89,10 @@ const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[
     Property::invariant::<UnanimousCommit>(),
     Property::invariant::<NoUnilateralDecision>(),
     Property::invariant::<VoteDurability>(),
-    Property::invariant::<ReplyAccuracy>(),
+    Property::invariant::<ReplyMatchesOutcome>(),
     Property::goal::<TransactionTermination>(),
-    Property::invariant::<StateDurability<TwoPhaseCommit>>(),
-    Property::invariant::<NoMissingTimers<TwoPhaseCommit>>(),
+    Property::invariant::<StateDurability<TwoPhaseCommitNode>>(),
+    Property::invariant::<NoMissingTimers<TwoPhaseCommitNode>>(),
 ];
 
 #[cfg(test)]

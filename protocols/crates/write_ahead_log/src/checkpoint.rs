@@ -1,6 +1,6 @@
 //! Checkpoints, which replace a prefix of the log with a snapshot of the store.
 
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
@@ -28,9 +28,13 @@ impl WriteAheadLog {
         if !self.waiting.is_empty() {
             cx.reached("checkpoint_amid_changes");
         }
-        cx.write(Call::Write { file: NEXT.into(), at: 0, bytes: encode_state(&self.state) });
+        cx.write(FileOperation::Write {
+            file: NEXT.into(),
+            at: 0,
+            bytes: encode_state(&self.state),
+        });
         self.sync_snapshot(cx, NEXT);
-        cx.write(Call::Rename { from: NEXT.into(), to: SNAPSHOT.into() });
+        cx.write(FileOperation::Rename { from: NEXT.into(), to: SNAPSHOT.into() });
         self.sync_snapshot_name(cx);
         self.snapshot = self.state.length();
         cx.reached("checkpoint");
@@ -42,7 +46,7 @@ impl WriteAheadLog {
     pub(super) fn truncate(&mut self, cx: &mut Context<Self>, covered: u64) {
         while let Some(first) = self.removable(covered) {
             self.segments.remove(0);
-            cx.write(Call::Remove { file: segment(first) });
+            cx.write(FileOperation::Remove { file: segment(first) });
         }
     }
 
@@ -62,13 +66,13 @@ impl WriteAheadLog {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::files::Files;
+    use sim_core::files::RecoveredFiles;
 
     use super::super::testing::TestStore;
 
     #[test]
     fn nothing_is_removed_before_its_replacement_is_durable() {
-        let (mut node, _) = TestStore::starting(1, Files::default());
+        let (mut node, _) = TestStore::starting(1, RecoveredFiles::default());
         node.deliver_request(0, "put x 1");
         let steps = [
             "=> c1#1 done",
@@ -90,7 +94,7 @@ mod tests {
 
     #[test]
     fn entries_that_wait_stay_in_the_log_until_the_next_checkpoint() {
-        let (mut node, _) = TestStore::starting(1, Files::default());
+        let (mut node, _) = TestStore::starting(1, RecoveredFiles::default());
         node.deliver_request(0, "put x 1");
         node.deliver_request(1, "put y 2");
         node.synced(1);

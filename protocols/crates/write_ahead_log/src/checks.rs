@@ -1,7 +1,7 @@
 //! The invariants of the write-ahead log. They examine disk writes, client replies and the state recovered after a
 //! crash. Each node has its own independent log.
 
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
@@ -10,7 +10,9 @@ use super::format::{Entry, VerificationMode};
 /// Decodes the log entry that `effect` writes, if any.
 fn entry(effect: &Effect<WriteAheadLog>) -> Option<Entry> {
     match effect {
-        Effect::Write { record: Call::Write { file, bytes, .. } } if file.starts_with("log.") => {
+        Effect::Write { record: FileOperation::Write { file, bytes, .. } }
+            if file.starts_with("log.") =>
+        {
             Entry::decode(bytes, VerificationMode::Checksum)
         }
         _ => None,
@@ -81,7 +83,7 @@ impl AcknowledgedWrites {
 /// `recovers_the_past`: after a crash, the store's state is exactly the result of applying a prefix
 /// of the log in order.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct PrefixConsistentRecovery(SortedMap<NodeId, LogDigests>);
+pub struct PrefixConsistentRecovery(SortedMap<NodeId, RecoverableStateTracker>);
 
 impl Invariant<WriteAheadLog> for PrefixConsistentRecovery {
     fn observe(&mut self, step: &Step<'_, WriteAheadLog>) -> Result<(), String> {
@@ -91,13 +93,13 @@ impl Invariant<WriteAheadLog> for PrefixConsistentRecovery {
 
 /// Tracks the states that a node is allowed to be in after it recovers from a crash.
 #[derive(Clone, Default, Hash, Debug)]
-struct LogDigests {
+struct RecoverableStateTracker {
     incarnation: RestartDetector,
     /// The digest of each prefix of the log.
     log: Vec<u64>,
 }
 
-impl LogDigests {
+impl RecoverableStateTracker {
     fn digest(&self, length: u64) -> Option<u64> {
         let last = usize::try_from(length).ok()?.checked_sub(1);
         last.map_or(Some(0), |last| self.log.get(last).copied())
@@ -165,10 +167,12 @@ impl Invariant<WriteAheadLog> for NoObsoleteSegments {
         let Some(state) = step.state else { return Ok(()) };
         let files = self.0.entry((step.node, step.incarnation)).or_default();
         for call in step.records() {
-            let (Call::Write { file, .. } | Call::Remove { file }) = call else { continue };
+            let (FileOperation::Write { file, .. } | FileOperation::Remove { file }) = call else {
+                continue;
+            };
             let Some(Ok(first)) = file.strip_prefix("log.").map(str::parse) else { continue };
             match call {
-                Call::Remove { .. } => files.remove(&first),
+                FileOperation::Remove { .. } => files.remove(&first),
                 _ => files.insert(first),
             };
         }
@@ -187,7 +191,7 @@ impl Invariant<WriteAheadLog> for NoObsoleteSegments {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::files::Files;
+    use sim_core::files::RecoveredFiles;
 
     use super::super::testing::TestStore;
     use super::*;
@@ -197,14 +201,14 @@ mod tests {
     fn each_node_has_a_log_of_its_own() {
         let (mut past, mut kept) = (PrefixConsistentRecovery::default(), NoLostWrites::default());
         let stores = [(0, "put x 1"), (1, "put y 2")].map(|(client, command)| {
-            let (mut node, _) = TestStore::starting(100, Files::default());
+            let (mut node, _) = TestStore::starting(100, RecoveredFiles::default());
             node.deliver_request(client, command);
             node.synced(1);
             node
         });
         for (me, node) in (0..).zip(&stores) {
             let bytes = node.files.read("log.1").expect("the segment exists").to_vec();
-            let record = Call::Write { file: "log.1".into(), at: 0, bytes };
+            let record = FileOperation::Write { file: "log.1".into(), at: 0, bytes };
             let request = RequestId { client: ClientId(me), number: 1 };
             let output = sim_protocol_parts::kv::Output::Done;
             let effects = [Effect::Write { record }, Effect::Reply { request, reply: output }];
@@ -228,10 +232,10 @@ mod tests {
     #[test]
     fn a_segment_that_the_snapshot_covers_is_removed() {
         let begins = |file: &str| Effect::Write {
-            record: Call::Write { file: file.into(), at: 0, bytes: Vec::new() },
+            record: FileOperation::Write { file: file.into(), at: 0, bytes: Vec::new() },
         };
         let (mut check, (mut node, _)) =
-            (NoObsoleteSegments::default(), TestStore::starting(1, Files::default()));
+            (NoObsoleteSegments::default(), TestStore::starting(1, RecoveredFiles::default()));
         assert_eq!(check.observe(&step(0, &node.process, &[begins("log.1")])), Ok(()));
         node.deliver_request(0, "put x 1");
         node.synced(1);
@@ -240,7 +244,7 @@ mod tests {
             error,
             Err("n0 has not removed segment log.1, which its snapshot already covers".into())
         );
-        let removes = Effect::Write { record: Call::Remove { file: "log.1".into() } };
+        let removes = Effect::Write { record: FileOperation::Remove { file: "log.1".into() } };
         assert_eq!(check.observe(&step(0, &node.process, &[removes, begins("log.2")])), Ok(()));
     }
 }

@@ -6,7 +6,7 @@ use sim_core::files::SECTOR;
 use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
-use sim_protocol_parts::state::{Operation, State};
+use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
 /// A log entry, which records one change to the store.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -51,7 +51,7 @@ impl Entry {
 }
 
 /// Encodes the store and its client sessions.
-pub(super) fn encode_state(state: &State<Kv>) -> Vec<u8> {
+pub(super) fn encode_state(state: &ReplicatedStateMachine<Kv>) -> Vec<u8> {
     let (keys, clients) = (state.machine().iter().count(), state.sessions().iter().count());
     let mut words = Vec::with_capacity(3 + 2 * keys + 4 * clients);
     words.extend([state.length(), state.digest(), keys as u64]);
@@ -71,7 +71,10 @@ pub(super) fn encode_state(state: &State<Kv>) -> Vec<u8> {
 }
 
 /// Decodes the output of [`encode_state`], or returns `None` if it is incomplete or corrupt.
-pub(super) fn decode_state(bytes: &[u8], check: VerificationMode) -> Option<State<Kv>> {
+pub(super) fn decode_state(
+    bytes: &[u8],
+    check: VerificationMode,
+) -> Option<ReplicatedStateMachine<Kv>> {
     let words = words(&decode(bytes, check)?)?.collect_vec();
     let (&[length, digest, count], rest) = words.split_first_chunk()?;
     let (values, clients) = rest.split_at_checked(usize::try_from(count).ok()?.checked_mul(2)?)?;
@@ -87,7 +90,7 @@ pub(super) fn decode_state(bytes: &[u8], check: VerificationMode) -> Option<Stat
         };
         sessions.remember(request(client[0], client[1])?, output);
     }
-    Some(State::restored((length, digest), store, sessions))
+    Some(ReplicatedStateMachine::restored((length, digest), store, sessions))
 }
 
 fn request(client: u64, number: u64) -> Option<RequestId> {
@@ -181,7 +184,7 @@ mod tests {
 
     #[test]
     fn a_snapshot_is_read_as_it_was_written() {
-        let mut state = State::<Kv>::default();
+        let mut state = ReplicatedStateMachine::<Kv>::default();
         for (lsn, command) in (1..).zip(["put x 1", "put k5 2", "delete x"]) {
             let mut operation = entry(lsn, command).operation;
             operation.id.number = u32::try_from(lsn).expect("a small number");

@@ -55,12 +55,12 @@ mod testing;
 
 use std::num::NonZeroU32;
 
-use sim_core::files::{Call, Files};
+use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::protocol::{StorageFormat, SyncOutcome, Tag};
 use sim_protocol_parts::kv::{Command, Kv, Output};
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::state::{Operation, State};
+use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 
 pub use self::checks::{BoundedLogLength, NoLostWrites, PrefixConsistentRecovery};
 pub use self::format::Entry;
@@ -92,7 +92,7 @@ pub struct WriteAheadLog {
     config: Config,
     flaw: Option<flaw::Flaw>,
     /// The result of applying all entries that are known to be durable.
-    state: State<Kv>,
+    state: ReplicatedStateMachine<Kv>,
     /// Appended entries that are not known to be durable, oldest first.
     waiting: VecDeque<Entry>,
     /// The first log sequence number of each segment. New entries go into the last segment.
@@ -100,13 +100,13 @@ pub struct WriteAheadLog {
     /// The sequence number of the last entry that the snapshot covers.
     snapshot: u64,
     /// The files that were on disk when this process started. This field is empty once recovery has read them.
-    found: Files,
+    found: RecoveredFiles,
 }
 
 impl WriteAheadLog {
     /// Returns the result of applying all entries that are known to be durable.
     #[must_use]
-    pub const fn state(&self) -> &State<Kv> {
+    pub const fn state(&self) -> &ReplicatedStateMachine<Kv> {
         &self.state
     }
 }
@@ -117,24 +117,24 @@ impl Protocol for WriteAheadLog {
     type Timer = Never;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
 
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = *cluster.config(me);
         Self {
             config,
             flaw: released::flaw_of(cluster.mutant(me), config.flaw),
-            state: State::default(),
+            state: ReplicatedStateMachine::default(),
             waiting: VecDeque::new(),
             segments: Vec::new(),
             snapshot: 0,
-            found: Files::default(),
+            found: RecoveredFiles::default(),
         }
     }
 
-    fn restore(&mut self, found: RecoveredRecords<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<FileOperation>) {
         self.found = found.into();
     }
 

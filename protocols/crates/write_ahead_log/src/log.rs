@@ -1,6 +1,6 @@
 //! Appending to the log, and handling failed syncs.
 
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::state::Operation;
@@ -29,7 +29,7 @@ impl WriteAheadLog {
         let first = self.last() + 1;
         if self.segments.last() != Some(&first) {
             self.segments.push(first);
-            cx.write(Call::Write { file: segment(first), at: 0, bytes: Vec::new() });
+            cx.write(FileOperation::Write { file: segment(first), at: 0, bytes: Vec::new() });
         }
         self.sync_segment_name(cx);
         cx.reached("segment_begun");
@@ -41,7 +41,7 @@ impl WriteAheadLog {
         let lsn = entry.lsn;
         self.write(cx, &entry);
         self.waiting.push_back(entry);
-        cx.write(Call::Sync { file: segment(self.segment_of(lsn)) });
+        cx.write(FileOperation::Sync { file: segment(self.segment_of(lsn)) });
         self.sync_entry(cx, lsn);
     }
 
@@ -49,7 +49,7 @@ impl WriteAheadLog {
     pub(super) fn write(&self, cx: &mut Context<Self>, entry: &Entry) {
         let first = self.segment_of(entry.lsn);
         let (file, at) = (segment(first), offset(first, entry.lsn));
-        cx.write(Call::Write { file, at, bytes: entry.encode() });
+        cx.write(FileOperation::Write { file, at, bytes: entry.encode() });
     }
 
     /// Returns the first sequence number of the segment that contains `lsn`. Falls back to `lsn` if a simulated bug has
@@ -79,7 +79,7 @@ impl WriteAheadLog {
         self.write_again(cx);
         let oldest = self.segment_of(self.state.length() + 1);
         for &first in self.segments.iter().filter(|first| **first >= oldest) {
-            cx.write(Call::Sync { file: segment(first) });
+            cx.write(FileOperation::Sync { file: segment(first) });
         }
         cx.flush();
         self.on_durable(cx, self.last());
@@ -88,13 +88,13 @@ impl WriteAheadLog {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::files::Files;
+    use sim_core::files::RecoveredFiles;
 
     use super::super::testing::TestStore;
 
     #[test]
     fn a_change_is_answered_when_it_is_durable_and_so_are_all_before_it() {
-        let (mut node, begins) = TestStore::starting(100, Files::default());
+        let (mut node, begins) = TestStore::starting(100, RecoveredFiles::default());
         assert_eq!(
             begins,
             [
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn entries_whose_sync_failed_are_written_again_and_then_answered() {
-        let (mut node, _) = TestStore::starting(100, Files::default());
+        let (mut node, _) = TestStore::starting(100, RecoveredFiles::default());
         node.deliver_request(0, "put x 1");
         node.deliver_request(1, "put y 2");
         let again = [

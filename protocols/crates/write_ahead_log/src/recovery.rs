@@ -1,6 +1,6 @@
 //! Crash recovery.
 
-use sim_core::files::{Call, Files};
+use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_protocol_parts::prelude::*;
 
 use super::WriteAheadLog;
@@ -33,7 +33,7 @@ impl WriteAheadLog {
     }
 
     /// Applies the log entries that follow the snapshot, stopping at the first missing entry.
-    fn replay(&mut self, cx: &mut Context<Self>, found: &Files, check: VerificationMode) {
+    fn replay(&mut self, cx: &mut Context<Self>, found: &RecoveredFiles, check: VerificationMode) {
         let mut has_gap = false;
         for &first in &self.segments {
             let blocks = found.read(&segment(first)).unwrap_or_default().chunks(BLOCK);
@@ -65,34 +65,34 @@ impl WriteAheadLog {
     pub(super) fn truncate_tail(&mut self, cx: &mut Context<Self>) {
         let next = self.last() + 1;
         for first in self.segments.extract_if(.., |first| *first > next) {
-            cx.write(Call::Remove { file: segment(first) });
+            cx.write(FileOperation::Remove { file: segment(first) });
         }
         if let Some(&first) = self.segments.last() {
             let file = segment(first);
-            cx.write(Call::Truncate { file: file.clone(), length: offset(first, next) });
+            cx.write(FileOperation::Truncate { file: file.clone(), length: offset(first, next) });
             // Sync the truncation before starting a new segment. Otherwise, a crash could undo the truncation but keep
             // the new segment, and the next recovery would stop at the incomplete entry before reaching that segment.
-            cx.persist(Call::Sync { file });
+            cx.persist(FileOperation::Sync { file });
         }
     }
 }
 
 /// Returns the first sequence number of each segment file, in ascending order.
-fn segments(found: &Files) -> Vec<u64> {
+fn segments(found: &RecoveredFiles) -> Vec<u64> {
     let names = found.iter().filter_map(|(name, _)| name.strip_prefix("log."));
     names.filter_map(|first| first.parse().ok()).sorted_unstable().collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use sim_core::files::Call;
+    use sim_core::files::FileOperation;
 
     use super::super::testing::TestStore;
     use super::*;
 
     /// Returns the files of a node that has two changes in its snapshot and three more in its log.
-    fn sample_files() -> Files {
-        let (mut node, _) = TestStore::starting(2, Files::default());
+    fn sample_files() -> RecoveredFiles {
+        let (mut node, _) = TestStore::starting(2, RecoveredFiles::default());
         for (client, command) in (0..).zip(["put x 1", "put y 2"]) {
             node.deliver_request(client, command);
         }
@@ -103,7 +103,7 @@ mod tests {
         node.files
     }
 
-    fn found(files: Files) -> (String, Files) {
+    fn found(files: RecoveredFiles) -> (String, RecoveredFiles) {
         let (node, _) = TestStore::starting(100, files);
         (format!("{:?}", node.process.state().machine()), node.files)
     }
@@ -118,7 +118,11 @@ mod tests {
     #[test]
     fn entries_after_a_gap_are_truncated() {
         let mut files = sample_files();
-        files.apply(&Call::Write { file: "log.3".into(), at: BLOCK + 20, bytes: vec![0; 20] });
+        files.apply(&FileOperation::Write {
+            file: "log.3".into(),
+            at: BLOCK + 20,
+            bytes: vec![0; 20],
+        });
         let (store, files) = found(files);
         assert_eq!(store, "{x: 3, y: 2}");
         assert_eq!(files.read("log.3").map(<[u8]>::len), Some(BLOCK), "one entry is left");
@@ -128,9 +132,13 @@ mod tests {
     #[test]
     fn a_covered_segment_is_removed_although_a_later_one_begins_behind_a_gap() {
         let mut files = sample_files();
-        files.apply(&Call::Remove { file: "log.3".into() });
-        files.apply(&Call::Write { file: "log.1".into(), at: 0, bytes: vec![7; 2 * BLOCK] });
-        files.apply(&Call::Write { file: "log.4".into(), at: 0, bytes: Vec::new() });
+        files.apply(&FileOperation::Remove { file: "log.3".into() });
+        files.apply(&FileOperation::Write {
+            file: "log.1".into(),
+            at: 0,
+            bytes: vec![7; 2 * BLOCK],
+        });
+        files.apply(&FileOperation::Write { file: "log.4".into(), at: 0, bytes: Vec::new() });
         let (store, files) = found(files);
         assert_eq!((&*store, files.read("log.1")), ("{x: 1, y: 2}", None));
     }
@@ -138,7 +146,11 @@ mod tests {
     #[test]
     fn segments_that_a_checkpoint_had_removed_are_removed_again() {
         let mut files = sample_files();
-        files.apply(&Call::Write { file: "log.1".into(), at: 0, bytes: vec![7; 2 * BLOCK] });
+        files.apply(&FileOperation::Write {
+            file: "log.1".into(),
+            at: 0,
+            bytes: vec![7; 2 * BLOCK],
+        });
         let (store, files) = found(files);
         assert_eq!((&*store, files.read("log.1")), ("{x: 3, z: 4}", None));
     }

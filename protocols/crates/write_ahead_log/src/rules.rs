@@ -3,7 +3,7 @@
 //! Each function implements one rule and explains why it is needed. The correct behaviour comes first, followed by
 //! any deliberate bugs (variants of `Flaw`) that a scenario can enable to break the rule.
 
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::protocol::Tag;
 use sim_protocol_parts::prelude::*;
 
@@ -18,7 +18,7 @@ impl WriteAheadLog {
     #[track_caller]
     pub(super) fn sync_segment_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::NoDirectorySync) {
-            cx.persist(Call::SyncDirectory);
+            cx.persist(FileOperation::SyncDirectory);
         }
     }
 
@@ -48,7 +48,7 @@ impl WriteAheadLog {
     #[track_caller]
     pub(super) fn sync_snapshot(&self, cx: &mut Context<Self>, file: &str) {
         if self.flaw != Some(Flaw::MarkerBeforeSnapshot) {
-            cx.persist(Call::Sync { file: file.into() });
+            cx.persist(FileOperation::Sync { file: file.into() });
         }
     }
 
@@ -57,7 +57,7 @@ impl WriteAheadLog {
     #[track_caller]
     pub(super) fn sync_snapshot_name(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::TruncatesBeforeMarker) {
-            cx.persist(Call::SyncDirectory);
+            cx.persist(FileOperation::SyncDirectory);
         }
     }
 

@@ -20,7 +20,7 @@ impl Subject for WriteAheadLogSubject {
     const PROMISE: &'static str =
         "confirmed changes survive every crash, on a disk that loses unsynced data";
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = POINTS;
+    const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .cluster_sizes(&[1])
@@ -34,7 +34,7 @@ impl Subject for WriteAheadLogSubject {
     }
 }
 
-const POINTS: &[Point] = &[
+const POINTS: &[CoveragePoint] = &[
     point("segment_begun", "a new log segment was started"),
     point("checkpoint", "a snapshot replaced the previous one"),
     point(

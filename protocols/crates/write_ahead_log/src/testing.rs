@@ -1,6 +1,6 @@
 //! Helpers that let the unit tests run a single node and inspect its files.
 
-use sim_core::files::Files;
+use sim_core::files::RecoveredFiles;
 use sim_core::protocol::{SyncOutcome, Tag};
 use sim_protocol_parts::kv::parse_command;
 use sim_protocol_parts::prelude::*;
@@ -11,12 +11,12 @@ use super::{Config, WriteAheadLog};
 /// A test node whose disk never loses data.
 pub(super) struct TestStore {
     pub(super) process: WriteAheadLog,
-    pub(super) files: Files,
+    pub(super) files: RecoveredFiles,
 }
 
 impl TestStore {
     /// Starts a node with `files` on its disk. Returns the node and the effects that it produced during recovery.
-    pub(super) fn starting(checkpoint_every: u32, files: Files) -> (Self, Vec<String>) {
+    pub(super) fn starting(checkpoint_every: u32, files: RecoveredFiles) -> (Self, Vec<String>) {
         let checkpoint_every = checkpoint_every.try_into().expect("the interval is not zero");
         let cluster = Cluster::new(vec![Config { checkpoint_every, flaw: None }]);
         let process = WriteAheadLog::new(NodeId(0), &cluster);

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
 
 use crate::prelude::*;
@@ -89,7 +89,7 @@ impl<P: Protocol, C: ReadWriteRequest, S: Session<P, C>> Client<P> for StickyCli
         cx: &mut ClientContext<P, Self>,
         _: NodeId,
         id: RequestId,
-        answer: Answer<P::Reply>,
+        answer: NodeResponse<P::Reply>,
     ) {
         let Some(PendingRequest { command, .. }) = self.waiting.take_if(|waiting| waiting.id == id)
         else {
@@ -97,8 +97,8 @@ impl<P: Protocol, C: ReadWriteRequest, S: Session<P, C>> Client<P> for StickyCli
         };
         cx.cancel_timer();
         cx.complete(match answer {
-            Answer::Reply(reply) => Outcome::Ok(self.session.hear(&command, reply)),
-            Answer::Redirect(_) => {
+            NodeResponse::Reply(reply) => Outcome::Ok(self.session.hear(&command, reply)),
+            NodeResponse::Redirect(_) => {
                 // The node did not execute the request. Send the next request to another node, because this one may be
                 // about to leave the cluster.
                 self.target = NodeId((self.target.0 + 1) % cx.setup().nodes);

@@ -16,18 +16,18 @@ pub trait ConvergentReplica: Protocol {
 
 /// `same_copies`: all nodes that are up hold identical replicas.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct EventualReplicaEquality<C> {
+pub struct ReplicaConvergence<C> {
     nodes: SortedMap<NodeId, C>,
     since: Option<Time>,
 }
 
-impl<C> Default for EventualReplicaEquality<C> {
+impl<C> Default for ReplicaConvergence<C> {
     fn default() -> Self {
         Self { nodes: SortedMap::new(), since: None }
     }
 }
 
-impl<C: PartialEq> EventualReplicaEquality<C> {
+impl<C: PartialEq> ReplicaConvergence<C> {
     fn reevaluate(&mut self, time: Time) {
         let mut nodes = self.nodes.values();
         let first = nodes.next();
@@ -36,7 +36,7 @@ impl<C: PartialEq> EventualReplicaEquality<C> {
     }
 }
 
-impl<P: ConvergentReplica> LivenessChecker<P> for EventualReplicaEquality<P::Copy> {
+impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         if self.nodes.contains_key(&step.node) && step.records().next().is_none() {
@@ -65,5 +65,5 @@ impl<P: ConvergentReplica> LivenessChecker<P> for EventualReplicaEquality<P::Cop
 /// The former name of [`ConvergentReplica`], kept for backward compatibility.
 pub use self::ConvergentReplica as HasCopy;
 
-/// The former name of [`EventualReplicaEquality`], kept for backward compatibility.
-pub use self::EventualReplicaEquality as SameCopies;
+/// The former name of [`ReplicaConvergence`], kept for backward compatibility.
+pub use self::ReplicaConvergence as SameCopies;

@@ -8,7 +8,7 @@
 //! |---|---|---|
 //! | [`StateDurability`] | [`DurableProtocol`] | a missing write or sync, or state that is not restored after a restart |
 //! | [`NoStaleQuorumReplies`] | [`QuorumProtocol`] | a stale reply that is counted towards the quorum for a later request |
-//! | [`NoMissingTimers`] | [`RequiredTimers`] | a node that is waiting for something without a timeout |
+//! | [`NoMissingTimers`] | [`TimerRequirements`] | a node that is waiting for something without a timeout |
 //!
 //! To use one of these invariants, add it to the protocol's `Subject::PROPERTIES`, as in
 //! `Property::invariant::<StateDurability<MyNode>>()`. It is then checked in any scenario that lists it by name or sets
@@ -20,6 +20,6 @@ mod quorums;
 mod tests;
 mod timers;
 
-pub use self::durability::{DurableProtocol, DurableState, StateDurability};
+pub use self::durability::{DurableProtocol, DurableStateCollector, StateDurability};
 pub use self::quorums::{NoStaleQuorumReplies, QuorumProtocol, ReplyTally, RoundMessageKind};
-pub use self::timers::{NoMissingTimers, RequiredTimers};
+pub use self::timers::{NoMissingTimers, TimerRequirements};

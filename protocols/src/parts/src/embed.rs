@@ -1,7 +1,7 @@
 //! Running one protocol inside another.
 //!
 //! The outer protocol is called the *host*, and each instance of the inner protocol is a *guest*. A host implements
-//! [`Host`] and calls a guest's handlers through [`run`]. After a restart, it restores each guest from the records that
+//! [`HostProtocol`] and calls a guest's handlers through [`run`]. After a restart, it restores each guest from the records that
 //! [`records_of`] returns. Scenarios can still refer to the following parts of a guest by name:
 //!
 //! * its invariants, through [`GuestInvariant`];
@@ -20,7 +20,7 @@ use crate::rows::grow_to;
 
 /// A protocol that embeds instances of another protocol, `G`. These instances are called guests, and are numbered from
 /// zero.
-pub trait Host<G: Protocol>: Protocol {
+pub trait HostProtocol<G: Protocol>: Protocol {
     /// Iterates over this process's guests in numerical order.
     fn guests(&self) -> impl Iterator<Item = &G>;
 
@@ -67,19 +67,19 @@ pub enum GuestRecords<'a, R> {
 /// # Panics
 ///
 /// Panics if the guest replies to a client or calls [`Context::sync`].
-pub fn run<H: Host<G>, G: Protocol, T>(
+pub fn run<H: HostProtocol<G>, G: Protocol, T>(
     cx: &mut Context<H>,
     guest: usize,
     handlers: impl FnOnce(&mut Context<G>) -> T,
 ) -> T {
-    cx.within(&mut GuestAdapter(guest, PhantomData), handlers)
+    cx.within(&mut GuestEffectAdapter(guest, PhantomData), handlers)
 }
 
 /// Converts the effects of an embedded protocol instance (a guest) into effects of the host `H`. The first field is the
 /// guest's index.
-struct GuestAdapter<H>(usize, PhantomData<H>);
+struct GuestEffectAdapter<H>(usize, PhantomData<H>);
 
-impl<H: Host<G>, G: Protocol> EffectAdapter<G> for GuestAdapter<H> {
+impl<H: HostProtocol<G>, G: Protocol> EffectAdapter<G> for GuestEffectAdapter<H> {
     type Outer = H;
 
     fn message(&mut self, message: G::Message) -> H::Message {
@@ -108,14 +108,17 @@ impl<H: Host<G>, G: Protocol> EffectAdapter<G> for GuestAdapter<H> {
 }
 
 /// Builds the checkpoint effect for a guest that is the only user of its node's disk.
-pub fn whole_disk<H: Host<G>, G: Protocol>(guest: usize, records: Vec<G::Record>) -> Effect<H> {
+pub fn whole_disk<H: HostProtocol<G>, G: Protocol>(
+    guest: usize,
+    records: Vec<G::Record>,
+) -> Effect<H> {
     let records = records.into_iter().map(|record| H::wrap_record(guest, record));
     Effect::Checkpoint { records: records.collect() }
 }
 
 /// Extracts a guest's records from the host's disk. Torn or corrupt records are included for every guest, because there
 /// is no way to tell which guest wrote them.
-pub fn records_of<H: Host<G>, G: Protocol>(
+pub fn records_of<H: HostProtocol<G>, G: Protocol>(
     guest: usize,
     disk: &[RecoveredEntry<H::Record>],
 ) -> RecoveredRecords<G::Record> {
@@ -183,7 +186,7 @@ impl<G: Protocol, I: Described, const MESSAGES: bool> Described for GuestInvaria
 impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvariant<G, I, MESSAGES> {
     /// Runs the invariant for each guest, passing it the guest's state and a copy of the messages that the guest sent.
     #[inline(never)]
-    fn observe_fully<H: Host<G>>(&mut self, step: &Step<'_, H>) -> Result<(), String> {
+    fn observe_fully<H: HostProtocol<G>>(&mut self, step: &Step<'_, H>) -> Result<(), String> {
         if let Some(host) = step.state {
             let mut guests = host.guests().enumerate();
             return guests
@@ -196,7 +199,7 @@ impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvarian
     }
 
     #[inline(always)]
-    fn observe_guest<H: Host<G>>(
+    fn observe_guest<H: HostProtocol<G>>(
         &mut self,
         step: &Step<'_, H>,
         guest: usize,
@@ -217,7 +220,7 @@ impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvarian
     }
 }
 
-impl<H: Host<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> Invariant<H>
+impl<H: HostProtocol<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> Invariant<H>
     for GuestInvariant<G, I, MESSAGES>
 {
     fn observe(&mut self, step: &Step<'_, H>) -> Result<(), String> {

@@ -5,7 +5,7 @@
 
 use sim_core::check::linearizable::Model;
 
-use crate::machine::Machine;
+use crate::machine::StateMachine;
 use crate::prelude::*;
 
 /// Creates a linearizability checker for a model such as [`Kv`].
@@ -79,13 +79,13 @@ pub struct Kv {
 }
 
 /// Parsers and random generators for the store's operations.
-pub const OPERATIONS: Operations<Command, Command, Output> = Operations {
+pub const OPERATIONS: OperationTable<Command, Command, Output> = OperationTable {
     names: &["put", "get", "delete", "cas"],
     draw,
     parse: |text, _| parse_command(text),
     parse_told: parse_output,
     reading: |_, command, output| Some(reading(command, output)),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// Declares the `linearizable` property with a checker such as [`Kv::linearizable`].
@@ -118,7 +118,7 @@ impl FromIterator<(Key, u64)> for Kv {
     }
 }
 
-impl Machine for Kv {
+impl StateMachine for Kv {
     type Command = Command;
     type Output = Output;
 
@@ -353,7 +353,11 @@ mod tests {
         let mut kv = Kv::default();
         for (command, output) in script {
             let command = parse_command(command).expect("the command is valid");
-            assert_eq!(format!("{:?}", Machine::apply(&mut kv, &command)), *output, "{command:?}");
+            assert_eq!(
+                format!("{:?}", StateMachine::apply(&mut kv, &command)),
+                *output,
+                "{command:?}"
+            );
         }
     }
 
@@ -377,7 +381,7 @@ mod tests {
     fn only_get_is_read_only() {
         let mut kv = Kv::default();
         let command = |text| parse_command(text).expect("the command is valid");
-        Machine::apply(&mut kv, &command("put x 1"));
+        StateMachine::apply(&mut kv, &command("put x 1"));
         assert_eq!(kv.read(&command("get x")), Some(Output::Value(1)));
         assert_eq!(kv.read(&command("get y")), Some(Output::Absent));
         for text in ["put x 2", "delete x", "cas x 1 2"] {
@@ -433,7 +437,7 @@ mod tests {
     fn each_request_writes_a_value_of_its_own() {
         let id = |client, number| RequestId { client: ClientId(client), number };
         let scope = OperationBounds { keys: 1, nodes: 3 };
-        let mut chance = sim_core::rng::Key::new(1).draw();
+        let mut chance = sim_core::rng::RngKey::new(1).draw();
         let puts = [id(0, 1), id(0, 2), id(1, 1)].map(|id| draw(0, scope, id, &mut chance));
         assert_eq!(format!("{puts:?}"), "[put x 1000001, put x 1000002, put x 2000001]");
         let cas = draw(3, scope, id(0, 2), &mut chance);

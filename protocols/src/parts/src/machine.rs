@@ -7,7 +7,7 @@ use std::hash::Hash;
 /// on every replica. An implementation does not need to handle clients or replication.
 ///
 /// Snapshots are taken by cloning.
-pub trait Machine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
+pub trait StateMachine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
     /// An input to the state machine.
     type Command: Clone + Eq + Hash + fmt::Debug;
     /// The result of a command.
@@ -20,3 +20,6 @@ pub trait Machine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
     /// Evaluates a read-only command and returns its output. Returns `None` if the command may change the state.
     fn read(&self, command: &Self::Command) -> Option<Self::Output>;
 }
+
+/// The former name of [`StateMachine`], kept for backward compatibility.
+pub use self::StateMachine as Machine;

@@ -54,7 +54,7 @@ pub fn names(nodes: &[NodeId]) -> String {
 mod tests {
     use std::collections::BTreeSet;
 
-    use sim_core::example::Highest;
+    use sim_core::example::MaxGossipNode;
 
     use super::*;
 
@@ -63,12 +63,12 @@ mod tests {
         let left_out: NodeSet = [0, 2, 3].map(NodeId).into_iter().collect();
         let mut drawn = BTreeSet::new();
         for place in 0..3 {
-            let mut cx = Context::<Highest>::bare(NodeId(2), 6);
+            let mut cx = Context::<MaxGossipNode>::bare(NodeId(2), 6);
             cx.script(vec![place]);
             drawn.extend(sample_without(&mut cx, 1, &left_out).iter());
         }
         assert_eq!(drawn, [1, 4, 5].map(NodeId).into());
-        let all = sample_without(&mut Context::<Highest>::bare(NodeId(2), 6), 7, &left_out);
+        let all = sample_without(&mut Context::<MaxGossipNode>::bare(NodeId(2), 6), 7, &left_out);
         assert!(all.iter().eq(drawn), "no more than there are");
     }
 

@@ -11,7 +11,7 @@ pub use std::rc::Rc;
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
-pub use sim_core::chance::{Chance, Delay};
+pub use sim_core::chance::{Chance, Delay, DelayDistribution, Probability};
 pub use sim_core::check::{
     Goal, HistoryChecker, HistoryVerdict, Invariant, Judge, Judgement, LivenessChecker, Step,
 };
@@ -26,9 +26,10 @@ pub use sim_core::protocol::{
 };
 pub use sim_core::rng::{Draw, KeyedRng};
 pub use sim_core::subject::{
-    self, Check, Described, ExploreOf, FaultModel, Flaws, Forgery, Gauge, Hazard, Law, Named,
-    OperationBounds, Operations, OperationsOf, PermanentFailures, Point, Property, Quantity,
-    Review, RunOf, Scope, Subject, TheoreticalValue,
+    self, Check, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described, ExploreOf,
+    FaultClass, FaultModel, Flaws, Forgery, Gauge, Law, MeasurementFn, MessageForgery,
+    MetricDefinition, Named, OperationBounds, OperationTable, Operations, OperationsOf,
+    PermanentCrashTolerance, Point, Property, Quantity, RunOf, Scope, Subject, TheoreticalValue,
 };
 pub use sim_core::time::{Duration, Time};
 

@@ -1,7 +1,7 @@
 //! Items kept for compatibility with earlier releases.
 
 use sim_core::check::HistoryChecker;
-use sim_core::check::isolation::{Isolation, Level};
+use sim_core::check::isolation::{IsolationChecker, Level};
 use sim_core::{Context, Protocol};
 
 use crate::testing::TestNode;
@@ -10,7 +10,7 @@ use crate::transactions::{OPERATIONS, ReadResults, Transaction};
 /// Creates a checker for an isolation level. Superseded by [`consistent`](crate::transactions::consistent).
 #[must_use]
 pub fn isolated(level: Level) -> Box<dyn HistoryChecker<Transaction, ReadResults>> {
-    Box::new(Isolation::new(level, OPERATIONS.reading))
+    Box::new(IsolationChecker::new(level, OPERATIONS.reading))
 }
 
 /// The former names of the test helpers, kept for backward compatibility.

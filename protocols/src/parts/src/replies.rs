@@ -3,7 +3,7 @@
 use crate::prelude::*;
 
 /// A protocol whose replies can be validated against the state of the replying node.
-pub trait ReplyOracle: Protocol {
+pub trait ReplyValidator: Protocol {
     /// Whether one step may serve several requests that each change the state. If so, only the step's last reply is
     /// checked.
     const SERVES_SEVERAL: bool = false;
@@ -36,7 +36,7 @@ impl<R> Default for ReplyConsistency<R> {
     }
 }
 
-impl<P: ReplyOracle> Invariant<P> for ReplyConsistency<P::Request> {
+impl<P: ReplyValidator> Invariant<P> for ReplyConsistency<P::Request> {
     fn requested(&mut self, _: Time, _: NodeId, id: RequestId, request: &P::Request) {
         let latest = self.latest_requests.entry(id.client).and_modify(|latest| {
             // Ignore delayed duplicates of older requests.
@@ -54,7 +54,7 @@ impl<P: ReplyOracle> Invariant<P> for ReplyConsistency<P::Request> {
 
 impl<R: fmt::Debug> ReplyConsistency<R> {
     #[inline(never)]
-    fn check<P: ReplyOracle<Request = R>>(&self, step: &Step<'_, P>) -> Result<(), String> {
+    fn check<P: ReplyValidator<Request = R>>(&self, step: &Step<'_, P>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let earlier = if P::SERVES_SEVERAL { step.replies().count().saturating_sub(1) } else { 0 };
         for (id, reply) in step.replies().skip(earlier) {
@@ -75,20 +75,20 @@ impl<R: fmt::Debug> ReplyConsistency<R> {
     }
 }
 
-/// The former name of [`ReplyOracle`], kept for backward compatibility.
-pub use self::ReplyOracle as Accountable;
+/// The former name of [`ReplyValidator`], kept for backward compatibility.
+pub use self::ReplyValidator as Accountable;
 
 #[cfg(test)]
 mod tests {
     use sim_core::context::Effect;
-    use sim_core::example::Highest;
+    use sim_core::example::MaxGossipNode;
     use sim_core::protocol::Cluster;
     use sim_core::time::Duration;
 
     use super::*;
     use crate::testing::{request, step};
 
-    impl ReplyOracle for Highest {
+    impl ReplyValidator for MaxGossipNode {
         fn account(&self, _: RequestId, _: &u64, reply: &u64) -> Result<(), String> {
             if *reply == self.seen { Ok(()) } else { Err(format!("it has seen {}", self.seen)) }
         }
@@ -96,12 +96,18 @@ mod tests {
 
     #[test]
     fn a_reply_is_compared_with_the_latest_request_of_its_client() {
-        let node = Highest::new(NodeId(0), &Cluster::new(vec![Duration::ZERO; 3]));
+        let node = MaxGossipNode::new(NodeId(0), &Cluster::new(vec![Duration::ZERO; 3]));
         let mut check = ReplyConsistency::default();
         let reply_to = |number| [Effect::Reply { request: request(number), reply: 7 }];
         assert_eq!(check.observe(&step(0, &node, &reply_to(1))), Ok(()), "an unknown request");
         for number in [2, 1] {
-            Invariant::<Highest>::requested(&mut check, Time::ZERO, NodeId(0), request(number), &7);
+            Invariant::<MaxGossipNode>::requested(
+                &mut check,
+                Time::ZERO,
+                NodeId(0),
+                request(number),
+                &7,
+            );
         }
         let wrong = "n0 replied `7` to request c1#2 (`7`), but it has seen 0";
         assert_eq!(check.observe(&step(0, &node, &reply_to(2))), Err(wrong.into()));

@@ -79,14 +79,15 @@ impl<O> Reply<O> {
 }
 
 /// The key-value operations, followed by the administrative ones.
-pub const OPERATIONS: Operations<Request<Command>, Request<Command>, Reply<Output>> = Operations {
-    names: &["put", "get", "delete", "cas", "transfer", "add", "remove", "learn", "members"],
-    orders: 5,
-    draw,
-    parse,
-    parse_told: |text| kv::parse_output(text).map(Reply::Applied),
-    reading: |_, request, reply| reading(request, reply),
-};
+pub const OPERATIONS: OperationTable<Request<Command>, Request<Command>, Reply<Output>> =
+    OperationTable {
+        names: &["put", "get", "delete", "cas", "transfer", "add", "remove", "learn", "members"],
+        orders: 5,
+        draw,
+        parse,
+        parse_told: |text| kv::parse_output(text).map(Reply::Applied),
+        reading: |_, request, reply| reading(request, reply),
+    };
 
 fn draw(
     operation: usize,

@@ -1,7 +1,7 @@
 //! Client sessions for a replicated state machine. They ensure that each request is applied only once, no matter how
 //! many times it is sent (Raft dissertation §6.3).
 
-use crate::machine::Machine;
+use crate::machine::StateMachine;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
@@ -46,7 +46,7 @@ impl<O> Sessions<O> {
     /// superseded](Self::is_past).
     pub fn apply<M>(&mut self, machine: &mut M, id: RequestId, command: &M::Command) -> Option<O>
     where
-        M: Machine<Output = O>,
+        M: StateMachine<Output = O>,
         O: Clone,
     {
         if self.is_past(id) {

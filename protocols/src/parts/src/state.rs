@@ -1,6 +1,6 @@
 //! A server's persistent state: a state machine, client sessions, and a digest of the applied operations.
 
-use crate::machine::Machine;
+use crate::machine::StateMachine;
 use crate::prelude::*;
 use crate::sessions::Sessions;
 
@@ -16,7 +16,7 @@ pub struct Operation<C> {
 
 /// A state machine with its client sessions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct State<M: Machine> {
+pub struct ReplicatedStateMachine<M: StateMachine> {
     length: u64,
     /// A hash of all applied operations, which lets checkers compare states without storing the operations. Servers
     /// never read it.
@@ -25,13 +25,16 @@ pub struct State<M: Machine> {
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Default for State<M> {
+/// The former name of [`ReplicatedStateMachine`], kept for backward compatibility.
+pub use self::ReplicatedStateMachine as State;
+
+impl<M: StateMachine> Default for ReplicatedStateMachine<M> {
     fn default() -> Self {
         Self { length: 0, digest: 0, machine: M::default(), sessions: Sessions::default() }
     }
 }
 
-impl<M: Machine> State<M> {
+impl<M: StateMachine> ReplicatedStateMachine<M> {
     /// The number of operations applied so far.
     #[must_use]
     pub const fn length(&self) -> u64 {

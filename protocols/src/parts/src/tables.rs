@@ -1,10 +1,10 @@
 //! Helpers for registering a protocol in the catalogue.
 
-use sim_core::subject::Point;
+use sim_core::subject::CoveragePoint;
 
 /// Declares a coverage point or a fault-injection site (see `Context::buggify`), with a one-line description.
-pub const fn point(name: &'static str, about: &'static str) -> Point {
-    Point { name, about }
+pub const fn point(name: &'static str, about: &'static str) -> CoveragePoint {
+    CoveragePoint { name, about }
 }
 
 /// Defines an `engine()` function that returns the simulation engine for the given `Subject` type. Instantiating the

@@ -1,18 +1,18 @@
 //! The list-append workload and its checker, for protocols with multi-key transactions.
 //!
 //! Each transaction appends its own ID, such as `c1#7`. A read therefore shows which transactions wrote the list and in
-//! what order, which is enough to infer all dependencies between transactions ([`ListAppend`]).
+//! what order, which is enough to infer all dependencies between transactions ([`ListAppendChecker`]).
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use sim_core::check::HistoryChecker;
-use sim_core::check::consistency::{ConsistencyModel, ListAppend, RequiredOrder};
+use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, RequiredOrder};
 use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::rng::KeyedRng;
-use sim_core::subject::{OperationBounds, Operations};
+use sim_core::subject::{OperationBounds, OperationTable};
 
 use crate::kv::{self, Key, parse_key};
 use crate::operations::below;
@@ -38,13 +38,13 @@ pub struct List(pub Arc<[RequestId]>);
 pub struct ReadResults(pub Vec<(Key, List)>);
 
 /// Parsers and random generators for transactions.
-pub const OPERATIONS: Operations<Transaction, Transaction, ReadResults> = Operations {
+pub const OPERATIONS: OperationTable<Transaction, Transaction, ReadResults> = OperationTable {
     names: &["read", "append", "append_locking"],
     draw,
     parse: |text, _| parse(text),
     parse_told,
     reading: |id, transaction, found| Some(reading(id, transaction, found)),
-    ..Operations::NONE
+    ..OperationTable::NONE
 };
 
 /// Creates a checker for an isolation level. `required_order` adds a constraint on the order of transactions, such as
@@ -54,7 +54,7 @@ pub fn consistent(
     level: ConsistencyModel,
     required_order: RequiredOrder,
 ) -> Box<dyn HistoryChecker<Transaction, ReadResults>> {
-    Box::new(ListAppend::new(level, required_order, OPERATIONS.reading))
+    Box::new(ListAppendChecker::new(level, required_order, OPERATIONS.reading))
 }
 
 impl Transaction {

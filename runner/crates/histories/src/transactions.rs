@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use sim_core::check::consistency::{
-    Access as CheckerAccess, Transactions, Verdict as CheckerVerdict,
+    Access as CheckerAccess, TransactionHistory, Verdict as CheckerVerdict,
 };
 
 use super::calls::CallError;
@@ -19,8 +19,8 @@ pub(crate) fn read(
     recorded: &RecordedHistory,
     model: Model,
     initial: &InitialValues,
-) -> Result<Transactions, HistoryError> {
-    let mut history = Transactions::default();
+) -> Result<TransactionHistory, HistoryError> {
+    let mut history = TransactionHistory::default();
     let emptied = set_initial_values(recorded, initial, &mut history)?;
     let mut accesses: Vec<Access> = Vec::new();
     let mut lists: Vec<u32> = Vec::new();
@@ -63,7 +63,7 @@ pub(crate) fn read(
 fn set_initial_values(
     recorded: &RecordedHistory,
     initial: &InitialValues,
-    history: &mut Transactions,
+    history: &mut TransactionHistory,
 ) -> Result<BTreeSet<Symbol>, HistoryError> {
     let mut again = BTreeSet::new();
     let mut known: Vec<Symbol> = Vec::new();
@@ -122,7 +122,7 @@ fn add_list(
 /// Checks a history, searching for at most `budget` steps.
 pub(crate) fn check(
     recorded: &RecordedHistory,
-    history: &Transactions,
+    history: &TransactionHistory,
     consistency: Consistency,
     budget: u64,
     should_continue: ShouldContinue<'_>,
@@ -141,7 +141,7 @@ pub(crate) fn check(
 /// Returns all anomalies that the consistency model forbids.
 pub(crate) fn anomalies(
     recorded: &RecordedHistory,
-    history: &Transactions,
+    history: &TransactionHistory,
     consistency: Consistency,
     budget: u64,
     should_continue: ShouldContinue<'_>,

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::{
-    Anomaly, Bank, Counter, EchoReplyChecker, Finding, GrowOnlySetChecker, Log, LongForkChecker,
-    Message, Queue, Report, UniqueIdChecker,
+    Anomaly, BankChecker, CounterChecker, EchoReplyChecker, Finding, GrowOnlySetChecker,
+    KafkaLogChecker, LongForkChecker, Message, QueueChecker, Report, UniqueIdChecker,
 };
 
 use super::calls::{CallError, SingleObjectCall};
@@ -311,7 +311,7 @@ impl CheckerAdapter<'_> {
             Workload::TotalQueue => self.queue(calls),
             Workload::Kafka => self.log(calls),
             Workload::Counter | Workload::PnCounter => {
-                let mut counter = Counter::default();
+                let mut counter = CounterChecker::default();
                 self.each(calls, |history, call, single| {
                     let number = |value| {
                         history.symbols.integer(value).ok_or_else(|| {
@@ -388,7 +388,7 @@ impl CheckerAdapter<'_> {
     }
 
     fn bank(&mut self, calls: &[usize], allows_overdrafts: bool) -> Result<Report, HistoryError> {
-        let mut bank = Bank::default();
+        let mut bank = BankChecker::default();
         let mut accounts: BTreeSet<u32> = BTreeSet::new();
         // Track which accounts are involved in transfers. Accounts are compared as text, because JSON turns numeric map
         // keys into strings. If a transfer's format is not recognised, assume that it may involve any account.
@@ -428,7 +428,7 @@ impl CheckerAdapter<'_> {
     }
 
     fn queue(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
-        let mut queue = Queue::default();
+        let mut queue = QueueChecker::default();
         self.each(calls, |history, call, single| {
             match (single.function, single.result) {
                 ("enqueue", _) => queue.enqueue(call.fate(), call.open(), single.argument.bits()),
@@ -457,7 +457,7 @@ impl CheckerAdapter<'_> {
     }
 
     fn log(&mut self, calls: &[usize]) -> Result<Report, HistoryError> {
-        let mut log = Log::default();
+        let mut log = KafkaLogChecker::default();
         self.each(calls, |history, call, single| {
             let symbols = &history.symbols;
             let value = match single.result {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::{NodeId, Time};
 use sim_os::net::{Network, Packet};
 use sim_os::{DescriptorTable, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
@@ -106,7 +106,7 @@ impl Guest {
     pub fn boot(
         image: HostImage,
         options: GuestOptions,
-        disk: &[Call],
+        disk: &[FileOperation],
         mut random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
         let image = Arc::new(image);
@@ -211,7 +211,11 @@ impl Guest {
 }
 
 /// Populates a new file system with its initial files, and returns the inode of the home directory.
-fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &[Call]) -> sim_os::Result<InodeId> {
+fn mount(
+    fs: &mut FileSystem,
+    options: &GuestOptions,
+    disk: &[FileOperation],
+) -> sim_os::Result<InodeId> {
     image::install_builtins(fs, options)?;
     let home = fs.resolve(InodeId::ROOT, image::HOME, true)?;
     if options.is_server {

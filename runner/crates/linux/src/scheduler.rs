@@ -5,7 +5,7 @@
 //! allow two requests to be handled concurrently even if they arrive milliseconds apart.
 
 use sim_core::Time;
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_os::ResourceLimit;
 use sim_text::words::grouped;
 use syscalls::Sysno;
@@ -73,7 +73,7 @@ impl BusyWaitBackoff {
 }
 
 pub(crate) struct Scheduler {
-    key: Key,
+    key: RngKey,
     stall_odds: u64,
     timer_slack: u64,
     /// The time of the current simulation step, and how many random numbers have been drawn at that time.
@@ -89,7 +89,7 @@ pub(crate) struct Scheduler {
 
 impl Scheduler {
     pub(crate) fn new(salt: u64, is_server: bool) -> Self {
-        let key = Key::new(salt);
+        let key = RngKey::new(salt);
         let stall_odds = STALL_ODDS[key.draw().below(STALL_ODDS.len() as u64) as usize];
         let timer_slack = if is_server { SERVER_TIMER_SLACK } else { TIMER_SLACK };
         Self {

@@ -13,7 +13,7 @@ mod store;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use sim_core::files::{Call, Contents};
+use sim_core::files::{FileOperation, SparseFileContents};
 
 pub use self::image::{BuiltinEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 pub use self::shared::SharedPages;
@@ -140,7 +140,7 @@ struct Inode {
 }
 
 enum InodeData {
-    File(Contents),
+    File(SparseFileContents),
     ImageFile {
         path: String,
         length: u64,
@@ -301,7 +301,7 @@ impl FileSystem {
         if let Some(pages) = self.shared.get(&ino) {
             pages.write(offset, bytes);
         }
-        self.store_change(ino, |file| Call::Write { file, at, bytes: bytes.to_vec() })
+        self.store_change(ino, |file| FileOperation::Write { file, at, bytes: bytes.to_vec() })
     }
 
     /// Changes the length of a file. Extending a file adds a sparse hole, which takes no disk space.
@@ -311,10 +311,10 @@ impl FileSystem {
         if let Some(pages) = self.shared.get(&ino) {
             pages.set_len(length as u64);
         }
-        self.store_change(ino, |file| Call::Truncate { file, length })
+        self.store_change(ino, |file| FileOperation::Truncate { file, length })
     }
 
-    fn change(&mut self, ino: InodeId, change: impl FnOnce(&mut Contents)) -> Result<()> {
+    fn change(&mut self, ino: InodeId, change: impl FnOnce(&mut SparseFileContents)) -> Result<()> {
         let contents = self.contents(ino)?;
         let old = contents.allocated() as u64;
         change(contents);
@@ -384,7 +384,7 @@ impl FileSystem {
         if self.is_writable(ino) { Ok(self.inode_mut(ino)) } else { Err(Errno::RoFs.into()) }
     }
 
-    fn contents(&mut self, ino: InodeId) -> Result<&mut Contents> {
+    fn contents(&mut self, ino: InodeId) -> Result<&mut SparseFileContents> {
         match &mut self.writable(ino)?.body {
             InodeData::File(contents) => Ok(contents),
             InodeData::Directory(_) => Err(Errno::IsDir.into()),

@@ -1,6 +1,6 @@
 //! Records a machine's externally visible effects so that the simulator can apply them later.
 
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 
 use crate::START_DATE;
 use crate::limits::ResourceUsage;
@@ -15,7 +15,7 @@ pub enum Effect {
     /// A [server](crate::DescriptorTable::of_server) wrote a line to standard output or standard error.
     ServerLog(String),
     /// A change to the disk.
-    Disk(Call),
+    Disk(FileOperation),
     /// The program waits for all preceding syncs to complete. The simulation reports the result through
     /// [`Machine::complete_sync`](crate::Machine::complete_sync).
     Barrier(SyncTicket),

@@ -12,7 +12,7 @@ mod workloads;
 use serde_json::Value;
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
-use sim_core::subject::{Check, Property};
+use sim_core::subject::{CheckerFactory, Property};
 use sim_histories::Consistency;
 
 use crate::Maelstrom;
@@ -129,12 +129,12 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     Property {
         name: Monotonicity::NAME,
         about: "the published numbers listed in `config.state` never decrease on a node",
-        check: Check::Invariant(|cluster| Box::new(Monotonicity::new(cluster))),
+        check: CheckerFactory::Invariant(|cluster| Box::new(Monotonicity::new(cluster))),
     },
     Property {
         name: Agreement::NAME,
         about: "the published values listed in `config.state` never differ once they are set",
-        check: Check::Invariant(|cluster| Box::new(Agreement::new(cluster))),
+        check: CheckerFactory::Invariant(|cluster| Box::new(Agreement::new(cluster))),
     },
     Property::always::<ElectionSafety>(
         "one_leader_per_term",
@@ -147,7 +147,7 @@ pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
     Property {
         name: ReplicaConvergence::NAME,
         about: "the published values listed in `config.state` converge on all nodes and stay equal",
-        check: Check::Goal(|cluster| Box::new(ReplicaConvergence::new(cluster))),
+        check: CheckerFactory::Goal(|cluster| Box::new(ReplicaConvergence::new(cluster))),
     },
 ];
 

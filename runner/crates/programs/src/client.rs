@@ -74,7 +74,7 @@ macro_rules! impl_client {
                 cx: &mut ClientContext<$node, Self>,
                 _: NodeId,
                 id: RequestId,
-                answer: client::Answer<Request>,
+                answer: client::NodeResponse<Request>,
             ) {
                 self$(.$field)?.receive(cx, id, answer);
             }
@@ -110,7 +110,7 @@ impl WorkloadClient {
         &mut self,
         cx: &mut ClientContext<P, P::Client>,
         id: RequestId,
-        answer: client::Answer<Request>,
+        answer: client::NodeResponse<Request>,
     ) {
         let Some((_, operation, request)) = self.pending.take_if(|(pending, ..)| *pending == id)
         else {
@@ -118,12 +118,12 @@ impl WorkloadClient {
         };
         match answer {
             // Built-in services do not accept client requests, so try the next node.
-            client::Answer::Redirect(_) => {
+            client::NodeResponse::Redirect(_) => {
                 self.node = NodeId((self.node.0 + 1) % cx.setup().nodes);
                 cx.send(self.node, id, request.clone());
                 self.pending = Some((id, operation, request));
             }
-            client::Answer::Reply(reply) => {
+            client::NodeResponse::Reply(reply) => {
                 cx.cancel_timer();
                 cx.complete(match OperationResult::parse_reply(&operation, reply.body()) {
                     ReplyOutcome::Done(answer) => {

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_os::{BuiltinEntry, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
 use crate::config::{Config, FsyncSemantics, ProgramOptions};
@@ -87,7 +87,7 @@ impl WasiProcess {
         program: &WasiModule,
         config: &Config,
         options: &ProgramOptions,
-        disk: &[Call],
+        disk: &[FileOperation],
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
         // Do not store directories on the disk. Doing so would add disk writes, and failures that were saved by earlier

@@ -51,7 +51,7 @@ mod wasi;
 mod wide;
 
 use sim_core::engine::{self, Engine};
-use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{self, CoveragePoint, OperationsOf, Property, Subject};
 
 pub use self::answer::OperationResult;
 pub use self::client::WorkloadClient;
@@ -92,11 +92,11 @@ impl Subject for Maelstrom {
     const TIMERS: &'static [&'static str] = &["Wake"];
     const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;
     const ROLES: &'static [&'static str] = published::ROLES;
-    const POINTS: &'static [Point] = published::POINTS;
+    const POINTS: &'static [CoveragePoint] = published::POINTS;
     const PROPERTIES: &'static [Property<Self>] = checks::PROPERTIES;
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn highlight(node: &Node, highlights: &mut dyn subject::Highlights) {
+    fn highlight(node: &Node, highlights: &mut dyn subject::StateSummaryWriter) {
         if let Some(state) = node.state() {
             state.highlight(highlights);
         }

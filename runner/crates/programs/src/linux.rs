@@ -4,7 +4,7 @@ use std::path::Path;
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_linux::{Command, Guest};
 use sim_os::{Effect, SyncTicket};
 
@@ -34,7 +34,7 @@ impl Executable {
         name: &str,
         arguments: &[String],
         options: &ProgramOptions,
-        disk: &[Call],
+        disk: &[FileOperation],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         let machine = sim_linux::GuestOptions {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 use sim_core::check::fail_node;
-use sim_core::files::{Call, Files};
+use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Effect, SyncTicket};
@@ -116,7 +116,7 @@ pub struct Node {
     /// The state that the program last published.
     state: Option<PublishedState>,
     /// The file system calls that recreate the files recovered from disk after a restart.
-    recovered: Vec<Call>,
+    recovered: Vec<FileOperation>,
     /// The time for which the wake-up timer is currently set, if any.
     wake_time: Option<Time>,
 }
@@ -136,8 +136,8 @@ impl Protocol for Node {
     type Timer = Wake;
     type Request = Request;
     type Reply = Request;
-    type Record = Call;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    type Record = FileOperation;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let name = |node: u32| {
@@ -156,7 +156,7 @@ impl Protocol for Node {
         }
     }
 
-    fn restore(&mut self, recovered: RecoveredRecords<Call>) {
+    fn restore(&mut self, recovered: RecoveredRecords<FileOperation>) {
         self.recovered = recovered.records().collect();
     }
 
@@ -169,7 +169,7 @@ impl Protocol for Node {
             let Config { workload, flaw, .. } = self.config;
             let mut reference =
                 ReferenceSolution::new(self.me, self.programs().count(), workload, flaw);
-            let mut files = Files::default();
+            let mut files = RecoveredFiles::default();
             self.recovered.drain(..).for_each(|call| files.apply(&call));
             reference.start(cx, &files);
             self.process = NodeBackend::Reference(Box::new(reference));

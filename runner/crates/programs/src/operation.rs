@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde_json::{Value, json};
 use sim_core::rng::KeyedRng;
-use sim_core::subject::{OperationBounds, Operations};
+use sim_core::subject::{OperationBounds, OperationTable};
 use sim_core::{Duration, RequestId};
 
 use crate::answer::OperationResult;
@@ -137,7 +137,7 @@ const NAMES: &[&str] = &[
 impl Operation {
     /// The operations that scenarios can use. A scenario's `mix` setting selects the operations that belong to its
     /// workload.
-    pub(crate) const OPERATIONS: Operations<Self, Self, OperationResult> = Operations {
+    pub(crate) const OPERATIONS: OperationTable<Self, Self, OperationResult> = OperationTable {
         names: NAMES,
         orders: NAMES.len() - 1,
         draw,
@@ -370,14 +370,14 @@ impl From<&Operation> for Value {
 mod tests {
     use super::*;
     use sim_core::id::ClientId;
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
 
     #[test]
     fn every_operation_is_read_as_it_is_printed() {
         let id = RequestId { client: ClientId(2), number: 7 };
         for kind in (0..NAMES.len()).filter(|kind| NAMES[*kind] != "read_existing") {
             let operation =
-                draw(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut Key::new(1).draw());
+                draw(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut RngKey::new(1).draw());
             assert_eq!(parse(&format!("{operation:?}")), Ok(operation));
         }
         assert_eq!(parse("count finally"), Ok(Operation::Count(ReadPhase::Finally)));

@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::hash::content;
 use wasmi::{ExternType, FuncType, Module};
 
@@ -120,7 +120,7 @@ impl Program {
         &self,
         node: &str,
         config: &Config,
-        disk: &[Call],
+        disk: &[FileOperation],
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         match &self.loaded.code {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use sim_core::subject::{Highlights, Point};
+use sim_core::subject::{CoveragePoint, StateSummaryWriter};
 
 /// The name of the pseudo-node that represents the simulator. Messages sent to it bypass the simulated network.
 pub(crate) const SIM: &str = "sim";
@@ -21,24 +21,27 @@ pub(crate) const ROLES: &[&str] = &["node", LEADER, "follower", "candidate"];
 
 /// The coverage points that a program can report. The list is fixed because the names used in a scenario are validated
 /// before any program runs.
-pub(crate) const POINTS: &[Point] = &[
-    Point { name: "answered", about: "a node replied to a client" },
-    Point {
+pub(crate) const POINTS: &[CoveragePoint] = &[
+    CoveragePoint { name: "answered", about: "a node replied to a client" },
+    CoveragePoint {
         name: "restarted",
         about: "after a crash, a node recovered acknowledged data from its disk",
     },
-    Point { name: "told_again", about: "a node resent data that other nodes had not acknowledged" },
-    Point { name: "forwarded", about: "a node forwarded a request to another node" },
-    Point { name: PUBLISHED, about: "a program published its state to `sim`" },
-    Point { name: "elected", about: "a program won an election" },
-    Point { name: "voted", about: "a program granted a vote" },
-    Point { name: "wrote", about: "a program wrote to its disk" },
-    Point { name: "committed", about: "a program committed an entry or a transaction" },
-    Point { name: "conflict", about: "a program detected a concurrent change" },
-    Point { name: "timed_out", about: "a program timed out" },
-    Point { name: "point_1", about: "a program reached its first custom coverage point" },
-    Point { name: "point_2", about: "a program reached its second custom coverage point" },
-    Point { name: "point_3", about: "a program reached its third custom coverage point" },
+    CoveragePoint {
+        name: "told_again",
+        about: "a node resent data that other nodes had not acknowledged",
+    },
+    CoveragePoint { name: "forwarded", about: "a node forwarded a request to another node" },
+    CoveragePoint { name: PUBLISHED, about: "a program published its state to `sim`" },
+    CoveragePoint { name: "elected", about: "a program won an election" },
+    CoveragePoint { name: "voted", about: "a program granted a vote" },
+    CoveragePoint { name: "wrote", about: "a program wrote to its disk" },
+    CoveragePoint { name: "committed", about: "a program committed an entry or a transaction" },
+    CoveragePoint { name: "conflict", about: "a program detected a concurrent change" },
+    CoveragePoint { name: "timed_out", about: "a program timed out" },
+    CoveragePoint { name: "point_1", about: "a program reached its first custom coverage point" },
+    CoveragePoint { name: "point_2", about: "a program reached its second custom coverage point" },
+    CoveragePoint { name: "point_3", about: "a program reached its third custom coverage point" },
 ];
 
 /// A message from a program to the simulator, which reports either its state or a coverage point that it reached.
@@ -101,7 +104,7 @@ fn known(
 impl PublishedState {
     /// Adds the state's fields to the HTML view of the cluster. A list field named `log` is displayed as the node's
     /// replicated log.
-    pub(crate) fn highlight(&self, highlights: &mut dyn Highlights) {
+    pub(crate) fn highlight(&self, highlights: &mut dyn StateSummaryWriter) {
         for (name, value) in self.fields.iter() {
             match (name.as_str(), value) {
                 ("role", _) => {}

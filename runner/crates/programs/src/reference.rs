@@ -9,7 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use sim_core::files::{Call, Files};
+use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::{Context, Duration, NodeId, RequestId};
 
 use crate::config::Workload;
@@ -73,7 +73,7 @@ impl ReferenceSolution {
     }
 
     /// Recovers the node's state from its log.
-    pub(crate) fn start(&mut self, cx: &mut Context<Node>, files: &Files) {
+    pub(crate) fn start(&mut self, cx: &mut Context<Node>, files: &RecoveredFiles) {
         self.started_at = cx.now().as_nanos();
         let log = files.read(LOG).unwrap_or_default();
         if !log.is_empty() {
@@ -91,7 +91,7 @@ impl ReferenceSolution {
             }
         }
         if self.written < log.len() {
-            cx.write(Call::Truncate { file: LOG.into(), length: self.written });
+            cx.write(FileOperation::Truncate { file: LOG.into(), length: self.written });
         }
         self.schedule_resend(cx);
     }
@@ -271,9 +271,9 @@ impl ReferenceSolution {
         }
         let bytes = format!("{record}\n").into_bytes();
         let length = bytes.len();
-        cx.write(Call::Write { file: LOG.into(), at: self.written, bytes });
-        cx.write(Call::Sync { file: LOG.into() });
-        cx.write(Call::SyncDirectory);
+        cx.write(FileOperation::Write { file: LOG.into(), at: self.written, bytes });
+        cx.write(FileOperation::Sync { file: LOG.into() });
+        cx.write(FileOperation::SyncDirectory);
         cx.flush();
         self.written += length;
     }

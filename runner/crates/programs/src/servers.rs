@@ -12,7 +12,8 @@ mod node;
 use sim_core::Duration;
 use sim_core::check::{Invariant, Step};
 use sim_core::subject::{
-    Described, FaultModel, Hazard, OperationsOf, Point, Property, Review, Subject,
+    ConfigDiagnostics, CoveragePoint, Described, FaultClass, FaultModel, OperationsOf, Property,
+    Subject,
 };
 use sim_os::net::Packet;
 
@@ -40,24 +41,27 @@ impl Subject for RealServerSubject {
     const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;
     const ROLES: &'static [&'static str] = published::ROLES;
     const PROPERTIES: &'static [Property<Self>] = checks::OF_SERVERS;
-    const POINTS: &'static [Point] = &[
-        Point { name: READY, about: "a server became ready for requests" },
-        Point { name: EXITED, about: "a server ended by itself, and is restarted" },
-        Point { name: "elected", about: "a server logged that it became the leader" },
-        Point { name: "recovered", about: "a server logged that it recovered from a crash" },
-        Point { name: "snapshot", about: "a server logged a snapshot or checkpoint" },
-        Point { name: "point_1", about: "a server logged the first custom event" },
-        Point { name: "point_2", about: "a server logged the second custom event" },
-        Point { name: "point_3", about: "a server logged the third custom event" },
+    const POINTS: &'static [CoveragePoint] = &[
+        CoveragePoint { name: READY, about: "a server became ready for requests" },
+        CoveragePoint { name: EXITED, about: "a server ended by itself, and is restarted" },
+        CoveragePoint { name: "elected", about: "a server logged that it became the leader" },
+        CoveragePoint {
+            name: "recovered",
+            about: "a server logged that it recovered from a crash",
+        },
+        CoveragePoint { name: "snapshot", about: "a server logged a snapshot or checkpoint" },
+        CoveragePoint { name: "point_1", about: "a server logged the first custom event" },
+        CoveragePoint { name: "point_2", about: "a server logged the second custom event" },
+        CoveragePoint { name: "point_3", about: "a server logged the third custom event" },
     ];
     /// Disk errors and stopped clocks are only injected if a scenario requests them, because few servers claim to
     /// survive them (for `fsync`, see Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        .without(&[Hazard::DiskErrors, Hazard::StoppedClocks, Hazard::SilentClients])
+        .without(&[FaultClass::DiskErrors, FaultClass::StoppedClocks, FaultClass::SilentClients])
         .cluster_sizes(&[1])
         .starts_within(Duration::from_secs(3));
 
-    fn review(review: &mut Review<'_, Config>) {
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         node::review(review);
     }
 }

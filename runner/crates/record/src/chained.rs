@@ -4,9 +4,11 @@ use std::cell::RefCell;
 use std::fmt;
 use std::rc::Rc;
 
-use sim_core::decide::{Decider, Left, MidStepCrash, PendingStep, SharedDecider, TrafficHeader};
+use sim_core::decide::{
+    DecisionHook, Left, MidStepCrash, PacketHeader, PendingStep, SharedDecider,
+};
 use sim_core::id::{ClientId, MachineId};
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_core::{DeliveryOutcome, Duration};
 
 /// Combines two deciders into one. Each decision goes to `first`, and its result is then passed to `second`, which can
@@ -25,7 +27,7 @@ pub(crate) fn chained(
 struct ChainedDecider(SharedDecider, SharedDecider);
 
 impl ChainedDecider {
-    fn decide_in_turn<T>(&self, drawn: T, decide: impl Fn(&mut dyn Decider, T) -> T) -> T {
+    fn decide_in_turn<T>(&self, drawn: T, decide: impl Fn(&mut dyn DecisionHook, T) -> T) -> T {
         let decided = decide(&mut *self.0.borrow_mut(), drawn);
         decide(&mut *self.1.borrow_mut(), decided)
     }
@@ -33,8 +35,8 @@ impl ChainedDecider {
 
 // Every trait method must be forwarded, including any that are added later.
 #[deny(clippy::missing_trait_methods)]
-impl Decider for ChainedDecider {
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for ChainedDecider {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         self.decide_in_turn(drawn, |decider, drawn| decider.fate(sent, drawn))
     }
 
@@ -62,7 +64,7 @@ impl Decider for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.crash(step, drawn))
     }
 
-    fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
         self.decide_in_turn(drawn, |decider, drawn| decider.trap(trap, drawn))
     }
 
@@ -78,7 +80,7 @@ impl Decider for ChainedDecider {
         self.decide_in_turn(drawn, |decider, drawn| decider.gap(client, drawn))
     }
 
-    fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
+    fn stream(&mut self, client: ClientId, drawn: RngKey) -> RngKey {
         self.decide_in_turn(drawn, |decider, drawn| decider.stream(client, drawn))
     }
 }

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use sim_core::Duration;
-use sim_core::adversary::{Attack, ByzantineBehaviour};
-use sim_core::chance::Chance;
-use sim_core::client::Answer;
+use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::chance::Probability;
+use sim_core::client::NodeResponse;
 use sim_core::context::Destination;
-use sim_core::events::{Effect, Event, Input, Records};
-use sim_core::fault::{DiskFault, Fault, FaultKind, Targets};
+use sim_core::events::{Effect, ErasedRecords, Event, Input};
+use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
 use sim_core::protocol::{RecoveredEntry, SyncOutcome};
 use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
@@ -146,14 +146,14 @@ pub(crate) fn deviation(
 /// Describes a reply or redirect.
 pub(crate) fn answer<R: fmt::Debug>(
     environment: &NamedEnvironment,
-    answer: &Answer<R>,
+    answer: &NodeResponse<R>,
 ) -> (String, LineStyle) {
     match answer {
-        Answer::Reply(reply) => (environment.print(reply), LineStyle::Plain),
-        Answer::Redirect(Some(node)) => {
+        NodeResponse::Reply(reply) => (environment.print(reply), LineStyle::Plain),
+        NodeResponse::Redirect(Some(node)) => {
             (format!("redirect to {}", environment.node(*node)), LineStyle::Warning)
         }
-        Answer::Redirect(None) => ("redirect to another node".into(), LineStyle::Warning),
+        NodeResponse::Redirect(None) => ("redirect to another node".into(), LineStyle::Warning),
     }
 }
 
@@ -183,20 +183,20 @@ pub(crate) fn fault_ends(environment: &NamedEnvironment, fault: &Fault) -> Strin
 /// Fills in the `{key}`, `{targets}` and `{settings}` placeholders in a fault's description.
 fn fill_template(environment: &NamedEnvironment, kind: &FaultKind, words: &str) -> String {
     let targets = match kind.targets() {
-        Targets::Sides(sides) => {
+        FaultTargets::Sides(sides) => {
             sides.iter().map(|side| environment.group(side)).collect::<Vec<_>>().join(" | ")
         }
-        Targets::Link { from, to }
+        FaultTargets::Link { from, to }
             if environment.has_all_nodes(from) && environment.has_all_nodes(to) =>
         {
             "every link".into()
         }
-        Targets::Link { from, to } => {
+        FaultTargets::Link { from, to } => {
             format!("{} -> {}", environment.group(from), environment.group(to))
         }
-        Targets::Nodes(seats) => environment.seats(seats),
-        Targets::Site(site) => site.into(),
-        Targets::All => "everything".into(),
+        FaultTargets::Nodes(seats) => environment.seats(seats),
+        FaultTargets::Site(site) => site.into(),
+        FaultTargets::All => "everything".into(),
     };
     let words = words.replace("{key}", kind.name());
     words.replace("{settings}", &settings(environment, kind)).replace("{targets}", &targets)
@@ -213,8 +213,8 @@ fn settings(environment: &NamedEnvironment, kind: &FaultKind) -> String {
         }
         FaultKind::Disk { ails: DiskFault::Slow { fsync }, .. } => delay(*fsync),
         FaultKind::Disk { ails: DiskFault::Rots { place }, .. } => match *place {
-            Chance::NEVER => "the oldest".into(),
-            Chance::ALWAYS => "the newest".into(),
+            Probability::NEVER => "the oldest".into(),
+            Probability::ALWAYS => "the newest".into(),
             _ => "a".into(),
         },
         FaultKind::Corrupt { lie, .. } => behaviour(environment, lie),
@@ -228,7 +228,7 @@ pub(crate) fn triggered_fault(environment: &NamedEnvironment, fault: &Fault) -> 
 }
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
-fn behaviour(environment: &NamedEnvironment, lie: &Attack) -> String {
+fn behaviour(environment: &NamedEnvironment, lie: &ByzantineAttack) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", environment.set(nodes)),
         None => String::new(),
@@ -249,7 +249,7 @@ fn behaviour(environment: &NamedEnvironment, lie: &Attack) -> String {
 
 /// Describes a link's settings, omitting probabilities of zero.
 pub(crate) fn link_settings(link: &LinkSettings) -> String {
-    let chance = |name: &str, chance: Chance| {
+    let chance = |name: &str, chance: Probability| {
         (!chance.is_never()).then(|| format!("{name} {}", share(chance)))
     };
     let parts = [
@@ -262,7 +262,7 @@ pub(crate) fn link_settings(link: &LinkSettings) -> String {
 }
 
 /// Describes the records that a restarting process recovers from disk.
-fn recovered_records(environment: &NamedEnvironment, found: &dyn Records) -> String {
+fn recovered_records(environment: &NamedEnvironment, found: &dyn ErasedRecords) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
         _ => format!("finds on disk: {}", last_few(environment, found)),
@@ -280,7 +280,7 @@ pub(crate) fn lost(environment: &NamedEnvironment, writes: &[String]) -> String 
 
 /// Describes the last few records. If earlier records are omitted, the description also gives the total number of
 /// records.
-fn last_few(environment: &NamedEnvironment, records: &dyn Records) -> String {
+fn last_few(environment: &NamedEnvironment, records: &dyn ErasedRecords) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
     let printed = |place| match records.record(place) {

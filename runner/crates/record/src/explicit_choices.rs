@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::decide::{Decider, MidStepCrash, PendingStep, StepCause, TrafficHeader};
+use sim_core::decide::{DecisionHook, MidStepCrash, PacketHeader, PendingStep, StepCause};
 use sim_core::events::{Event, Observer};
 use sim_core::fault::Fault;
 use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
-use sim_core::schedule::StepName;
+use sim_core::schedule::StepKind;
 use sim_core::{DeliveryOutcome, Duration, Time};
 use sim_yaml::Node;
 
@@ -95,7 +95,7 @@ pub(crate) struct ChoiceRecorder {
     /// How often each process has run each kind of step.
     steps: BTreeMap<(MachineId, String), u64>,
     /// The number of messages, by sender, receiver and kind.
-    sent: BTreeMap<TrafficHeader, u64>,
+    sent: BTreeMap<PacketHeader, u64>,
     /// Whether a triggered fault drops, delays or duplicates the next message.
     is_tampered: bool,
     /// If the node is going to crash during the next step, the number of effects that are applied before the crash.
@@ -140,7 +140,7 @@ impl ChoiceRecorder {
             StepCause::Start => "start".into(),
             StepCause::Message(kind) => names::message(self.messages, *kind).into(),
             StepCause::Timer(timer) => {
-                step_name(&StepName::Timer(format!("{timer:?}")), self.messages)
+                step_name(&StepKind::Timer(format!("{timer:?}")), self.messages)
             }
             StepCause::Request => "request".into(),
             StepCause::Disk => "disk".into(),
@@ -148,8 +148,8 @@ impl ChoiceRecorder {
     }
 }
 
-impl Decider for ChoiceRecorder {
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for ChoiceRecorder {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.sent, *sent);
         if std::mem::take(&mut self.is_tampered)
             && let Some(chosen) = chosen_fate(sent, nth, drawn)

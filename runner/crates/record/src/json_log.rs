@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use serde_json::json;
-use sim_core::engine::Tracer;
+use sim_core::engine::TraceCodec;
 use sim_core::events::{Event, Input, Observer};
 use sim_core::{MachineId, NodeId, Time};
 
@@ -12,14 +12,14 @@ use sim_text::names::Names;
 
 /// Writes the trace of a run as JSON, with one event per line.
 pub(crate) struct JsonLogRecorder {
-    tracer: Box<dyn Tracer>,
+    tracer: Box<dyn TraceCodec>,
     names: Names,
     restarted: BTreeSet<MachineId>,
     text: String,
 }
 
 impl JsonLogRecorder {
-    pub(crate) fn new(tracer: Box<dyn Tracer>, names: &Names) -> Self {
+    pub(crate) fn new(tracer: Box<dyn TraceCodec>, names: &Names) -> Self {
         let (restarted, text) = (BTreeSet::new(), String::new());
         Self { tracer, names: names.clone(), restarted, text }
     }

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use sim_core::events::Process;
+use sim_core::events::ProcessView;
 use sim_core::id::{ClientId, NodeId, NodeSet};
-use sim_core::world::{Endpoint, World};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{MachineId, Time};
 
 use sim_text::names::Names;
@@ -13,25 +13,25 @@ use sim_text::names::Names;
 /// A run's environment, together with its node names.
 pub(crate) struct NamedEnvironment {
     pub(crate) names: Names,
-    pub(crate) world: World,
+    pub(crate) world: EnvironmentSettings,
     /// Whether long values are printed in full rather than abbreviated.
     in_full: bool,
 }
 
 impl NamedEnvironment {
-    pub(crate) const fn new(names: Names, world: World) -> Self {
+    pub(crate) const fn new(names: Names, world: EnvironmentSettings) -> Self {
         Self { names, world, in_full: false }
     }
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
     /// names, the missing names are generated.
-    pub(crate) fn drawn(names: &Names, world: World) -> Self {
+    pub(crate) fn drawn(names: &Names, world: EnvironmentSettings) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
 
     /// Creates an environment without names, in which nodes print as their IDs.
     pub(crate) fn anonymous() -> Self {
-        Self::new(Names::new(Vec::new()), World::calm(u32::MAX, Time::ZERO))
+        Self::new(Names::new(Vec::new()), EnvironmentSettings::calm(u32::MAX, Time::ZERO))
     }
 
     /// Disables the abbreviation of long values.
@@ -64,7 +64,7 @@ impl NamedEnvironment {
     }
 
     /// Pretty-prints the state of a process.
-    pub(crate) fn state(&self, process: &Process<'_>) -> String {
+    pub(crate) fn state(&self, process: &ProcessView<'_>) -> String {
         self.names.format(format_args!("{:#?}", process.state))
     }
 

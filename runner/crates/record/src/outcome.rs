@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use sim_core::check::Violation;
-use sim_core::counters::Counters;
+use sim_core::counters::RunCounters;
 use sim_core::{Duration, Time};
 
 use crate::coverage::Coverage;
@@ -28,7 +28,7 @@ pub struct Outcome {
     /// The time at which the run ended, either normally or with a violation.
     pub ended: Time,
     /// The counts of events, messages and faults in the run.
-    pub counters: Counters,
+    pub counters: RunCounters,
     /// The results of the clients' operations.
     pub operations: OperationStats,
     /// The value of each quantity that the scenario measures.

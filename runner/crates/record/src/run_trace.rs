@@ -26,7 +26,7 @@ mod tests;
 use std::rc::Rc;
 
 use sim_core::fault::Fault;
-use sim_core::world::{Endpoint, World};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{Duration, RequestId, Time};
 
 use crate::outcome::Outcome;
@@ -45,7 +45,7 @@ pub struct RunTrace {
     /// The names of the nodes.
     pub names: Names,
     /// The environment and fault schedule of the run.
-    pub world: World,
+    pub world: EnvironmentSettings,
     /// The names of the protocol's message types.
     pub kinds: &'static [&'static str],
     /// All endpoints: first the processes, then the clients.

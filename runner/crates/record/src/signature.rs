@@ -10,7 +10,7 @@ use std::fmt;
 
 use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::id::MachineId;
-use sim_core::{Status, Time};
+use sim_core::{ProcessStatus, Time};
 
 use sim_text::names;
 use sim_text::words::listed;
@@ -73,9 +73,11 @@ impl FailureGroupKey {
     }
 
     /// Creates a signature from the sorted, distinct roles at the end of a run.
-    pub(crate) fn of_the_end(seats: impl Iterator<Item = (Status, Option<&'static str>)>) -> Self {
-        let role = |(status, role): (Status, Option<&'static str>)| match status {
-            Status::Paused => "paused",
+    pub(crate) fn of_the_end(
+        seats: impl Iterator<Item = (ProcessStatus, Option<&'static str>)>,
+    ) -> Self {
+        let role = |(status, role): (ProcessStatus, Option<&'static str>)| match status {
+            ProcessStatus::Paused => "paused",
             _ => role.unwrap_or("down"),
         };
         let mut roles: Vec<&'static str> = seats.map(role).collect();
@@ -189,7 +191,7 @@ mod tests {
         );
         assert_eq!(shown(steps), "by Election > follower RequestVote");
         assert_eq!(shown(FailureGroupKey::Steps(Vec::new())), "not reproduced by a second run");
-        let (up, down) = (Status::Up, Status::Down);
+        let (up, down) = (ProcessStatus::Up, ProcessStatus::Down);
         let seats = [(up, Some("leader")), (up, Some("follower")), (down, None), (down, None)];
         let end = FailureGroupKey::of_the_end(seats.into_iter());
         assert_eq!(end.in_words(), "final node states: down, follower, leader");

@@ -9,7 +9,7 @@ use std::collections::btree_map::Entry;
 use std::ops::Range;
 
 use sim_core::check::Violation;
-use sim_core::counters::Counters;
+use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
 use sim_core::hash::Fingerprint;
 use sim_core::time::Duration;
@@ -93,7 +93,7 @@ pub struct Summary {
     /// A hash over every run's fingerprint, in the order of the seeds.
     pub fingerprint: u64,
     /// The counters of all runs, added up.
-    pub totals: Counters,
+    pub totals: RunCounters,
     /// The hit counts of each coverage point.
     pub reached: BTreeMap<&'static str, HitCounts>,
     /// For each property, the number of runs in which it was fully checked and found to hold.
@@ -255,7 +255,7 @@ impl Summary {
             ran: 0,
             simulated_ns: 0,
             fingerprint: Fingerprint::default().value(),
-            totals: Counters::default(),
+            totals: RunCounters::default(),
             reached: BTreeMap::new(),
             judged: BTreeMap::new(),
             coverage: None,

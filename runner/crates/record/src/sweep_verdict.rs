@@ -293,7 +293,7 @@ mod tests {
     use crate::summary::Expectations;
     use sim_core::Time;
     use sim_core::check::Violation;
-    use sim_core::counters::Counters;
+    use sim_core::counters::RunCounters;
     use sim_scenario::quantity::ExpectedRange;
 
     /// The outcome of a one-step run that checked the given properties.
@@ -306,7 +306,7 @@ mod tests {
             signature: None,
             coverage: None,
             ended: Time::MAX,
-            counters: Counters { steps: 1, ..Counters::default() },
+            counters: RunCounters { steps: 1, ..RunCounters::default() },
             operations: OperationStats::default(),
             readings: Vec::new(),
             taken: Vec::new(),

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use sim_core::events::Process;
+use sim_core::events::ProcessView;
 use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 
@@ -162,7 +162,7 @@ impl TraceBuffer {
     pub(super) fn state_before(
         &mut self,
         seat: MachineId,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
         environment: &NamedEnvironment,
     ) {
         if let Some(before) = self.states.get_mut(&seat) {
@@ -174,7 +174,7 @@ impl TraceBuffer {
     pub(super) fn state_after(
         &mut self,
         seat: MachineId,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
         environment: &NamedEnvironment,
     ) {
         let Some(before) = self.states.get(&seat).cloned() else { return };

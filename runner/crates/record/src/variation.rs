@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use sim_core::decide::{Decider, TrafficHeader};
+use sim_core::decide::{DecisionHook, PacketHeader};
 use sim_core::events::{Event, Observer};
 use sim_core::id::MachineId;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::sim::Reseed;
+use sim_core::sim::SeedChange;
 use sim_core::{DeliveryOutcome, Duration, Time};
 
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.
@@ -17,7 +17,7 @@ pub struct RunVariation {
     /// Forced decisions, which take precedence over the scenario's schedule.
     pub chosen: Vec<ScheduledDecision>,
     /// The times at which the run switches to a different random seed.
-    pub reseeds: Vec<Reseed>,
+    pub reseeds: Vec<SeedChange>,
     /// If set, the run ends no later than this time.
     pub until: Option<Time>,
 }
@@ -52,7 +52,7 @@ pub use self::RandomDecision as Decision;
 /// Records the final outcome of each random decision in a run, including any override from the scenario's schedule.
 #[derive(Default)]
 pub(crate) struct DecisionRecorder {
-    messages: BTreeMap<TrafficHeader, u64>,
+    messages: BTreeMap<PacketHeader, u64>,
     timers: BTreeMap<(MachineId, String), u64>,
     syncs: BTreeMap<MachineId, u64>,
     choices: BTreeMap<MachineId, u64>,
@@ -72,7 +72,7 @@ impl DecisionRecorder {
 /// Converts a message's delivery outcome into a scheduled decision. Returns `None` if the link was cut, because in that
 /// case a fault determined the outcome and no random decision was involved.
 pub(crate) const fn chosen_fate(
-    sent: &TrafficHeader,
+    sent: &PacketHeader,
     nth: u64,
     fate: DeliveryOutcome,
 ) -> Option<ScheduledDecision> {
@@ -93,8 +93,8 @@ pub(crate) fn next<K: Ord>(counts: &mut BTreeMap<K, u64>, key: K) -> u64 {
     *count
 }
 
-impl Decider for DecisionRecorder {
-    fn fate(&mut self, sent: &TrafficHeader, is: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for DecisionRecorder {
+    fn fate(&mut self, sent: &PacketHeader, is: DeliveryOutcome) -> DeliveryOutcome {
         let nth = next(&mut self.messages, *sent);
         self.open.extend(chosen_fate(sent, nth, is).map(|chosen| (chosen, 0)));
         is

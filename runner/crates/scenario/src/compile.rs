@@ -13,7 +13,7 @@
 //! 5. **Random faults.** These depend on the protocol configuration, which determines how many Byzantine nodes are
 //!    tolerated. The timeline of planned faults is validated at the end of this phase, because the validation must know
 //!    whether random crashes or pauses can make a node's state unpredictable.
-//! 6. **Environment and workload.** The results so far are combined into a [`World`].
+//! 6. **Environment and workload.** The results so far are combined into an [`EnvironmentSettings`].
 //! 7. **Expectations and measurements.** Liveness properties need to know when the last fault ends.
 //! 8. **Whole-scenario checks**, such as whether a quorum survives the faults. These run only if there have been no
 //!    errors so far. Earlier phases skip invalid faults, so the checks could otherwise give misleading results.
@@ -47,7 +47,7 @@ mod traps;
 
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::time::Time;
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
 pub(super) use self::config::merged;
@@ -162,7 +162,7 @@ pub(super) fn scenario(
     timeline::timeline(&mut diagnostics, &topology, &plan.faults, unplanned);
 
     // 6. Build the environment and the workload.
-    let mut world = World {
+    let mut world = EnvironmentSettings {
         nodes: topology.count,
         twins: Vec::new(),
         late: topology.late.clone(),

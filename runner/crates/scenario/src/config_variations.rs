@@ -1,14 +1,14 @@
 //! The protocol settings under `swarm.config`, which take a different random value for each seed.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::hash::content;
-use sim_core::rng::{Key, RootKeys};
+use sim_core::rng::{RngKey, RootRngKeys};
 use sim_yaml::{Node, Value, scalar};
 
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
-    keep_each: Chance,
+    keep_each: Probability,
     knobs: Vec<VariableSetting>,
 }
 
@@ -30,7 +30,7 @@ impl ConfigVariations {
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
         let knobs = entries
             .map(|(key, value)| VariableSetting { key: key.clone(), values: extremes(value) });
-        Self { keep_each: keep_each.unwrap_or(Chance::ALWAYS), knobs: knobs.collect() }
+        Self { keep_each: keep_each.unwrap_or(Probability::ALWAYS), knobs: knobs.collect() }
     }
 
     /// Returns one partial config for every possible (setting, value) pair. Each config contains only that one setting.
@@ -78,7 +78,7 @@ impl ConfigVariations {
     /// Randomly chooses a combination of settings for `seed`, and returns its index. Each setting is overridden with
     /// probability `keep_each`.
     pub(crate) fn combination(&self, seed: u64) -> usize {
-        let keys = RootKeys::new(seed).swarm.about(content("config"));
+        let keys = RootRngKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
         for VariableSetting { key, values } in &self.knobs {
             combination += place
@@ -91,7 +91,7 @@ impl ConfigVariations {
 
 /// Randomly decides whether to override a setting, and with which value. Returns the 1-based index of the chosen value,
 /// or 0 if the setting is left unchanged.
-fn pick_value(key: Key, knobs: &ConfigVariations, values: &[Node]) -> usize {
+fn pick_value(key: RngKey, knobs: &ConfigVariations, values: &[Node]) -> usize {
     let mut draw = key.draw();
     let is_set = !values.is_empty() && draw.chance(knobs.keep_each);
     let pick = |place| usize::try_from(place).expect("the index fits in usize") + 1;

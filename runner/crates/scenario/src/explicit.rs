@@ -3,14 +3,16 @@
 //! reproduced exactly.
 
 use sim_core::adversary::ByzantineBehaviour;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{AvailabilityChange, DiskFault, Fault, FaultCategory, FaultKind, Targets};
+use sim_core::fault::{
+    AvailabilityChange, DiskFault, Fault, FaultCategory, FaultKind, FaultTargets,
+};
 use sim_core::id::{MachineId, NodeId};
-use sim_core::rng::RootKeys;
+use sim_core::rng::RootRngKeys;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{Tampering, Trap, TrapAction, Trigger};
-use sim_core::world::{Endpoint, LinkSettings, RequestPacing, World};
+use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault};
+use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
 use super::compile::{FaultDefinition, merged};
@@ -27,7 +29,7 @@ use sim_text::names::Names;
 pub fn explicit(
     text: &str,
     (names, facts): (&Names, &ProtocolMetadata),
-    (base, world): (&World, &World),
+    (base, world): (&EnvironmentSettings, &EnvironmentSettings),
     seed: u64,
     decisions: &[ScheduleEntryFields],
 ) -> String {
@@ -37,7 +39,7 @@ pub fn explicit(
     let mut builder = ScenarioBuilder { tree, names, world };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
     builder.set("about", about);
-    builder.nodes(&RootKeys::new(seed));
+    builder.nodes(&RootRngKeys::new(seed));
     if builder.get("swarm").is_some() {
         builder.set("swarm", None);
         if !drawn_config.entries().is_empty() {
@@ -70,7 +72,7 @@ pub fn explicit(
 }
 
 /// Converts the faults of a run into scenario entries.
-pub fn fault_entries(names: &Names, world: &World, faults: &[Fault]) -> Vec<Node> {
+pub fn fault_entries(names: &Names, world: &EnvironmentSettings, faults: &[Fault]) -> Vec<Node> {
     let builder = ScenarioBuilder { tree: map([]), names, world };
     let spell = |fault: &Fault| {
         let mut node = builder.fault(fault);
@@ -110,7 +112,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
 struct ScenarioBuilder<'a> {
     tree: Node,
     names: &'a Names,
-    world: &'a World,
+    world: &'a EnvironmentSettings,
 }
 
 /// A key and value in a YAML map.
@@ -131,7 +133,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Lists every node by name, with any clock skew and drift that the seed generated for it.
-    fn nodes(&mut self, keys: &RootKeys) {
+    fn nodes(&mut self, keys: &RootRngKeys) {
         let written = self.written("nodes");
         let nodes = (0..self.world.nodes).map(|index| {
             let name = self.names.node(NodeId(index));
@@ -147,7 +149,7 @@ impl ScenarioBuilder<'_> {
         self.set("nodes", Some(list(nodes)));
     }
 
-    fn with_clock(&self, node: Node, name: &str, seat: MachineId, keys: &RootKeys) -> Node {
+    fn with_clock(&self, node: Node, name: &str, seat: MachineId, keys: &RootRngKeys) -> Node {
         let error = self.world.clock(seat, keys);
         if self.world.clocks.fixed.contains_key(&seat)
             || (error.offset_nanos, error.drift_ppm) == (0, 0)
@@ -187,7 +189,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the scenario's original faults, followed by the timed and triggered faults that the seed generated.
-    fn faults(&mut self, drawn: &[&Fault], traps: &[Trap], facts: &ProtocolMetadata) {
+    fn faults(&mut self, drawn: &[&Fault], traps: &[TriggeredFault], facts: &ProtocolMetadata) {
         let mut faults = self.written("faults");
         if drawn.iter().any(|fault| !outages(fault).is_empty()) {
             allow_overlapping_outages(&mut faults);
@@ -211,7 +213,7 @@ impl ScenarioBuilder<'_> {
         }
     }
 
-    fn trap(&self, trap: &Trap, facts: &ProtocolMetadata) -> Node {
+    fn trap(&self, trap: &TriggeredFault, facts: &ProtocolMetadata) -> Node {
         let moment = match &trap.when {
             Trigger::Role(role) => ("role", scalar(*role)),
             Trigger::Reached(point) => ("reached", scalar(*point)),
@@ -224,16 +226,25 @@ impl ScenarioBuilder<'_> {
             Trigger::Persisted => ("step", scalar("persisted")),
         };
         let (what, extras) = match &trap.blow {
-            TrapAction::Fault(kind) => self.kind(kind),
-            TrapAction::CutStep => (("crash", scalar("it")), vec![("mid_step", scalar("true"))]),
-            TrapAction::Tamper(Tampering::Copy(after)) => (("copy", delay(*after)), Vec::new()),
-            TrapAction::Tamper(Tampering::Delay(by)) => (("delay", delay(*by)), Vec::new()),
-            TrapAction::Tamper(Tampering::Drop) => (("drop", scalar("true")), Vec::new()),
+            TriggeredAction::Fault(kind) => self.kind(kind),
+            TriggeredAction::CutStep => {
+                (("crash", scalar("it")), vec![("mid_step", scalar("true"))])
+            }
+            TriggeredAction::Tamper(MessageTampering::Copy(after)) => {
+                (("copy", delay(*after)), Vec::new())
+            }
+            TriggeredAction::Tamper(MessageTampering::Delay(by)) => {
+                (("delay", delay(*by)), Vec::new())
+            }
+            TriggeredAction::Tamper(MessageTampering::Drop) => {
+                (("drop", scalar("true")), Vec::new())
+            }
         };
-        let strikes_nodes = matches!(trap.blow, TrapAction::Fault(_));
+        let strikes_nodes = matches!(trap.blow, TriggeredAction::Fault(_));
         let when = [
             Some(moment),
-            (trap.chance != Chance::ALWAYS).then(|| ("chance", scalar(trap.chance.to_string()))),
+            (trap.chance != Probability::ALWAYS)
+                .then(|| ("chance", scalar(trap.chance.to_string()))),
             strikes_nodes.then(|| ("after", delay(trap.after))),
             (!trap.rest.is_zero()).then(|| ("every", scalar(trap.rest.to_string()))),
             (trap.from > Time::ZERO)
@@ -246,7 +257,7 @@ impl ScenarioBuilder<'_> {
     }
 
     /// Writes the client settings that the seed generated.
-    fn workload(&mut self, base: &World, operations: &[&str]) {
+    fn workload(&mut self, base: &EnvironmentSettings, operations: &[&str]) {
         let (was, is) = (&base.clients, &self.world.clients);
         let (keys, think) = (is.keys, is.pace);
         let (new_keys, new_pace) = (was.keys != keys, was.pace != think);
@@ -314,14 +325,14 @@ impl ScenarioBuilder<'_> {
     /// the entries for its other options.
     fn kind(&self, kind: &FaultKind) -> (MapEntry, Vec<MapEntry>) {
         let targets = match kind.targets() {
-            Targets::Sides(sides) => {
+            FaultTargets::Sides(sides) => {
                 let sides: Vec<String> = sides.iter().map(|side| self.ends(side)).collect();
                 scalar(sides.join(" | "))
             }
-            Targets::Link { from, to } => self.arrow(from, to),
-            Targets::Nodes(seats) => self.seats(seats),
-            Targets::Site(site) => scalar(site),
-            Targets::All => scalar("all"),
+            FaultTargets::Link { from, to } => self.arrow(from, to),
+            FaultTargets::Nodes(seats) => self.seats(seats),
+            FaultTargets::Site(site) => scalar(site),
+            FaultTargets::All => scalar("all"),
         };
         let extra_keys = match kind {
             FaultKind::Link { link, .. } => link_entries(link),
@@ -388,7 +399,10 @@ impl ScenarioBuilder<'_> {
 }
 
 /// Returns the randomly generated faults, in order. These are the faults that are in `world` but not in `base`.
-fn generated_faults<'w>(base: &World, world: &'w World) -> Vec<&'w Fault> {
+fn generated_faults<'w>(
+    base: &EnvironmentSettings,
+    world: &'w EnvironmentSettings,
+) -> Vec<&'w Fault> {
     let mut planned = base.faults.iter().peekable();
     let is_drawn = |fault: &&Fault| planned.next_if(|planned| planned == fault).is_none();
     world.faults.iter().filter(is_drawn).collect()
@@ -418,7 +432,7 @@ fn link_entries(link: &LinkSettings) -> Vec<(&'static str, Node)> {
     ]
 }
 
-fn disk(world: &World) -> Node {
+fn disk(world: &EnvironmentSettings) -> Node {
     map([
         ("fsync", delay(world.disk.fsync)),
         ("lose_unsynced", scalar(world.disk.lose_unsynced.to_string())),
@@ -427,13 +441,16 @@ fn disk(world: &World) -> Node {
 }
 
 /// Converts a delay to scenario syntax: a scalar for a fixed value or range, and a map for other distributions.
-fn delay(delay: Delay) -> Node {
+fn delay(delay: DelayDistribution) -> Node {
     let mut parts = match delay {
-        Delay::Fixed(_) | Delay::Uniform { .. } => return scalar(delay.to_string()),
-        Delay::Exponential { mean, .. } => vec![("mean", mean)],
-        Delay::LogNormal { median, p99, .. } => vec![("median", median), ("p99", p99)],
+        DelayDistribution::Fixed(_) | DelayDistribution::Uniform { .. } => {
+            return scalar(delay.to_string());
+        }
+        DelayDistribution::Exponential { mean, .. } => vec![("mean", mean)],
+        DelayDistribution::LogNormal { median, p99, .. } => vec![("median", median), ("p99", p99)],
     };
-    if let Delay::Exponential { max, .. } | Delay::LogNormal { max, .. } = delay
+    if let DelayDistribution::Exponential { max, .. } | DelayDistribution::LogNormal { max, .. } =
+        delay
         && max != Duration::MAX
     {
         parts.push(("max", max));

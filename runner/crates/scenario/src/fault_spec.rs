@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 
 use super::compile::{FaultDefinition, FaultOperandKind, KINDS};
 use super::de::{OneOrMore, Spanned};
@@ -38,7 +38,7 @@ pub(super) enum OperandValue {
     Sites(OptionalField<OneOrMore<Spanned<String>>>),
     All,
     Truth(OptionalField<bool>),
-    Length(OptionalField<Delay>),
+    Length(OptionalField<DelayDistribution>),
 }
 
 impl<'de> Deserialize<'de> for FaultSpec {

@@ -47,18 +47,18 @@ use std::fmt;
 use std::ops::Range;
 
 use serde::de::DeserializeOwned;
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
-use sim_core::engine::{ConfigId, ProtocolMetadata, ResultId, TaskId, ValueStore, ValueStoreOf};
-use sim_core::explore::Budget;
+use sim_core::engine::{ConfigId, ProtocolMetadata, ResultId, TaskId, TypedValueStore, ValueStore};
+use sim_core::explore::StateSpaceBounds;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
-use sim_core::rng::RootKeys;
+use sim_core::rng::RootRngKeys;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::{ConfigOf, ResultOf, Subject, TaskOf};
-use sim_core::swarm::Swarm;
+use sim_core::swarm::SwarmSettings;
 use sim_core::time::{Duration, Time};
-use sim_core::world::{TrafficLimits, World};
+use sim_core::world::{EnvironmentSettings, TrafficLimits};
 use sim_yaml::{Node, Value};
 
 pub use self::added_entries::{AddedEntry, LISTS};
@@ -143,9 +143,9 @@ pub struct ScenarioSettings {
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
     pub names: Names,
     /// The base environment, before any randomly generated faults or settings are added.
-    pub world: World,
+    pub world: EnvironmentSettings,
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
-    pub swarm: Option<Swarm>,
+    pub swarm: Option<SwarmSettings>,
     /// The config values that vary by seed.
     pub knobs: ConfigVariations,
     /// The scenario's `schedule`, which specifies the outcomes of decisions that would otherwise be random.
@@ -171,7 +171,7 @@ pub use self::ScenarioSettings as Outline;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExplorationLimits {
     /// Which faults may happen, and how often.
-    pub budget: Budget,
+    pub budget: StateSpaceBounds,
     /// The maximum number of steps in a run, or `None` for no limit.
     pub depth: Option<u32>,
 }
@@ -241,7 +241,7 @@ pub enum MinimumRuns {
     /// A minimum number of runs.
     Runs(u32),
     /// A minimum fraction of the runs.
-    Share(Chance),
+    Share(Probability),
 }
 
 impl MinimumRuns {
@@ -253,7 +253,7 @@ impl MinimumRuns {
             Self::Runs(least) => runs >= u64::from(least),
             Self::Share(share) => {
                 let needed = u128::from(of) * u128::from(share.ppm());
-                u128::from(runs) * u128::from(Chance::ALWAYS.ppm()) >= needed
+                u128::from(runs) * u128::from(Probability::ALWAYS.ppm()) >= needed
             }
         }
     }
@@ -322,8 +322,8 @@ impl<S: Subject> Scenario<S> {
 
 impl CompiledScenario {
     /// Generates the environment and fault schedule for a seed.
-    pub fn world_of(&self, seed: u64) -> World {
-        let (base, keys) = (&self.outline.world, RootKeys::new(seed));
+    pub fn world_of(&self, seed: u64) -> EnvironmentSettings {
+        let (base, keys) = (&self.outline.world, RootRngKeys::new(seed));
         let mut world = match (&self.outline.swarm, &self.tactics) {
             (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, seed),
             (Some(swarm), None) => swarm.draw(base, &keys),
@@ -339,7 +339,7 @@ impl CompiledScenario {
     }
 
     /// Converts this type-erased scenario into a typed `Scenario` by looking up each value ID in `terms`.
-    fn typed<S: Subject>(self, terms: &ValueStoreOf<S>) -> Scenario<S> {
+    fn typed<S: Subject>(self, terms: &TypedValueStore<S>) -> Scenario<S> {
         let typed = |configs: &NodeConfigs<ConfigId>| {
             configs.map(|config| terms.config_of(*config).clone())
         };
@@ -477,7 +477,7 @@ where
     S: Subject,
     ConfigOf<S>: DeserializeOwned + Default,
 {
-    let mut terms = ValueStoreOf::<S>::default();
+    let mut terms = TypedValueStore::<S>::default();
     let compiled =
         compile(&ParsedScenario::new(source)?, &ProtocolMetadata::of::<S>(), &mut terms)?;
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;

@@ -2,8 +2,8 @@
 
 #![expect(clippy::float_arithmetic, reason = "these are statistics")]
 
-use sim_core::chance::Chance;
-use sim_core::engine::{ProtocolMetadata, QuantityMetadata, Unit};
+use sim_core::chance::Probability;
+use sim_core::engine::{MetricMetadata, MetricUnit, ProtocolMetadata};
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
 
@@ -27,9 +27,9 @@ impl QuantityKind {
     #[doc(hidden)]
     pub fn of(name: &str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {
-            (Some(QuantityMetadata { is_number: true, .. }), _) => Self::Number,
-            (Some(QuantityMetadata { unit: Unit::Share, .. }), _) => Self::Share,
-            (Some(QuantityMetadata { unit: Unit::Lengths, .. }), _) => Self::Lengths,
+            (Some(MetricMetadata { is_number: true, .. }), _) => Self::Number,
+            (Some(MetricMetadata { unit: MetricUnit::Share, .. }), _) => Self::Share,
+            (Some(MetricMetadata { unit: MetricUnit::Lengths, .. }), _) => Self::Lengths,
             (None, MESSAGES | ROUND_TRIPS) => Self::Number,
             (None, ANSWERED) => Self::Share,
             (None, LATENCY | STALENESS) => Self::Lengths,
@@ -85,7 +85,7 @@ where
 }
 
 fn chances(text: &str) -> Result<[f64; 2], String> {
-    ends(text, |chance: Chance| f64::from(chance.ppm()) / 1e6)
+    ends(text, |chance: Probability| f64::from(chance.ppm()) / 1e6)
 }
 
 fn percentages(text: &str) -> Option<[f64; 2]> {

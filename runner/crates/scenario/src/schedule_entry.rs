@@ -1,9 +1,9 @@
 //! Formats decisions as entries of a scenario's `schedule`.
 
 use sim_core::Duration;
-use sim_core::decide::{Left, TrafficHeader, TrafficKind};
+use sim_core::decide::{Left, PacketHeader, PacketKind};
 use sim_core::id::{MachineId, NodeId};
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use sim_core::world::Endpoint;
 use sim_yaml::{Node, map, scalar};
 
@@ -30,11 +30,11 @@ pub fn entry_of(
         Endpoint::Client(client) => client.to_string(),
     };
     match chosen {
-        ScheduledDecision::Message { sent: TrafficHeader { from, to, what }, nth, fate } => {
+        ScheduledDecision::Message { sent: PacketHeader { from, to, what }, nth, fate } => {
             let what = match what {
-                TrafficKind::Message(kind) => names::message(messages, *kind),
-                TrafficKind::Request => "request",
-                TrafficKind::Reply => "reply",
+                PacketKind::Message(kind) => names::message(messages, *kind),
+                PacketKind::Request => "request",
+                PacketKind::Reply => "reply",
             };
             let mut entry =
                 vec![("message", format!("{} -> {} {what}#{nth}", end(*from), end(*to)))];
@@ -71,14 +71,14 @@ pub fn entry_of(
 }
 
 /// Returns the name of a step as it is written in a scenario file.
-pub fn step_name(step: &StepName, messages: &[&'static str]) -> String {
+pub fn step_name(step: &StepKind, messages: &[&'static str]) -> String {
     match step {
-        StepName::Start => "start".into(),
-        StepName::Message(kind) => names::message(messages, *kind).into(),
-        StepName::Timer(timer) if messages.contains(&timer.as_str()) => format!("timer {timer}"),
-        StepName::Timer(timer) => timer.clone(),
-        StepName::Request => "request".into(),
-        StepName::Disk => "disk".into(),
+        StepKind::Start => "start".into(),
+        StepKind::Message(kind) => names::message(messages, *kind).into(),
+        StepKind::Timer(timer) if messages.contains(&timer.as_str()) => format!("timer {timer}"),
+        StepKind::Timer(timer) => timer.clone(),
+        StepKind::Request => "request".into(),
+        StepKind::Disk => "disk".into(),
     }
 }
 

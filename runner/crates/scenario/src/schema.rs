@@ -8,9 +8,9 @@ use std::fmt;
 use serde::Deserialize;
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::time::Duration;
-use sim_core::units::{Bandwidth, ClockJump, Drift, InclusiveRange, Ppm, Rate};
+use sim_core::units::{Bandwidth, ClockDrift, ClockJump, InclusiveRange, PartsPerMillion, Rate};
 
 use super::de::{MapEntries, OneOrMore, Spanned};
 use super::fault_spec::FaultSpec;
@@ -80,48 +80,48 @@ pub(super) struct NodeSettings {
 #[serde(deny_unknown_fields)]
 pub(super) struct NodeClockSpec {
     pub(super) skew: OptionalField<ClockJump>,
-    pub(super) drift: OptionalField<Drift>,
+    pub(super) drift: OptionalField<ClockDrift>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NetworkSpec {
-    pub(super) latency: OptionalField<Delay>,
-    pub(super) loss: OptionalField<Chance>,
-    pub(super) duplicate: OptionalField<Chance>,
-    pub(super) reorder: OptionalField<Chance>,
+    pub(super) latency: OptionalField<DelayDistribution>,
+    pub(super) loss: OptionalField<Probability>,
+    pub(super) duplicate: OptionalField<Probability>,
+    pub(super) reorder: OptionalField<Probability>,
     pub(super) links: OptionalField<MapEntries<LinkSpec>>,
-    pub(super) regions: OptionalField<MapEntries<Delay>>,
+    pub(super) regions: OptionalField<MapEntries<DelayDistribution>>,
     pub(super) scheduler: OptionalField<MapEntries<Duration>>,
     pub(super) bandwidth: OptionalField<Bandwidth>,
     pub(super) ordered: OptionalField<bool>,
     pub(super) bursts: OptionalField<Duration>,
     pub(super) resets: OptionalField<Duration>,
-    pub(super) processing: OptionalField<Delay>,
+    pub(super) processing: OptionalField<DelayDistribution>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LinkSpec {
-    pub(super) latency: OptionalField<Delay>,
-    pub(super) loss: OptionalField<Chance>,
-    pub(super) duplicate: OptionalField<Chance>,
-    pub(super) reorder: OptionalField<Chance>,
+    pub(super) latency: OptionalField<DelayDistribution>,
+    pub(super) loss: OptionalField<Probability>,
+    pub(super) duplicate: OptionalField<Probability>,
+    pub(super) reorder: OptionalField<Probability>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskSpec {
-    pub(super) fsync: OptionalField<Delay>,
-    pub(super) lose_unsynced: OptionalField<Chance>,
-    pub(super) torn_write: OptionalField<Chance>,
+    pub(super) fsync: OptionalField<DelayDistribution>,
+    pub(super) lose_unsynced: OptionalField<Probability>,
+    pub(super) torn_write: OptionalField<Probability>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClockSpec {
     pub(super) skew: OptionalField<InclusiveRange<Duration>>,
-    pub(super) drift: OptionalField<InclusiveRange<Ppm>>,
+    pub(super) drift: OptionalField<InclusiveRange<PartsPerMillion>>,
 }
 
 #[derive(Deserialize)]
@@ -129,7 +129,7 @@ pub(super) struct ClockSpec {
 pub(super) struct ClientsSpec {
     pub(super) count: OptionalField<u32>,
     pub(super) rate: OptionalField<Rate>,
-    pub(super) think: OptionalField<Delay>,
+    pub(super) think: OptionalField<DelayDistribution>,
     pub(super) timeout: OptionalField<Duration>,
     pub(super) retry: OptionalField<Duration>,
     pub(super) mix: OptionalField<MapEntries<PercentOrWeight>>,
@@ -142,7 +142,7 @@ pub(super) struct ClientsSpec {
 /// A percentage or a plain number, as used for the weights in `clients.mix` and the thresholds in `expect.often`.
 #[derive(Clone, Copy)]
 pub(super) enum PercentOrWeight {
-    Percent(Chance),
+    Percent(Probability),
     Weight(u32),
 }
 
@@ -162,23 +162,23 @@ pub(super) struct ScriptLine {
 #[serde(deny_unknown_fields)]
 pub(super) struct FaultOptions {
     pub(super) when: OptionalField<TriggerSpec>,
-    pub(super) lasting: OptionalField<Delay>,
+    pub(super) lasting: OptionalField<DelayDistribution>,
     pub(super) at: OptionalField<Duration>,
     pub(super) until: OptionalField<Duration>,
     pub(super) mid_step: OptionalField<bool>,
     pub(super) regardless: OptionalField<bool>,
     pub(super) by: OptionalField<ClockJump>,
-    pub(super) fsync: OptionalField<Delay>,
-    pub(super) place: OptionalField<Chance>,
+    pub(super) fsync: OptionalField<DelayDistribution>,
+    pub(super) place: OptionalField<Probability>,
     pub(super) how: OptionalField<String>,
     pub(super) towards: OptionalField<NodeList>,
     pub(super) late: OptionalField<Duration>,
     /// Parsed separately by `config::ConfigReader`, using the protocol's config type.
     pub(super) config: OptionalField<IgnoredAny>,
-    pub(super) latency: OptionalField<Delay>,
-    pub(super) loss: OptionalField<Chance>,
-    pub(super) duplicate: OptionalField<Chance>,
-    pub(super) reorder: OptionalField<Chance>,
+    pub(super) latency: OptionalField<DelayDistribution>,
+    pub(super) loss: OptionalField<Probability>,
+    pub(super) duplicate: OptionalField<Probability>,
+    pub(super) reorder: OptionalField<Probability>,
 }
 
 /// The `when` section of a fault. Exactly one of the first four keys selects the triggering event, and the others
@@ -191,8 +191,8 @@ pub(super) struct TriggerSpec {
     pub(super) message: OptionalField<String>,
     pub(super) step: OptionalField<String>,
     pub(super) nth: OptionalField<u64>,
-    pub(super) after: OptionalField<Delay>,
-    pub(super) chance: OptionalField<Chance>,
+    pub(super) after: OptionalField<DelayDistribution>,
+    pub(super) chance: OptionalField<Probability>,
     pub(super) times: OptionalField<u32>,
     pub(super) every: OptionalField<Duration>,
     pub(super) from: OptionalField<Duration>,
@@ -245,7 +245,7 @@ pub(super) struct SwarmSpec {
     pub(super) extends: OptionalField<String>,
     /// The time that a node needs to start, during which `swarm: all` injects no random faults.
     pub(super) startup: OptionalField<Duration>,
-    pub(super) keep_each: OptionalField<Chance>,
+    pub(super) keep_each: OptionalField<Probability>,
     /// The protocol settings to vary by seed. They are parsed separately, using the protocol's config type.
     pub(super) config: Option<IgnoredAny>,
     pub(super) node_count: OptionalField<OneOrMore<Spanned<u32>>>,
@@ -255,25 +255,25 @@ pub(super) struct SwarmSpec {
     pub(super) clients: OptionalField<RandomWorkloadSpec>,
     pub(super) priorities: OptionalField<MessagePrioritiesSpec>,
     pub(super) faults: OptionalField<RandomFaultsSpec>,
-    pub(super) majority_remains: OptionalField<Chance>,
-    pub(super) beyond_budget: OptionalField<Chance>,
+    pub(super) majority_remains: OptionalField<Probability>,
+    pub(super) beyond_budget: OptionalField<Probability>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomNetworkSpec {
     pub(super) latency: OptionalField<InclusiveRange<Duration>>,
-    pub(super) loss: OptionalField<InclusiveRange<Chance>>,
-    pub(super) duplicate: OptionalField<InclusiveRange<Chance>>,
-    pub(super) reorder: OptionalField<InclusiveRange<Chance>>,
+    pub(super) loss: OptionalField<InclusiveRange<Probability>>,
+    pub(super) duplicate: OptionalField<InclusiveRange<Probability>>,
+    pub(super) reorder: OptionalField<InclusiveRange<Probability>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomDiskSpec {
     pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
-    pub(super) lose_unsynced: OptionalField<InclusiveRange<Chance>>,
-    pub(super) torn_write: OptionalField<InclusiveRange<Chance>>,
+    pub(super) lose_unsynced: OptionalField<InclusiveRange<Probability>>,
+    pub(super) torn_write: OptionalField<InclusiveRange<Probability>>,
 }
 
 #[derive(Deserialize)]
@@ -356,9 +356,9 @@ pub(super) struct RandomCrashSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
     pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
-    pub(super) mid_step: OptionalField<Chance>,
+    pub(super) mid_step: OptionalField<Probability>,
     pub(super) aim: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) for_ever: OptionalField<Chance>,
+    pub(super) for_ever: OptionalField<Probability>,
 }
 
 /// The settings for random `clog` faults, which hold back all messages on a link for a while.
@@ -367,7 +367,7 @@ pub(super) struct RandomCrashSpec {
 pub(super) struct RandomLinkStallSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
     pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
-    pub(super) swizzle: OptionalField<Chance>,
+    pub(super) swizzle: OptionalField<Probability>,
 }
 
 /// The settings for a kind of random outage, such as pauses or temporary disk failures.

@@ -8,7 +8,7 @@ use std::ops::Range;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata};
-use sim_core::subject::{FaultModel, Hazard, PermanentFailures};
+use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
 use sim_core::swarm::{OutageTarget, PartitionShape};
 use sim_core::time::Duration;
 use sim_yaml::{Node, Value, list, map, scalar};
@@ -222,30 +222,30 @@ impl ScenarioDefaults<'_> {
     }
 
     /// Returns `value` if the protocol tolerates this kind of fault.
-    fn if_tolerated(&self, hazard: Hazard, value: Node) -> Option<Node> {
+    fn if_tolerated(&self, hazard: FaultClass, value: Node) -> Option<Node> {
         self.model.tolerates(hazard).then_some(value)
     }
 
     fn swarm(&self) -> Node {
         let network = map_of([
             ("latency", Some(self.range(1, 100))),
-            ("loss", self.if_tolerated(Hazard::MessageLoss, scalar("0%..20%"))),
-            ("duplicate", self.if_tolerated(Hazard::Duplication, scalar("0%..20%"))),
-            ("reorder", self.if_tolerated(Hazard::Reordering, scalar("0%..30%"))),
+            ("loss", self.if_tolerated(FaultClass::MessageLoss, scalar("0%..20%"))),
+            ("duplicate", self.if_tolerated(FaultClass::Duplication, scalar("0%..20%"))),
+            ("reorder", self.if_tolerated(FaultClass::Reordering, scalar("0%..30%"))),
         ]);
         let disk = map_of([
             ("fsync", Some(scalar(format!("0s..{}", self.disk_time(20))))),
-            ("lose_unsynced", self.if_tolerated(Hazard::Restarts, scalar("0%..100%"))),
-            ("torn_write", self.if_tolerated(Hazard::Restarts, scalar("0%..50%"))),
+            ("lose_unsynced", self.if_tolerated(FaultClass::Restarts, scalar("0%..100%"))),
+            ("torn_write", self.if_tolerated(FaultClass::Restarts, scalar("0%..50%"))),
         ]);
         let clock = map_of([
-            ("skew", self.if_tolerated(Hazard::ClockSkew, self.range(0, 2_000))),
-            ("drift", self.if_tolerated(Hazard::ClockDrift, scalar("0ppm..200ppm"))),
+            ("skew", self.if_tolerated(FaultClass::ClockSkew, self.range(0, 2_000))),
+            ("drift", self.if_tolerated(FaultClass::ClockDrift, scalar("0ppm..200ppm"))),
         ]);
         // `majority_remains` disables a minority of nodes by crashing, pausing or isolating them, so it requires all
         // three kinds of faults.
-        let remains = self.model.deaths == PermanentFailures::Minority
-            && [Hazard::Partitions, Hazard::Pauses]
+        let remains = self.model.deaths == PermanentCrashTolerance::Minority
+            && [FaultClass::Partitions, FaultClass::Pauses]
                 .iter()
                 .all(|hazard| self.model.tolerates(*hazard))
             && ["partition", "pause", "crash"].iter().all(|kind| self.keeps_fault(kind));
@@ -325,48 +325,58 @@ impl ScenarioDefaults<'_> {
         map_of([
             (
                 "partition",
-                self.if_tolerated(Hazard::Partitions, fault(often, (50, 3_000), vec![shapes])),
+                self.if_tolerated(FaultClass::Partitions, fault(often, (50, 3_000), vec![shapes])),
             ),
             ("crash", self.crashes()),
-            ("pause", self.if_tolerated(Hazard::Pauses, fault(often, (10, 1_500), vec![any()]))),
+            (
+                "pause",
+                self.if_tolerated(FaultClass::Pauses, fault(often, (10, 1_500), vec![any()])),
+            ),
             (
                 "clog",
-                self.if_tolerated(Hazard::LongDelays, fault(seldom, (50, 2_000), vec![swizzle])),
+                self.if_tolerated(
+                    FaultClass::LongDelays,
+                    fault(seldom, (50, 2_000), vec![swizzle]),
+                ),
             ),
             (
                 "clock_stops",
-                self.if_tolerated(Hazard::StoppedClocks, fault(seldom, (10, 1_000), vec![any()])),
+                self.if_tolerated(
+                    FaultClass::StoppedClocks,
+                    fault(seldom, (10, 1_000), vec![any()]),
+                ),
             ),
             (
                 "disk_fails",
-                self.if_tolerated(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
             ),
             (
                 "disk_full",
-                self.if_tolerated(Hazard::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
             ),
             (
                 "disk_slow",
                 self.if_tolerated(
-                    Hazard::SlowDisks,
+                    FaultClass::SlowDisks,
                     fault(seldom, (100, 1_000), vec![any(), slow]),
                 ),
             ),
-            ("disk_rots", self.if_tolerated(Hazard::DiskCorruption, rots)),
-            ("corrupt", self.if_tolerated(Hazard::Byzantine, self.byzantine())),
+            ("disk_rots", self.if_tolerated(FaultClass::DiskCorruption, rots)),
+            ("corrupt", self.if_tolerated(FaultClass::Byzantine, self.byzantine())),
             ("buggify", (!self.facts.sites.is_empty()).then(|| scalar(ALL))),
             ("traps", (!self.facts.messages.is_empty()).then_some(traps)),
         ])
     }
 
     fn crashes(&self) -> Option<Node> {
-        let minority_may_die = self.model.deaths == PermanentFailures::Minority;
-        let (at_most, for_ever) = match (self.model.tolerates(Hazard::Restarts), minority_may_die) {
-            (true, true) => ("any", "5%"),
-            (true, false) => ("any", "0%"),
-            (false, true) => ("minority", "100%"),
-            (false, false) => return None,
-        };
+        let minority_may_die = self.model.deaths == PermanentCrashTolerance::Minority;
+        let (at_most, for_ever) =
+            match (self.model.tolerates(FaultClass::Restarts), minority_may_die) {
+                (true, true) => ("any", "5%"),
+                (true, false) => ("any", "0%"),
+                (false, true) => ("minority", "100%"),
+                (false, false) => return None,
+            };
         Some(map([
             ("every", self.range(300, 4_000)),
             ("lasting", self.range(10, 2_000)),

@@ -1,22 +1,24 @@
-//! The additional per-seed randomisation that `swarm: all` applies on top of the ranges in a [`Swarm`].
+//! The additional per-seed randomisation that `swarm: all` applies on top of the ranges in a [`SwarmSettings`].
 //!
 //! Sampling uniformly from the ranges would give every run about the same density of faults, at times unrelated to what
 //! the protocol is doing. Bugs that need several events to coincide are found sooner if some runs have very frequent
 //! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
 
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::hash::content;
 use sim_core::id::MachineId;
 use sim_core::protocol::MessageKindId;
-use sim_core::rng::{KeyedRng, RootKeys};
-use sim_core::schedule::StepName;
-use sim_core::subject::{Hazard, PermanentFailures};
-use sim_core::swarm::{OutageSettings, Span, Swarm};
+use sim_core::rng::{KeyedRng, RootRngKeys};
+use sim_core::schedule::StepKind;
+use sim_core::subject::{FaultClass, PermanentCrashTolerance};
+use sim_core::swarm::{OutageSettings, Span, SwarmSettings};
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
-use sim_core::world::{Endpoint, World};
+use sim_core::trap::{
+    IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
+};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
 use crate::ExpectedProperties;
@@ -39,7 +41,7 @@ pub(crate) struct RunRandomiser {
     latency: Duration,
     /// The time that a node needs to start.
     startup: Duration,
-    deaths: PermanentFailures,
+    deaths: PermanentCrashTolerance,
     /// The number of message types.
     messages: usize,
     /// The number of message types, including the message types of embedded protocols. An embedded protocol's message
@@ -92,7 +94,7 @@ impl RunRandomiser {
             checks_safety: has_invariants && !violates_a_goal,
             may_end_early: plans.into_iter().all(lacks),
             may_trap_nodes: !spares_nodes,
-            may_silence_clients: model.tolerates(Hazard::SilentClients)
+            may_silence_clients: model.tolerates(FaultClass::SilentClients)
                 && lacks(&["clients", "until"])
                 && lacks(&["clients", "from"]),
         }
@@ -104,8 +106,13 @@ impl RunRandomiser {
     }
 
     /// Generates the environment and fault schedule for a seed.
-    pub(crate) fn draw(&self, swarm: &Swarm, base: &World, seed: u64) -> World {
-        let keys = &RootKeys::new(seed);
+    pub(crate) fn draw(
+        &self,
+        swarm: &SwarmSettings,
+        base: &EnvironmentSettings,
+        seed: u64,
+    ) -> EnvironmentSettings {
+        let keys = &RootRngKeys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
         let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(&base));
@@ -124,7 +131,7 @@ impl RunRandomiser {
             swarm.traps = None;
         }
         let mut world = swarm.draw(&base, keys);
-        // Set this flag only after generating the faults, because `Swarm::draw` would take it as permission to inject
+        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to inject
         // more faults than the protocol tolerates.
         world.safety_only |= safety_only;
         if swarm.traps.is_some() {
@@ -138,8 +145,13 @@ impl RunRandomiser {
     }
 
     /// Shortens a run that checks only safety, and lets its clients send any operation.
-    fn drop_liveness(&self, swarm: &mut Swarm, base: &mut World, draw: &mut KeyedRng) {
-        swarm.remains = Chance::NEVER;
+    fn drop_liveness(
+        &self,
+        swarm: &mut SwarmSettings,
+        base: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) {
+        swarm.remains = Probability::NEVER;
         if self.may_end_early {
             let whole = swarm.chaos.since(Time::ZERO);
             let startup = self.startup.min(whole);
@@ -158,7 +170,7 @@ impl RunRandomiser {
     /// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
     /// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
     /// data.
-    fn leave_time_to_start(&self, written: &World, world: &mut World) {
+    fn leave_time_to_start(&self, written: &EnvironmentSettings, world: &mut EnvironmentSettings) {
         if self.startup.is_zero() {
             return;
         }
@@ -175,7 +187,7 @@ impl RunRandomiser {
         drawn.retain(|trap| trap.until > started);
         for mut trap in drawn {
             trap.from = trap.from.max(started);
-            if !matches!(trap.blow, TrapAction::Tamper(_)) {
+            if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
                 trap.rest = trap.rest.max(self.startup);
             }
             world.traps.push(trap);
@@ -183,36 +195,37 @@ impl RunRandomiser {
     }
 
     /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
-    fn add_triggered_faults(&self, world: &mut World, draw: &mut KeyedRng) {
+    fn add_triggered_faults(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         if draw.below(3) == 0 {
             return;
         }
         for _ in 0..=draw.below(6) {
             let (when, chance) = self.trigger(draw);
             let longest = percent(self.latency, pick(&[5, 50, 400, 1_500], draw));
-            let lasting = Some(Delay::Uniform { from: percent(longest, 10), to: longest });
+            let lasting =
+                Some(DelayDistribution::Uniform { from: percent(longest, 10), to: longest });
             // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
             // next fault has something to disrupt.
             let rest = longest.saturating_add(percent(self.latency, pick(&[0, 300], draw)));
-            let trap = Trap::set(when, random_action(world.nodes, draw), world.chaos);
-            world.traps.push(Trap { chance, rest, lasting, ..trap });
+            let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
+            world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
         }
     }
 
     /// Picks a trigger, and the probability that it causes a fault.
-    fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Chance) {
+    fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Probability) {
         let (when, percents) = match draw.below(8) {
             0 => (Trigger::Persisted, [1, 5, 20]),
-            1 => (Trigger::Step(StepName::Request), [1, 5, 20]),
+            1 => (Trigger::Step(StepKind::Request), [1, 5, 20]),
             2 | 3 if !self.milestones.is_empty() => (pick(&self.milestones, draw), [20, 50, 100]),
-            4 | 5 => (Trigger::Step(StepName::Message(kind(self.messages, draw))), [2, 10, 50]),
+            4 | 5 => (Trigger::Step(StepKind::Message(kind(self.messages, draw))), [2, 10, 50]),
             _ => (Trigger::Message(kind(self.all_messages, draw)), [2, 10, 50]),
         };
-        (when, Chance::from_percent(pick(&percents, draw)))
+        (when, Probability::from_percent(pick(&percents, draw)))
     }
 
     /// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
-    fn tamper(&self, swarm: &Swarm, world: &mut World, draw: &mut KeyedRng) {
+    fn tamper(&self, swarm: &SwarmSettings, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         if self.messages == 0 || draw.below(2) == 0 {
             return;
         }
@@ -220,27 +233,38 @@ impl RunRandomiser {
         for _ in 0..=draw.below(3) {
             let longest = percent(self.latency, pick(&[100, 500, 2_500], draw));
             let longest = longest.min(percent(chaos, 40));
-            let delay = Delay::Uniform { from: percent(longest, 10), to: longest };
+            let delay = DelayDistribution::Uniform { from: percent(longest, 10), to: longest };
             let (tampering, is_allowed) = match draw.below(4) {
-                0 => (Tampering::Drop, swarm.loss.is_some()),
-                1 => (Tampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
-                _ => (Tampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
+                0 => (MessageTampering::Drop, swarm.loss.is_some()),
+                1 => (
+                    MessageTampering::Copy(delay),
+                    swarm.duplicate.is_some() && swarm.clog.is_some(),
+                ),
+                _ => (
+                    MessageTampering::Delay(delay),
+                    swarm.reorder.is_some() && swarm.clog.is_some(),
+                ),
             };
             // Stop early enough that the last delayed message arrives before the fault-free phase begins.
             let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
-            let trap = Trap::set(
+            let trap = TriggeredFault::set(
                 Trigger::Message(kind(self.all_messages, draw)),
-                TrapAction::Tamper(tampering),
+                TriggeredAction::Tamper(tampering),
                 until,
             );
-            let chance = Chance::from_percent(pick(&[10, 40, 80], draw));
-            world.traps.extend(is_allowed.then_some(Trap { chance, ..trap }));
+            let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
+            world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
         }
     }
 
     /// In a quarter of the runs, permanently crashes one node, chosen from the nodes that have no special role.
-    fn kill_a_node(&self, swarm: &Swarm, world: &mut World, draw: &mut KeyedRng) {
-        let PermanentFailures::OneAfter(special) = self.deaths else { return };
+    fn kill_a_node(
+        &self,
+        swarm: &SwarmSettings,
+        world: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) {
+        let PermanentCrashTolerance::OneAfter(special) = self.deaths else { return };
         let ordinary = world.nodes.saturating_sub(special);
         if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
             return;
@@ -254,7 +278,7 @@ impl RunRandomiser {
 
     /// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
     /// then recover without being prompted by further requests.
-    fn silence_clients(&self, world: &mut World, draw: &mut KeyedRng) {
+    fn silence_clients(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         if self.may_silence_clients && !world.safety_only && draw.below(4) == 0 {
             let chaos = world.chaos.since(Time::ZERO);
             world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
@@ -270,14 +294,14 @@ const INSTANT: Duration = Duration::from_nanos(1);
 /// Checking liveness needs a long fault-free phase, which is expensive to simulate and finds few safety bugs. `n`
 /// therefore ranges from 8 to 32, and is larger the longer that phase is. The seeds are evenly spaced rather than
 /// chosen at random, so that a short sweep cannot miss the liveness checks by chance.
-fn liveness_period(world: &World) -> u64 {
+fn liveness_period(world: &EnvironmentSettings) -> u64 {
     let times_the_chaos = world.end.as_nanos() / world.chaos.as_nanos().max(1);
     times_the_chaos.saturating_mul(2).clamp(8, 32)
 }
 
 /// In half of the runs, removes the larger half of the candidate cluster sizes. Large clusters are slower to simulate,
 /// and most bugs also occur in small clusters.
-fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut KeyedRng) {
+fn prefer_small_clusters(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
     if draw.below(2) == 0 {
         swarm.node_count.sort_unstable();
         swarm.node_count.truncate(swarm.node_count.len().div_ceil(2));
@@ -286,7 +310,7 @@ fn prefer_small_clusters(swarm: &mut Swarm, draw: &mut KeyedRng) {
 
 /// Randomly scales down the configured ranges, so that some runs have more frequent or shorter faults, or busier
 /// clients.
-fn set_pace(swarm: &mut Swarm, draw: &mut KeyedRng) {
+fn set_pace(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
     let scale = |span: &mut Span<Duration>, by: u64| {
         if by < 100 {
             *span = (percent(span.0, by).max(INSTANT), percent(span.1, by).max(INSTANT));
@@ -298,7 +322,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut KeyedRng) {
         scale(every, interval);
         scale(lasting, pick(&DURATIONS, draw).min(interval * 2));
     };
-    let Swarm { partition, clog, crash, pause, clock_stops, disks, .. } = swarm;
+    let SwarmSettings { partition, clog, crash, pause, clock_stops, disks, .. } = swarm;
     partition.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
     clog.iter_mut().for_each(|spec| pace(&mut spec.every, &mut spec.lasting));
     let outages = [crash, pause, clock_stops, &mut disks.fails, &mut disks.full, &mut disks.slow];
@@ -310,7 +334,7 @@ fn set_pace(swarm: &mut Swarm, draw: &mut KeyedRng) {
 }
 
 /// Picks a random action for a triggered fault.
-fn random_action(nodes: u32, draw: &mut KeyedRng) -> TrapAction {
+fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
     let ends =
         |seats: &[MachineId]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
     let apart =
@@ -322,8 +346,8 @@ fn random_action(nodes: u32, draw: &mut KeyedRng) -> TrapAction {
         2 => 9,
         _ => 10,
     };
-    TrapAction::Fault(match draw.below(kinds) {
-        0 | 1 => return TrapAction::CutStep,
+    TriggeredAction::Fault(match draw.below(kinds) {
+        0 | 1 => return TriggeredAction::CutStep,
         2 => crash(&[IT]),
         3 => FaultKind::Pause { seats: vec![IT] },
         4 => crash(&[another(0)]),

@@ -2,7 +2,7 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata};
-use sim_core::subject::{Point, Subject};
+use sim_core::subject::{CoveragePoint, Subject};
 
 /// The name and description of each quantity that can be measured for any protocol.
 pub const COMMON: [[&str; 2]; 5] = [
@@ -88,7 +88,7 @@ impl ProtocolVocabulary {
         }
         always.extend(ALWAYS_CHECKED);
         eventually.push(builtin::REPLY);
-        let names = |points: &[Point]| points.iter().map(|point| point.name).collect();
+        let names = |points: &[CoveragePoint]| points.iter().map(|point| point.name).collect();
         let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();
         let own = facts.quantities.iter().map(|quantity| quantity.name);
         Self {

@@ -3,12 +3,12 @@
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use sim_core::explore::Workers;
+use sim_core::explore::WorkerPool;
 
 /// Distributes the work of an exhaustive search across threads. The field is the number of threads to use.
 pub struct WorkerThreads(pub usize);
 
-impl Workers for WorkerThreads {
+impl WorkerPool for WorkerThreads {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let threads = self.0.min(work.len());
         if threads < 2 {

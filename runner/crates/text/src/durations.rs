@@ -1,6 +1,6 @@
 //! Human-readable formatting of durations and delays.
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::{Duration, Time};
 
 use super::words::grouped;
@@ -36,15 +36,17 @@ pub fn spent(length: Duration) -> String {
 }
 
 /// Formats a delay distribution, using [`length`] for each duration.
-pub fn delay(delay: Delay) -> String {
+pub fn delay(delay: DelayDistribution) -> String {
     let capped = |text: String, max: Duration| {
         if max == Duration::MAX { text } else { format!("{text} max {}", length(max)) }
     };
     match delay {
-        Delay::Fixed(fixed) => length(fixed),
-        Delay::Uniform { from, to } => format!("{}..{}", length(from), length(to)),
-        Delay::Exponential { mean, max } => capped(format!("mean {}", length(mean)), max),
-        Delay::LogNormal { median, p99, max } => {
+        DelayDistribution::Fixed(fixed) => length(fixed),
+        DelayDistribution::Uniform { from, to } => format!("{}..{}", length(from), length(to)),
+        DelayDistribution::Exponential { mean, max } => {
+            capped(format!("mean {}", length(mean)), max)
+        }
+        DelayDistribution::LogNormal { median, p99, max } => {
             capped(format!("median {} p99 {}", length(median), length(p99)), max)
         }
     }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use sim_core::id::{ClientId, MachineId, NodeId, TextWithNodeIds};
 use sim_core::protocol::MessageKindId;
 use sim_core::trap;
-use sim_core::world::{Endpoint, World};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 
 /// Looks up the name of a message type in the protocol's list of messages.
 #[doc(hidden)]
@@ -87,7 +87,7 @@ impl Names {
     /// Returns the name of a process, which is normally the name of its node. If a Byzantine node runs as two
     /// processes, the second process has `'` appended, as in `A'`.
     #[must_use]
-    pub fn seat(&self, seat: MachineId, world: &World) -> String {
+    pub fn seat(&self, seat: MachineId, world: &EnvironmentSettings) -> String {
         if let Some((_, name)) = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == seat) {
             return (*name).into();
         }
@@ -103,7 +103,7 @@ impl Names {
 
     /// The name of a network endpoint, which is either a node or a client.
     #[must_use]
-    pub fn endpoint(&self, end: Endpoint, world: &World) -> String {
+    pub fn endpoint(&self, end: Endpoint, world: &EnvironmentSettings) -> String {
         match end {
             Endpoint::Seat(seat) => self.seat(seat, world),
             Endpoint::Client(client) => self.client(client),
@@ -230,7 +230,10 @@ mod tests {
 
     #[test]
     fn a_twin_has_a_prime() {
-        let world = World { twins: vec![NodeId(1)], ..World::calm(3, Time::ZERO) };
+        let world = EnvironmentSettings {
+            twins: vec![NodeId(1)],
+            ..EnvironmentSettings::calm(3, Time::ZERO)
+        };
         assert_eq!(Names::letters(3).seat(MachineId(3), &world), "B'");
         assert_eq!(Names::letters(3).client(ClientId(0)), "c1");
     }

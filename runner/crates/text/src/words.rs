@@ -1,6 +1,6 @@
 //! Human-readable formatting of numbers, lists and paragraphs.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 
 /// The width of human-readable output, in columns.
 pub const WIDTH: usize = 80;
@@ -24,7 +24,7 @@ pub fn many(number: u64, of: &str) -> String {
 }
 
 /// Formats a probability as a percentage with up to one decimal place. Values below 0.1% keep their full precision.
-pub fn share(chance: Chance) -> String {
+pub fn share(chance: Probability) -> String {
     match chance.ppm() {
         ppm if ppm < 1_000 || ppm.is_multiple_of(10_000) => chance.to_string(),
         ppm => format!("{}.{}%", ppm / 10_000, ppm % 10_000 / 1_000),

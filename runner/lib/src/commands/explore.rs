@@ -11,7 +11,8 @@ use std::sync::atomic::Ordering;
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
 use sim_core::explore::{
-    Counterexample, Exploration, Limits, Progress, SearchReport, SearchResult, StopReason,
+    Counterexample, Exploration, SearchLimits, SearchProgress, SearchReport, SearchResult,
+    StopReason,
 };
 
 use self::findings::ExplorationResults;
@@ -72,7 +73,7 @@ fn explore_one(
     let found = loop {
         let (exploration, depth) =
             scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
-        let limits = Limits { depth, memory: args.memory << 20 };
+        let limits = SearchLimits { depth, memory: args.memory << 20 };
         let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
         elapsed = elapsed + took;
         if let StopReason::Violated(counterexample) = &explored.found.ending {
@@ -116,7 +117,7 @@ fn no_violation_hints(
 /// Runs the search, and returns its result and the elapsed wall-clock time.
 fn search(
     exploration: Exploration,
-    limits: &Limits,
+    limits: &SearchLimits,
     jobs: usize,
     is_quiet: bool,
 ) -> anyhow::Result<(SearchReport, Duration)> {
@@ -148,7 +149,7 @@ fn search(
 }
 
 /// Formats the progress line.
-fn progress(at: &Progress, elapsed: Duration) -> String {
+fn progress(at: &SearchProgress, elapsed: Duration) -> String {
     let found = format!("{}, depth {}", many(at.states, "state"), at.depth);
     let (next, rate) = (grouped(at.frontier), grouped(per_second(at.states, elapsed)));
     format!("{found}, {next} queued, {rate}/s, {} MB", grouped(at.memory >> 20))

@@ -11,7 +11,7 @@ use anyhow::bail;
 use sim_core::Duration;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::check::builtin;
-use sim_core::subject::Point;
+use sim_core::subject::CoveragePoint;
 
 use crate::commands::args::{ListArgs, ListTopic};
 use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
@@ -117,7 +117,7 @@ impl ListFormatter<'_> {
             ListTopic::Properties => self.properties(),
             ListTopic::Flaws => self.flaws(),
             ListTopic::Points => self.protocol_tables(|entry| {
-                let rows = |points: &[Point]| {
+                let rows = |points: &[CoveragePoint]| {
                     points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
                 };
                 vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]

@@ -1,6 +1,6 @@
 //! The benchmark workloads, written with [`sim_core::process`].
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::process::{Either, Node, Process, Program, race};
 use sim_core::protocol::{MessageKindId, Never};
 use sim_core::{Duration, NodeId};
@@ -97,7 +97,7 @@ async fn follow(node: Node<Heartbeat>) {
     let mut tally = Tally::default();
     let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
     loop {
-        let message = node.timeout(Delay::Uniform { from, to }, node.receive()).await;
+        let message = node.timeout(DelayDistribution::Uniform { from, to }, node.receive()).await;
         if let Some((leader, message)) = message {
             tally.0.resets += 1;
             node.send(leader, Message::new(REPLY, message.seq));

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use sim_core::NodeId;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, Never, StorageFormat};
 use sim_tokio::{Packet, address};
@@ -24,9 +24,9 @@ macro_rules! programs {
                 type Message = Packet;
                 type Request = Never;
                 type Reply = Never;
-                type Record = Call;
+                type Record = FileOperation;
                 type State = ();
-                const DISK: StorageFormat<Call> = StorageFormat::FILES;
+                const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
                 async fn run(node: Node<Self>) {
                     sim_tokio::run(node.clone(), &[], $run(node)).await;

@@ -9,10 +9,10 @@ use std::process::ExitCode;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{Flaw, Operations, OperationsOf, Property, Subject};
+use sim_core::subject::{Flaw, OperationTable, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
 use sim_tokio::Packet;
@@ -24,7 +24,7 @@ pub trait Store: Sized + 'static {
     type Flaw: Copy + Debug + DeserializeOwned + Send + Sync;
 
     const NAME: &'static str;
-    const OPERATIONS: Operations<Command, Command, Output> = kv::OPERATIONS;
+    const OPERATIONS: OperationTable<Command, Command, Output> = kv::OPERATIONS;
     const FLAWS: &'static [Flaw];
 
     /// Runs one node.
@@ -52,9 +52,9 @@ impl<S: Store> Program for SimulatedStore<S> {
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
     type State = ();
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn run(node: Node<Self>) -> impl Future<Output = ()> + 'static {
         S::run(node)

@@ -7,7 +7,7 @@ use std::{fmt, io};
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_os::{
     BuiltinEntry, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId, Machine,
     OpenOptions,
@@ -18,7 +18,7 @@ use crate::kernel::{Kernel, ResourceHandle, with};
 
 /// Rebuilds a node's file system from the operations stored on its disk. All files get `date` as their modification
 /// time.
-pub(crate) fn mount(disk: &[Call], date: SystemTime) -> Machine {
+pub(crate) fn mount(disk: &[FileOperation], date: SystemTime) -> Machine {
     let settings = FileSystemSettings {
         sync_covers_names: false,
         stores_directories: true,

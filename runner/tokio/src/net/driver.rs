@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use sim_core::Time;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Program};
 use sim_os::Errno;
 use sim_os::net::{Event, Network, Packet, Socket};
@@ -139,7 +139,7 @@ pub(super) fn wait_unless(is_ready: bool) -> sim_os::Result<()> {
 /// A background task that delivers incoming packets to the network stack and fires its timer.
 pub(crate) async fn network_task<A>(node: Node<A>, kernel: Rc<Kernel>)
 where
-    A: Program<Message = Packet, Record = Call>,
+    A: Program<Message = Packet, Record = FileOperation>,
 {
     let mut packet = node.receive();
     let mut armed: Option<(Time, BoxedFuture<()>)> = None;

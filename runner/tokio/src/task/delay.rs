@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::future::poll_fn;
 use std::task::{Context, Poll};
 
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_core::{Duration, Time};
 
 use crate::kernel::{BoxedFuture, Kernel, try_with, with};
@@ -48,7 +48,7 @@ pub fn set_delays(are_enabled: bool) {
 /// Chooses the random task delays of one process, and limits their total duration.
 pub(crate) struct DelayInjector {
     are_enabled: Cell<bool>,
-    key: Key,
+    key: RngKey,
     odds: u64,
     /// The simulated time at which the last delay was chosen, and the number of delays already chosen at that same
     /// instant. Random delays are derived from this pair rather than from a sequential generator, so removing an
@@ -66,7 +66,7 @@ pub(crate) struct DelayInjector {
 }
 
 impl DelayInjector {
-    pub(crate) fn new(key: Key, now: Time, are_enabled: bool) -> Self {
+    pub(crate) fn new(key: RngKey, now: Time, are_enabled: bool) -> Self {
         Self {
             are_enabled: are_enabled.into(),
             key,

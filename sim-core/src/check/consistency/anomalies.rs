@@ -4,20 +4,20 @@ use super::budget::WorkBudget;
 use super::choices::WriterAssignment;
 use super::reads::VersionHistory;
 use super::{
-    ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict, cycle, dependencies,
+    ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict, cycle, dependencies,
     inference, proof,
 };
 
-impl Transactions {
+impl TransactionHistory {
     /// Returns the anomalies that the consistency model forbids. The result contains every invalid read. For each
     /// strongly connected component of the dependency graph, it also contains one short cycle of each kind. See
     /// [`judge_while`](Self::judge_while) for the meaning of `budget` and `should_continue`.
     ///
     /// ```
-    /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, Transactions};
+    /// use sim_core::check::consistency::{Access, CommitStatus, RequiredOrder, ConsistencyModel, TransactionHistory};
     ///
     /// // There are two pairs of transactions. In each pair, neither sees the other's write.
-    /// let mut history = Transactions::default();
+    /// let mut history = TransactionHistory::default();
     /// for (session, read, written) in [(0, 1, 0), (1, 0, 1), (2, 3, 2), (3, 2, 3)] {
     ///     let accesses =
     ///         [Access::Read { object: read, value: None }, Access::Write { object: written, value: 7 }];

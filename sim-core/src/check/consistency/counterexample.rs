@@ -8,7 +8,7 @@ use std::fmt;
 
 use super::list_append::{ListInterner, TransactionRecord, values};
 use super::{Anomaly, CommitStatus, Dependency, DependencyKind, Finding, RequiredOrder};
-use crate::check::rows::{Columns, Row};
+use crate::check::rows::{ColumnWidths, OperationRow};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
 /// An anomaly, together with the data needed to describe it in terms of the original operations.
@@ -31,10 +31,16 @@ impl<'a> Counterexample<'a> {
         let row = |index: u32| {
             let Operation { id, asked, invoked, ended, outcome } = &operations[index as usize];
             let ended = ended.filter(|_| matches!(outcome, Outcome::Ok(_)));
-            Row::new(*id, *invoked, ended, format!("{asked:?}"), format!("returned {outcome}"))
+            OperationRow::new(
+                *id,
+                *invoked,
+                ended,
+                format!("{asked:?}"),
+                format!("returned {outcome}"),
+            )
         };
-        let rows: Vec<Row> = among.chunk_by(u32::eq).map(|same| row(same[0])).collect();
-        let columns = Columns::of(rows.iter());
+        let rows: Vec<OperationRow> = among.chunk_by(u32::eq).map(|same| row(same[0])).collect();
+        let columns = ColumnWidths::of(rows.iter());
         let mut text = match rows.len() {
             0 => "the transactions violate the isolation level\n".to_owned(),
             1 => "this transaction violates the isolation level (times in ms)\n".to_owned(),

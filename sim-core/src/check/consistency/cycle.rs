@@ -13,10 +13,10 @@ use super::{Finding, witnesses};
 /// The names follow Berenson et al. (1995), Adya (1999) and Kingsbury & Alvaro (2020).
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, Anomaly, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Two withdrawals read the same balance, and the second write overwrites the first.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// for (session, left) in [(0, 90), (1, 80)] {
 ///     let accesses =
 ///         [Access::Read { object: 0, value: Some(100) }, Access::Write { object: 0, value: left }];

@@ -10,10 +10,10 @@ use super::table::MultiMap;
 /// dependencies, read dependencies and anti-dependencies.
 ///
 /// ```
-/// use sim_core::check::consistency::{Access, CommitStatus, DependencyKind, ConsistencyModel, Transactions, Verdict};
+/// use sim_core::check::consistency::{Access, CommitStatus, DependencyKind, ConsistencyModel, TransactionHistory, Verdict};
 ///
 /// // Two transactions each read the other's write.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// for (session, read, written) in [(0, 1, 0), (1, 0, 1)] {
 ///     let accesses =
 ///         [Access::Write { object: written, value: 7 }, Access::Read { object: read, value: Some(7) }];
@@ -44,11 +44,11 @@ pub use self::DependencyKind as Kind;
 ///
 /// ```
 /// use sim_core::check::consistency::{
-///     Access, Dependency, CommitStatus, RequiredOrder, DependencyKind, ConsistencyModel, Transactions, Verdict,
+///     Access, Dependency, CommitStatus, RequiredOrder, DependencyKind, ConsistencyModel, TransactionHistory, Verdict,
 /// };
 ///
 /// // A stale read: the write had returned before the read was invoked, and the read missed it.
-/// let mut history = Transactions::default();
+/// let mut history = TransactionHistory::default();
 /// history.add(0, CommitStatus::Committed, 0..1, &[Access::Write { object: 5, value: 7 }]);
 /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 5, value: None }]);
 /// let verdict = history.judge_keeping(ConsistencyModel::Serializable, RequiredOrder::Time, 1_000);

@@ -14,7 +14,7 @@
 
 use super::budget::WorkBudget;
 use super::graph::{DependencyGraph, DependencyKind, Edge, NONE, Vertex};
-use super::reach::Reachability;
+use super::reach::ReachabilityIndex;
 use super::reads::{ObjectVersions, VersionHistory};
 use super::table::MultiMap;
 use super::{CommitStatus, ConsistencyModel, Transaction};
@@ -55,7 +55,8 @@ pub(super) fn infer(
             if order.len() < edges.count as usize {
                 return Err(edges);
             }
-            let Some(reach) = Reachability::new(versions, &edges, &graph, &order, effort) else {
+            let Some(reach) = ReachabilityIndex::new(versions, &edges, &graph, &order, effort)
+            else {
                 return Ok((edges, false));
             };
             let found = implied(versions, &edges, &reach, false);
@@ -88,7 +89,7 @@ pub(super) fn follows(
 ) -> Option<Vec<Edge>> {
     let graph = edges.graph(|_| true);
     let order = graph.order(edges);
-    let reach = Reachability::new(versions, edges, &graph, &order, effort)?;
+    let reach = ReachabilityIndex::new(versions, edges, &graph, &order, effort)?;
     Some(implied(versions, edges, &reach, true))
 }
 
@@ -96,7 +97,7 @@ pub(super) fn follows(
 fn implied(
     versions: &VersionHistory,
     edges: &DependencyGraph,
-    reach: &Reachability,
+    reach: &ReachabilityIndex,
     with_anti_dependencies: bool,
 ) -> Vec<Edge> {
     let layout = edges.layout;

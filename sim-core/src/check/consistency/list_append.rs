@@ -1,17 +1,17 @@
-//! Converts a run's history into [`Transactions`] by interning its lists and values.
+//! Converts a run's history into [`TransactionHistory`] by interning its lists and values.
 
 use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::Range;
 
 use super::counterexample::Counterexample;
-use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, Transactions, Verdict};
+use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
 
 /// Converts an operation to a protocol-independent form, like
-/// [`Operations::reading`](crate::subject::Operations::reading).
+/// [`OperationTable::reading`](crate::subject::OperationTable::reading).
 pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<GenericOperation>;
 
 /// The former name of [`OperationConverter`], kept for backward compatibility.
@@ -26,7 +26,7 @@ pub use self::OperationConverter as ReadingOf;
 /// session, and transactions that were *declined* or refused count as aborted.
 ///
 /// ```
-/// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppend};
+/// use sim_core::check::consistency::{RequiredOrder, ConsistencyModel, ListAppendChecker};
 /// use sim_core::check::{HistoryChecker, HistoryVerdict};
 /// use sim_core::history::{Access, History, Outcome, GenericOperation, Value};
 /// use sim_core::id::RequestId;
@@ -55,18 +55,21 @@ pub use self::OperationConverter as ReadingOf;
 /// for client in [0, 1].map(ClientId) {
 ///     history.complete(client, Outcome::Ok(vec![]), Time::ZERO);
 /// }
-/// let verdict = |level| ListAppend::new(level, RequiredOrder::Time, reading).judge(&history);
+/// let verdict = |level| ListAppendChecker::new(level, RequiredOrder::Time, reading).judge(&history);
 /// assert_eq!(verdict(ConsistencyModel::Snapshot), HistoryVerdict::Holds);
 /// assert!(matches!(verdict(ConsistencyModel::Serializable), HistoryVerdict::Violated(_)));
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct ListAppend<O, R> {
+pub struct ListAppendChecker<O, R> {
     level: ConsistencyModel,
     required_order: RequiredOrder,
     reading: OperationConverter<O, R>,
 }
 
-impl<O, R> ListAppend<O, R> {
+/// The former name of [`ListAppendChecker`], kept for backward compatibility.
+pub use self::ListAppendChecker as ListAppend;
+
+impl<O, R> ListAppendChecker<O, R> {
     /// Creates a checker for the given model. `reading` extracts the reads and appends from an operation.
     #[must_use]
     pub const fn new(
@@ -81,7 +84,7 @@ impl<O, R> ListAppend<O, R> {
 /// The maximum number of steps to spend searching for a valid order of the appends that were never read.
 const BUDGET: u64 = 50_000_000;
 
-impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppend<O, R> {
+impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
         let operations = history.operations();
         let record = |operation| TransactionRecord::of(operation, self.reading);
@@ -141,6 +144,7 @@ impl TransactionRecord {
 #[derive(Default)]
 pub(super) struct ListInterner<'a>(BTreeMap<&'a Value, InternedList<'a>>);
 
+/// The numeric IDs assigned to one list and to its values.
 #[derive(Default)]
 struct InternedList<'a> {
     number: u32,
@@ -159,7 +163,7 @@ impl<'a> ListInterner<'a> {
         level: ConsistencyModel,
         required_order: RequiredOrder,
     ) -> Verdict {
-        let mut history = Transactions::default();
+        let mut history = TransactionHistory::default();
         for record in records {
             if let Err(why) = self.add(record, &mut history) {
                 // The rest of the history cannot be checked. If an invalid read has already been found, still report it
@@ -186,7 +190,7 @@ impl<'a> ListInterner<'a> {
     fn add(
         &mut self,
         record: &'a TransactionRecord,
-        history: &mut Transactions,
+        history: &mut TransactionHistory,
     ) -> Result<(), &'static str> {
         // For each access: the list, the value appended (if any) and the values read.
         let mut numbered: Vec<(u32, Option<u32>, Vec<u32>)> = Vec::new();

@@ -1,11 +1,11 @@
 //! Extracts a subset of the transactions as a self-contained history.
 
 use super::reads::{AccessLog, ObjectVersions, VersionHistory};
-use super::{CommitStatus, Dependency, Finding, Transaction, Transactions};
+use super::{CommitStatus, Dependency, Finding, Transaction, TransactionHistory};
 
 /// A subset of a history's transactions, renumbered from zero.
 pub(super) struct SubHistory {
-    pub(super) history: Transactions,
+    pub(super) history: TransactionHistory,
     pub(super) versions: VersionHistory,
     /// Each transaction's index in the full history.
     names: Vec<u32>,
@@ -20,12 +20,16 @@ type Read = (u32, Option<u32>);
 
 impl SubHistory {
     /// Extracts the transactions at the given indexes, which must be sorted.
-    pub(super) fn of(whole: &Transactions, versions: &VersionHistory, indexes: &[u32]) -> Self {
+    pub(super) fn of(
+        whole: &TransactionHistory,
+        versions: &VersionHistory,
+        indexes: &[u32],
+    ) -> Self {
         let transactions: Vec<Transaction> =
             indexes.iter().map(|index| whole.transactions[*index as usize]).collect();
         let happened = transactions.iter().map(|it| it.fate == CommitStatus::Committed).collect();
         let mut part = Self {
-            history: Transactions { transactions, reads: AccessLog::default() },
+            history: TransactionHistory { transactions, reads: AccessLog::default() },
             versions: VersionHistory { objects: Vec::new(), happened },
             names: indexes.to_vec(),
             count: indexes.len(),

@@ -9,14 +9,14 @@ use super::budget::WorkBudget;
 use super::part::SubHistory;
 use super::reads::VersionHistory;
 use super::{
-    Anomaly, CommitStatus, ConsistencyModel, Finding, RequiredOrder, Transactions, Verdict,
+    Anomaly, CommitStatus, ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict,
 };
 use crate::check::minimal;
 
 /// Reduces `found` to a minimal set of transactions that still shows an anomaly. Returns `found` unchanged if this
 /// takes too long.
 pub(super) fn reduced(
-    history: &Transactions,
+    history: &TransactionHistory,
     versions: &VersionHistory,
     found: Finding,
     effort: WorkBudget<'_>,
@@ -60,7 +60,11 @@ const STEPS: u64 = 64;
 
 /// Returns the transactions in `among`, plus the readers of any of them whose outcome is unknown. Those readers are
 /// needed because they are the only evidence that such a transaction committed.
-fn with_readers(history: &Transactions, versions: &VersionHistory, among: &[u32]) -> Vec<u32> {
+fn with_readers(
+    history: &TransactionHistory,
+    versions: &VersionHistory,
+    among: &[u32],
+) -> Vec<u32> {
     let is_open = |index: &u32| history.transactions[*index as usize].fate == CommitStatus::Unknown;
     let open: Vec<u32> = among.iter().copied().filter(is_open).collect();
     let mut all = among.to_vec();

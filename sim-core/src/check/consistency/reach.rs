@@ -9,7 +9,7 @@ use super::graph::{AdjacencyLists, DependencyGraph, DependencyKind, Edge, NONE, 
 use super::reads::VersionHistory;
 
 /// Answers in constant time whether one vertex of the dependency graph precedes another.
-pub(super) struct Reachability {
+pub(super) struct ReachabilityIndex {
     /// Each vertex's chain and its position in that chain.
     positions: Vec<(u32, u32)>,
     chains: usize,
@@ -22,7 +22,7 @@ pub(super) struct Reachability {
 /// second (1 GiB) applies to histories with sessions, where the number of chains stays low.
 const MAX_ENTRIES: [usize; 2] = [1 << 24, 1 << 28];
 
-impl Reachability {
+impl ReachabilityIndex {
     /// Builds the index from a graph and a topological order. Returns `None` if it would need too much memory or exceed
     /// the budget.
     pub(super) fn new(

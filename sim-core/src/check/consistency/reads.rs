@@ -16,7 +16,7 @@ pub(super) struct AccessLog {
     reads: Vec<Read>,
     writes: Vec<Write>,
     fates: Vec<CommitStatus>,
-    lists: Vec<LongestRead>,
+    lists: Vec<LongestListRead>,
     /// Maps an object to its index in `lists`.
     indexes: BTreeMap<u32, usize>,
     /// The initial values that were set explicitly.
@@ -47,7 +47,8 @@ pub(super) struct Write {
     pub(super) is_last: bool,
 }
 
-struct LongestRead {
+/// The read that returned the longest version of a list.
+struct LongestListRead {
     object: u32,
     /// The longest version of the list that was read.
     values: Vec<u32>,
@@ -125,7 +126,7 @@ impl AccessLog {
     /// consistent and longer, it becomes the new longest version.
     fn add_list(&mut self, reader: u32, object: u32, values: &[u32]) {
         let index = *self.indexes.entry(object).or_insert_with(|| {
-            self.lists.push(LongestRead { object, values: Vec::new(), reader });
+            self.lists.push(LongestListRead { object, values: Vec::new(), reader });
             self.lists.len() - 1
         });
         let longest = &mut self.lists[index];
@@ -342,7 +343,7 @@ impl CandidateWriters<'_> {
     }
 
     /// Returns the transactions that appended to a list, in order, and marks them as having taken effect.
-    fn chain(&self, list: &LongestRead, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
+    fn chain(&self, list: &LongestListRead, happened: &mut [bool]) -> Result<Vec<u32>, Verdict> {
         let index = self.written.object(list.object);
         let mut chain: Vec<u32> = Vec::new();
         let mut before: Option<Write> = None;

@@ -78,7 +78,7 @@ struct OrderSearch<'a> {
 
 /// The reason why a vertex cannot be scheduled yet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Blocker {
+enum BlockingReason {
     /// This version must become current first.
     NotCurrent(Version),
     /// All readers of this version must be scheduled first.
@@ -149,18 +149,18 @@ impl ReverseIndex {
                 continue;
             }
             let (next, choice) = match schedule.blocker(vertex)? {
-                Blocker::NotCurrent(version) => {
+                BlockingReason::NotCurrent(version) => {
                     (layout.commit(self.writers[version as usize]), None)
                 }
-                Blocker::Vertex(next) => (next, Some(ConstraintChange::Undo(next, vertex))),
-                Blocker::Held(holder) => {
+                BlockingReason::Vertex(next) => (next, Some(ConstraintChange::Undo(next, vertex))),
+                BlockingReason::Held(holder) => {
                     let start = layout.start(schedule.edges.layout.transaction(vertex));
                     (
                         layout.commit(holder),
                         Some(ConstraintChange::Swap(start, layout.start(holder))),
                     )
                 }
-                Blocker::Unread(version) => {
+                BlockingReason::Unread(version) => {
                     let readers =
                         self.readers.of(version).iter().map(|reader| layout.start(*reader));
                     let next = readers
@@ -264,13 +264,13 @@ impl<'a> OrderSearch<'a> {
     }
 
     /// Returns why a vertex cannot be scheduled yet, ignoring its incoming edges.
-    fn blocker(&self, vertex: Vertex) -> Option<Blocker> {
+    fn blocker(&self, vertex: Vertex) -> Option<BlockingReason> {
         if !self.earlier.is_empty() {
             let earlier = self.earlier.get(&vertex).into_iter().flatten();
             if let Some(&next) =
                 earlier.into_iter().find(|next| !self.is_scheduled[**next as usize])
             {
-                return Some(Blocker::Vertex(next));
+                return Some(BlockingReason::Vertex(next));
             }
         }
         let transaction = self.edges.transaction(vertex)?;
@@ -279,19 +279,19 @@ impl<'a> OrderSearch<'a> {
         if vertex == layout.start(transaction) {
             for &(object, version) in reads {
                 if self.current[object as usize] != version {
-                    return Some(Blocker::NotCurrent(version));
+                    return Some(BlockingReason::NotCurrent(version));
                 }
             }
             if layout.is_split {
                 let holder = writes.iter().map(|(object, _)| self.held[*object as usize]);
-                return holder.filter(|holder| *holder != NONE).map(Blocker::Held).next();
+                return holder.filter(|holder| *holder != NONE).map(BlockingReason::Held).next();
             }
         }
         for &(object, _) in writes {
             let version = self.current[object as usize];
             let own = !layout.is_split && reads.contains(&(object, version));
             if self.unread[version as usize] > u32::from(own) {
-                return Some(Blocker::Unread(version));
+                return Some(BlockingReason::Unread(version));
             }
         }
         None
@@ -383,7 +383,7 @@ impl<'a> OrderSearch<'a> {
         };
         let mut ready = BinaryHeap::new();
         ready.extend(self.open.iter().map(|&vertex| Reverse(rank(self, vertex, 0))));
-        let mut waiting: BTreeMap<Blocker, Vec<Vertex>> = BTreeMap::new();
+        let mut waiting: BTreeMap<BlockingReason, Vec<Vertex>> = BTreeMap::new();
         let mut scheduled: Vec<(Vertex, Vec<Version>)> = Vec::new();
         let mut back = None;
         loop {
@@ -468,19 +468,19 @@ impl<'a> OrderSearch<'a> {
     }
 
     /// Calls `wake` with each condition that may have been satisfied by scheduling the given vertex.
-    fn wakes(&self, vertex: Vertex, mut wake: impl FnMut(Blocker)) {
-        wake(Blocker::Vertex(vertex));
+    fn wakes(&self, vertex: Vertex, mut wake: impl FnMut(BlockingReason)) {
+        wake(BlockingReason::Vertex(vertex));
         let Some(transaction) = self.edges.transaction(vertex) else { return };
         for (_, version) in self.reads.of(transaction) {
             if self.unread[*version as usize] <= 1 {
-                wake(Blocker::Unread(*version));
+                wake(BlockingReason::Unread(*version));
             }
         }
         if vertex == self.edges.layout.commit(transaction) {
             for (_, version) in self.writes.of(transaction) {
-                wake(Blocker::NotCurrent(*version));
+                wake(BlockingReason::NotCurrent(*version));
             }
-            wake(Blocker::Held(transaction));
+            wake(BlockingReason::Held(transaction));
         }
     }
 

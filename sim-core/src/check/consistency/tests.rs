@@ -2,7 +2,7 @@
 //! of work on long histories.
 
 use super::*;
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 
 #[derive(Clone, Debug)]
 struct TestTransaction {
@@ -481,8 +481,8 @@ fn draw(rng: &mut KeyedRng, lists: bool) -> Vec<TestTransaction> {
     samples
 }
 
-fn transactions(samples: &[TestTransaction]) -> Transactions {
-    let mut history = Transactions::default();
+fn transactions(samples: &[TestTransaction]) -> TransactionHistory {
+    let mut history = TransactionHistory::default();
     for sample in samples {
         let accesses: Vec<Access<'_>> = sample
             .operations
@@ -527,7 +527,7 @@ fn levels() -> Vec<(ConsistencyModel, RequiredOrder)> {
 
 #[test]
 fn verdicts_match_the_definitions() {
-    let mut rng = Key::new(7).draw();
+    let mut rng = RngKey::new(7).draw();
     let levels = levels();
     let mut counts = vec![[0; 2]; levels.len()];
     for round in 0..rounds() {
@@ -552,7 +552,7 @@ fn verdicts_match_the_definitions() {
 /// runs, which would hide any bug in the search.
 #[test]
 fn the_exhaustive_search_is_correct_without_heuristics() {
-    let mut rng = Key::new(11).draw();
+    let mut rng = RngKey::new(11).draw();
     let mut counts = [0; 2];
     for round in 0..rounds() {
         let samples = draw(&mut rng, round % 2 == 0);
@@ -614,7 +614,7 @@ fn alone(samples: &[TestTransaction], among: &[u32]) -> Vec<TestTransaction> {
 
 #[test]
 fn a_proof_suffices_by_itself() {
-    let mut rng = Key::new(13).draw();
+    let mut rng = RngKey::new(13).draw();
     let mut proofs = 0;
     for round in 0..rounds() {
         let samples = draw(&mut rng, round % 2 == 0);
@@ -638,7 +638,7 @@ fn a_proof_suffices_by_itself() {
 
 #[test]
 fn values_may_be_written_more_than_once() {
-    let mut rng = Key::new(11).draw();
+    let mut rng = RngKey::new(11).draw();
     let all = [RequiredOrder::Nothing, RequiredOrder::Sessions, RequiredOrder::Time];
     let mut counts = [[0; 2]; 2];
     for _ in 0..rounds() {
@@ -676,7 +676,7 @@ fn values_may_be_written_more_than_once() {
 
 /// Generates a strictly serializable history, in which each transaction runs atomically between its invocation and its
 /// return.
-fn serial(rng: &mut KeyedRng, length: usize, clients: usize) -> Transactions {
+fn serial(rng: &mut KeyedRng, length: usize, clients: usize) -> TransactionHistory {
     let mut history = Vec::new();
     let mut open: Vec<(usize, bool, u64)> = Vec::new();
     let mut free: Vec<usize> = (0..clients).collect();
@@ -715,7 +715,7 @@ fn serial(rng: &mut KeyedRng, length: usize, clients: usize) -> Transactions {
             history[index].3.push(access);
         }
     }
-    let mut transactions = Transactions::default();
+    let mut transactions = TransactionHistory::default();
     for (client, invoked, returned, accesses) in history {
         let session = u32::try_from(client).expect("the value is below a small bound");
         transactions.add(session, CommitStatus::Committed, invoked..returned, &accesses);
@@ -725,7 +725,7 @@ fn serial(rng: &mut KeyedRng, length: usize, clients: usize) -> Transactions {
 
 #[test]
 fn an_order_of_registers_is_found_in_long_histories() {
-    let mut rng = Key::new(3).draw();
+    let mut rng = RngKey::new(3).draw();
     for clients in [2, 5, 20] {
         let history = serial(&mut rng, 5_000, clients);
         for (level, required_order) in [
@@ -742,7 +742,7 @@ fn an_order_of_registers_is_found_in_long_histories() {
 
 #[test]
 fn a_violation_in_a_long_history_is_a_short_cycle() {
-    let mut history = serial(&mut Key::new(5).draw(), 5_000, 10);
+    let mut history = serial(&mut RngKey::new(5).draw(), 5_000, 10);
     let object = 1_000_000;
     let accesses = [
         Access::Write { object, value: 1 },

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::Model;
 use super::search::DeadEnd;
-use crate::check::rows::{COLUMNS, Columns, Row, fit};
+use crate::check::rows::{COLUMNS, ColumnWidths, OperationRow, fit};
 use crate::observe::history::{HistoryTimestamp, Operation, Outcome};
 use crate::values::id::RequestId;
 
@@ -42,10 +42,10 @@ pub struct Counterexample {
     /// If a minimal window would be too large to read, no completed operation is relaxed, and the window contains only
     /// [`stuck`](Self::stuck) and possibly some pending operations. This happens if the state depends on the whole
     /// history, as it does for a counter.
-    pub window: Vec<Entry>,
+    pub window: Vec<FormattedOperation>,
     /// The operation that could not be linearized. No ordering of the operations that were invoked before it returned
     /// produces its recorded result. This operation is also listed in `window`.
-    pub stuck: Entry,
+    pub stuck: FormattedOperation,
     /// The last few operations of a valid partial linearization that ends just before [`stuck`](Self::stuck).
     pub reached: Vec<LinearizedOperation>,
     /// The total number of operations in the partial linearization, of which `reached` holds only the last few.
@@ -69,7 +69,7 @@ pub struct Counterexample {
 /// assert!(entry.ended.is_some_and(|ended| ended < found.stuck.invoked), "one after the other");
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Entry {
+pub struct FormattedOperation {
     /// The ID of the request.
     pub id: RequestId,
     /// When the operation was invoked.
@@ -81,6 +81,9 @@ pub struct Entry {
     /// The result that the client received.
     pub told: String,
 }
+
+/// The former name of [`FormattedOperation`], kept for backward compatibility.
+pub use self::FormattedOperation as Entry;
 
 /// An operation in a partial linearization, with the resulting state.
 ///
@@ -98,7 +101,7 @@ pub struct Entry {
 pub struct LinearizedOperation {
     /// The operation that was linearized. An operation with an unknown outcome is only listed if it must have taken
     /// effect.
-    pub entry: Entry,
+    pub entry: FormattedOperation,
     /// The state after the operation.
     pub leaves: String,
 }
@@ -173,8 +176,8 @@ fn plain(state: &impl fmt::Debug) -> String {
     }
 }
 
-fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Entry {
-    Entry {
+fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> FormattedOperation {
+    FormattedOperation {
         id: operation.id,
         invoked: operation.invoked,
         ended: match operation.outcome {
@@ -199,16 +202,16 @@ impl fmt::Display for Counterexample {
         if hidden > 0 {
             writeln!(f, "  ({hidden} earlier operations are not shown)")?;
         }
-        let row = |entry: &Entry, end| {
-            Row::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
+        let row = |entry: &FormattedOperation, end| {
+            OperationRow::new(entry.id, entry.invoked, entry.ended, entry.asked.clone(), end)
         };
-        let told = |entry: &Entry| row(entry, format!("returned {}", entry.told));
+        let told = |entry: &FormattedOperation| row(entry, format!("returned {}", entry.told));
         let left = |placed: &LinearizedOperation| {
             row(&placed.entry, format!("state after: {}", placed.leaves))
         };
         let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
-        let columns = Columns::of(window.iter().chain(&reached));
+        let columns = ColumnWidths::of(window.iter().chain(&reached));
         for row in &window {
             columns.line(f, row)?;
         }

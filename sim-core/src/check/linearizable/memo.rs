@@ -19,7 +19,7 @@ use super::plan::to_u32;
 
 /// A set of configurations, numbered in the order of insertion.
 pub(super) struct VisitedConfigurations<S> {
-    configurations: Vec<Configuration<S>>,
+    configurations: Vec<SearchConfiguration<S>>,
     /// The bitsets of all configurations, stored consecutively with `width` words each. In each bitset, the first
     /// `slot_words` words mark the pending operations that have been linearized. The remaining words mark the optional
     /// operations that have been used.
@@ -34,12 +34,14 @@ pub(super) struct VisitedConfigurations<S> {
     epoch: u32,
 }
 
-struct Configuration<S> {
+/// A visited point of the search: a position in the history and a state of the model.
+struct SearchConfiguration<S> {
     event: usize,
     state: S,
     hash: u64,
 }
 
+/// A hash table bucket, which is occupied only if its epoch is the current one.
 #[derive(Clone, Copy, Default)]
 struct Bucket {
     epoch: u32,
@@ -79,7 +81,7 @@ impl<S: Eq + Hash> VisitedConfigurations<S> {
 
     /// Returns a configuration's next return event and its state.
     pub(super) fn get(&self, configuration: u32) -> (usize, &S) {
-        let Configuration { event, state, .. } = &self.configurations[configuration as usize];
+        let SearchConfiguration { event, state, .. } = &self.configurations[configuration as usize];
         (*event, state)
     }
 
@@ -104,7 +106,7 @@ impl<S: Eq + Hash> VisitedConfigurations<S> {
         }
         let configuration = to_u32(self.configurations.len());
         self.table[bucket] = Bucket { epoch: self.epoch, configuration };
-        self.configurations.push(Configuration { event, state, hash });
+        self.configurations.push(SearchConfiguration { event, state, hash });
         self.bits.extend_from_slice(bits);
         if self.configurations.len() * 2 > self.table.len() {
             self.grow();

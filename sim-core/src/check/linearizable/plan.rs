@@ -8,7 +8,7 @@ use crate::observe::history::{Operation, Outcome};
 
 /// Whether the search must, may or must not include an operation in a linearization.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Requirement {
+pub(super) enum InclusionRequirement {
     /// The operation must take effect before it returns, and must produce its recorded result. However, if the events
     /// being checked do not include its return, it does not have to take effect at all.
     Required,
@@ -18,7 +18,7 @@ pub(super) enum Requirement {
     Absent,
 }
 
-impl Requirement {
+impl InclusionRequirement {
     /// Determines whether an operation is required, optional or ignored, based on its recorded outcome.
     pub(super) fn of<O, R>(_position: u32, operation: &Operation<O, R>) -> Self {
         match operation.outcome {
@@ -90,7 +90,7 @@ impl SearchPlan {
         &mut self,
         events: &[Event],
         operations: &[Operation<M::Operation, M::Result>],
-        role: impl Fn(u32, &Operation<M::Operation, M::Result>) -> Requirement,
+        role: impl Fn(u32, &Operation<M::Operation, M::Result>) -> InclusionRequirement,
     ) {
         self.returns.clear();
         self.open.clear();
@@ -102,9 +102,9 @@ impl SearchPlan {
         for &event in events {
             match event {
                 Event::Invoked(position) => match role(position, &operations[position as usize]) {
-                    Requirement::Required => self.begin(position),
-                    Requirement::Optional => self.add_optional::<M>(position, operations),
-                    Requirement::Absent => {}
+                    InclusionRequirement::Required => self.begin(position),
+                    InclusionRequirement::Optional => self.add_optional::<M>(position, operations),
+                    InclusionRequirement::Absent => {}
                 },
                 Event::Returned(position) => self.finish(position),
             }

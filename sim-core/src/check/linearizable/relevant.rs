@@ -26,6 +26,7 @@ pub(super) struct RelevantOperations<S> {
     listed: Vec<u32>,
 }
 
+/// The optional operations that are relevant at one return.
 #[derive(Clone, Copy)]
 enum RelevantSubset {
     /// Most operations are relevant, so no list is stored.

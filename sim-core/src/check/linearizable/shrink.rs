@@ -3,7 +3,7 @@
 //! The history of one key is reduced in three steps:
 //!
 //! 1. *Early operations are dropped.* For a short history, this step keeps the shortest suffix that [cannot be
-//!    linearized](WindowTester). For a long history, a suffix could start in too many different states. The window is
+//!    linearized](SubhistoryChecker). For a long history, a suffix could start in too many different states. The window is
 //!    therefore made to begin with a blind write, which overwrites the state regardless of its previous value.
 //! 2. *More operations are dropped*, in batches, until every remaining operation is needed to show the conflict.
 //! 3. If no small window is found within the budget, only the operation with the impossible result is reported. In that
@@ -13,12 +13,12 @@
 //! Apart from the time needed to read the history, the cost of shrinking does not depend on the history's length.
 
 use super::Model;
-use super::trial::WindowTester;
+use super::trial::SubhistoryChecker;
 use crate::check::minimal;
 
 /// Tries to prove a violation from a small subset of the operations, without waiting for the full search to finish.
 /// Returns `true` if it finds such a subset.
-pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -> bool {
+pub(super) fn is_proven<M: Model>(mut trial: SubhistoryChecker<'_, M>, effort: u64) -> bool {
     trial.set_effort(effort.min(MAX_SHRINK_STEPS));
     let candidates = trial.returned().to_vec();
     after_a_write(&mut trial, &candidates).is_some()
@@ -27,7 +27,7 @@ pub(super) fn is_proven<M: Model>(mut trial: WindowTester<'_, M>, effort: u64) -
 /// Returns the history indexes of a small set of conflicting operations, in order of invocation. The set always
 /// includes the operation at which the search got stuck, because the operations that returned before it can be
 /// linearized.
-pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
+pub(super) fn window<M: Model>(mut trial: SubhistoryChecker<'_, M>) -> Vec<u32> {
     trial.set_effort(MAX_SHRINK_STEPS);
     let returned = trial.returned().to_vec();
     // Also consider operations that were still pending when the search got stuck. The result that such an operation
@@ -50,7 +50,7 @@ pub(super) fn window<M: Model>(mut trial: WindowTester<'_, M>) -> Vec<u32> {
 }
 
 /// Shrinks a set of conflicting operations until removing any one of them would resolve the conflict.
-fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec<u32> {
+fn irreducible<M: Model>(trial: &mut SubhistoryChecker<'_, M>, window: &[u32]) -> Vec<u32> {
     let mut window = minimal::part(window, |part| trial.is_contradictory(part));
     // `minimal::part` assumes that adding an operation never resolves a conflict. In rare cases this assumption is
     // false, so also try removing each remaining operation individually.
@@ -68,7 +68,7 @@ fn irreducible<M: Model>(trial: &mut WindowTester<'_, M>, window: &[u32]) -> Vec
 }
 
 /// Returns the shortest suffix of the given operations that cannot be linearized, if there is one.
-fn tail<M: Model>(trial: &mut WindowTester<'_, M>, candidates: &[u32]) -> Option<Vec<u32>> {
+fn tail<M: Model>(trial: &mut SubhistoryChecker<'_, M>, candidates: &[u32]) -> Option<Vec<u32>> {
     let all = candidates.len().min(RECENT);
     let tail = |length: usize| &candidates[candidates.len() - length..];
     let length = minimal::shortest(all, |length| trial.is_contradictory(tail(length)));
@@ -80,7 +80,7 @@ fn tail<M: Model>(trial: &mut WindowTester<'_, M>, candidates: &[u32]) -> Option
 /// most recent operations invoked after that write returned. Small sets of operations are tried first, because they are
 /// faster to check.
 fn after_a_write<M: Model>(
-    trial: &mut WindowTester<'_, M>,
+    trial: &mut SubhistoryChecker<'_, M>,
     candidates: &[u32],
 ) -> Option<Vec<u32>> {
     let operations = trial.operations();
@@ -116,7 +116,7 @@ fn after_a_write<M: Model>(
 /// Builds a fallback counterexample when no small conflict has been found. The result contains the operation at which
 /// the search got stuck. It also contains any pending operations that are needed to show that the stuck operation
 /// conflicts with the completed operations.
-fn last<M: Model>(trial: &mut WindowTester<'_, M>) -> Vec<u32> {
+fn last<M: Model>(trial: &mut SubhistoryChecker<'_, M>) -> Vec<u32> {
     trial.set_effort(MAX_SHRINK_STEPS);
     let open = trial.open().to_vec();
     let mut window = minimal::part(&open, |open| trial.conflicts_with_completed(open));

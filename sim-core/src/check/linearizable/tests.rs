@@ -8,11 +8,11 @@ use super::search::{SearchLimits, StartConfiguration};
 use super::*;
 use crate::observe::history::Outcome;
 use crate::values::id::{ClientId, RequestId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::Time;
 
 /// A model of independent registers with integer keys.
-struct Registers;
+struct RegisterModel;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Request {
@@ -28,7 +28,7 @@ enum Reply {
     Value(Option<u64>),
 }
 
-impl Model for Registers {
+impl Model for RegisterModel {
     type Operation = Request;
     type Result = Reply;
     type Key = u32;
@@ -64,7 +64,7 @@ impl Model for Registers {
 
 /// Parameters for generating a random history of one register, in which half of the operations are reads.
 #[derive(Clone, Copy)]
-struct HistoryShape {
+struct HistoryParameters {
     key: u32,
     clients: u64,
     length: usize,
@@ -75,15 +75,15 @@ struct HistoryShape {
     mixed: bool,
 }
 
-const PLAIN: HistoryShape =
-    HistoryShape { key: 0, clients: 10, length: 0, stale: None, mixed: false };
+const PLAIN: HistoryParameters =
+    HistoryParameters { key: 0, clients: 10, length: 0, stale: None, mixed: false };
 
 /// A pending operation of a client, with its result once it has taken effect.
 type PendingCall = Option<(Request, Option<Reply>)>;
 
-fn record(history: &mut History<Request, Reply>, shape: HistoryShape, seed: u64) {
-    let HistoryShape { key, clients, length, mut stale, mixed } = shape;
-    let mut draw = Key::new(seed).draw();
+fn record(history: &mut History<Request, Reply>, shape: HistoryParameters, seed: u64) {
+    let HistoryParameters { key, clients, length, mut stale, mixed } = shape;
+    let mut draw = RngKey::new(seed).draw();
     let mut states = vec![None];
     let mut running: Vec<PendingCall> = (0..clients).map(|_| None).collect();
     let mut invoked = 0;
@@ -105,8 +105,8 @@ fn record(history: &mut History<Request, Reply>, shape: HistoryShape, seed: u64)
                 Some((request, None))
             }
             Some((request, None)) => {
-                let (after, mut reply) = Registers::apply(&states[states.len() - 1], &request);
-                if Registers::is_read(&request) && stale.is_some_and(|stale| stale < invoked) {
+                let (after, mut reply) = RegisterModel::apply(&states[states.len() - 1], &request);
+                if RegisterModel::is_read(&request) && stale.is_some_and(|stale| stale < invoked) {
                     (reply, stale) = (Reply::Value(states[states.len().saturating_sub(100)]), None);
                 }
                 states.push(after);
@@ -124,7 +124,7 @@ fn record(history: &mut History<Request, Reply>, shape: HistoryShape, seed: u64)
 
 /// Returns the number of model steps needed to find and shrink a violation, and the size of the counterexample.
 fn work(history: &History<Request, Reply>) -> (u64, usize) {
-    let mut checker = Checker::<Registers>::new(1_000_000_000);
+    let mut checker = Checker::<RegisterModel>::new(1_000_000_000);
     match checker.check(history) {
         Verdict::Violated(found) => {
             (checker.search.steps() + checker.trials.steps, found.window.len())
@@ -139,7 +139,7 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
         let [small, large] = [2_000, 20_000].map(|length| {
             let mut history = History::default();
             let stale = Some(length / 100 * share);
-            record(&mut history, HistoryShape { length, stale, ..PLAIN }, 7);
+            record(&mut history, HistoryParameters { length, stale, ..PLAIN }, 7);
             let (steps, window) = work(&history);
             assert!(window <= 4, "{share} % of {length}: {window} operations");
             steps
@@ -151,8 +151,8 @@ fn ten_times_the_operations_are_little_more_than_ten_times_the_work() {
 #[test]
 fn a_hard_key_does_not_delay_finding_a_violation() {
     let mut history = History::default();
-    record(&mut history, HistoryShape { clients: 50, length: 5_000, ..PLAIN }, 7);
-    record(&mut history, HistoryShape { key: 1, length: 200, stale: Some(150), ..PLAIN }, 7);
+    record(&mut history, HistoryParameters { clients: 50, length: 5_000, ..PLAIN }, 7);
+    record(&mut history, HistoryParameters { key: 1, length: 200, stale: Some(150), ..PLAIN }, 7);
     let (steps, window) = work(&history);
     assert!(window <= 4, "{window} operations");
     assert!(steps < 1_000_000, "{steps} steps");
@@ -163,13 +163,17 @@ fn no_operations_of_a_linearizable_history_are_contradictory() {
     let (mut partition, mut buffers) = (EventsByKey::default(), SearchBuffers::default());
     for seed in 0..500 {
         let mut history = History::default();
-        record(&mut history, HistoryShape { clients: 4, length: 16, mixed: true, ..PLAIN }, seed);
+        record(
+            &mut history,
+            HistoryParameters { clients: 4, length: 16, mixed: true, ..PLAIN },
+            seed,
+        );
         let operations = history.operations();
-        partition.split::<Registers>(operations);
+        partition.split::<RegisterModel>(operations);
         let (key, events) = partition.get(0);
         for event in events {
             if let Event::Returned(due) = *event {
-                let trial = WindowTester::<Registers>::new(
+                let trial = SubhistoryChecker::<RegisterModel>::new(
                     key,
                     events,
                     operations,
@@ -193,22 +197,23 @@ fn the_search_finds_an_order_with_twins_if_and_only_if_it_does_without() {
         let stale = Some(seed as usize % 40);
         record(
             &mut history,
-            HistoryShape { clients: 4, length: 30, stale, mixed: true, ..PLAIN },
+            HistoryParameters { clients: 4, length: 30, stale, mixed: true, ..PLAIN },
             seed,
         );
         let operations = history.operations();
-        partition.split::<Registers>(operations);
+        partition.split::<RegisterModel>(operations);
         let (key, events) = partition.get(0);
-        plan.build::<Registers>(events, operations, Requirement::of);
-        let start = || [StartConfiguration { state: Registers::initial(key), used: Vec::new() }];
+        plan.build::<RegisterModel>(events, operations, InclusionRequirement::of);
+        let start =
+            || [StartConfiguration { state: RegisterModel::initial(key), used: Vec::new() }];
         let (configurations, steps, stall_limit) = (u64::MAX, u64::MAX, u64::MAX);
         let limit = SearchLimits { configurations, steps, stall_limit, should_continue: &|| true };
         let mut is_ordered = |plan: &SearchPlan| {
-            let problem = SearchInput::<Registers>::new(plan, operations);
+            let problem = SearchInput::<RegisterModel>::new(plan, operations);
             matches!(search.run(&problem, start(), limit), SearchOutcome::Ordered)
         };
         let without = is_ordered(&plan);
-        twins::find::<Registers>(&mut plan, operations, &Registers::initial(key));
+        twins::find::<RegisterModel>(&mut plan, operations, &RegisterModel::initial(key));
         assert_eq!(is_ordered(&plan), without, "{history:#?}");
         found[usize::from(without)] += 1;
     }

@@ -28,7 +28,7 @@ use super::Model;
 use super::bits::{contains_bit, set};
 use super::memo::VisitedConfigurations;
 use super::partition::Event;
-use super::plan::{Requirement, SearchPlan, to_u32};
+use super::plan::{InclusionRequirement, SearchPlan, to_u32};
 use super::problem::SearchInput;
 use super::search::{
     ContinueCallback, STALL_LIMIT, Search, SearchLimits, SearchOutcome, StartConfiguration,
@@ -36,7 +36,7 @@ use super::search::{
 use super::twins;
 use crate::observe::history::{Operation, Outcome};
 
-/// The allocations that a [`WindowTester`] reuses between tests.
+/// The allocations that a [`SubhistoryChecker`] reuses between tests.
 pub(super) struct SearchBuffers<S> {
     plan: SearchPlan,
     search: Search<S>,
@@ -52,7 +52,7 @@ impl<S: Clone + Eq + Hash> Default for SearchBuffers<S> {
 
 /// Tests whether a subset of a history's operations, called a window, is enough to prove a violation. The number of
 /// operations that it may apply to the model is limited by a budget.
-pub(super) struct WindowTester<'a, M: Model> {
+pub(super) struct SubhistoryChecker<'a, M: Model> {
     key: &'a M::Key,
     /// The history's events, up to the point at which the linearizability search got stuck.
     events: &'a [Event],
@@ -74,7 +74,7 @@ pub(super) struct WindowTester<'a, M: Model> {
     cut_short: bool,
 }
 
-impl<'a, M: Model> WindowTester<'a, M> {
+impl<'a, M: Model> SubhistoryChecker<'a, M> {
     /// Creates a tester for the history of one key. `due` is the operation that the search failed to linearize.
     pub(super) fn new(
         key: &'a M::Key,
@@ -152,12 +152,14 @@ impl<'a, M: Model> WindowTester<'a, M> {
         let Some(&first) = required.first() else { return false };
         let events = self.events_from(first);
         self.buffers.plan.build::<M>(&events, self.operations, |position, operation| {
-            match Requirement::of(position, operation) {
-                Requirement::Required if required.binary_search(&position).is_ok() => {
-                    Requirement::Required
+            match InclusionRequirement::of(position, operation) {
+                InclusionRequirement::Required if required.binary_search(&position).is_ok() => {
+                    InclusionRequirement::Required
                 }
-                Requirement::Required if M::is_read(&operation.asked) => Requirement::Absent,
-                Requirement::Required => Requirement::Optional,
+                InclusionRequirement::Required if M::is_read(&operation.asked) => {
+                    InclusionRequirement::Absent
+                }
+                InclusionRequirement::Required => InclusionRequirement::Optional,
                 role => role,
             }
         });
@@ -177,10 +179,14 @@ impl<'a, M: Model> WindowTester<'a, M> {
     pub(super) fn conflicts_with_completed(&mut self, open: &[u32]) -> bool {
         let excused = |position: &u32| self.open.contains(position) && !open.contains(position);
         self.buffers.plan.build::<M>(self.events, self.operations, |position, operation| {
-            match Requirement::of(position, operation) {
-                Requirement::Required if !excused(&position) => Requirement::Required,
-                Requirement::Required if M::is_read(&operation.asked) => Requirement::Absent,
-                Requirement::Required => Requirement::Optional,
+            match InclusionRequirement::of(position, operation) {
+                InclusionRequirement::Required if !excused(&position) => {
+                    InclusionRequirement::Required
+                }
+                InclusionRequirement::Required if M::is_read(&operation.asked) => {
+                    InclusionRequirement::Absent
+                }
+                InclusionRequirement::Required => InclusionRequirement::Optional,
                 role => role,
             }
         });

@@ -10,10 +10,10 @@ use super::{Anomaly, Finding, Report};
 /// If a read omits an account, that account's balance is taken to be zero.
 ///
 /// ```
-/// use sim_core::check::workload::{Anomaly, Bank};
+/// use sim_core::check::workload::{Anomaly, BankChecker};
 ///
 /// // The second read sees only half of a transfer.
-/// let mut bank = Bank::default();
+/// let mut bank = BankChecker::default();
 /// bank.read(&[(0, Some(60)), (1, Some(40))]);
 /// bank.read(&[(0, Some(50)), (1, Some(40))]);
 /// bank.read(&[(0, Some(50)), (1, Some(50))]);
@@ -21,14 +21,17 @@ use super::{Anomaly, Finding, Report};
 /// assert_eq!(found.anomaly, Anomaly::WrongTotal { found: 90, expected: 100 });
 /// ```
 #[derive(Debug, Default)]
-pub struct Bank {
+pub struct BankChecker {
     reads: Vec<Vec<(u32, Option<i64>)>>,
     /// The accounts that transfers may have filled or emptied.
     active: BTreeSet<u32>,
     total: Option<i64>,
 }
 
-impl Bank {
+/// The former name of [`BankChecker`], kept for backward compatibility.
+pub use self::BankChecker as Bank;
+
+impl BankChecker {
     /// Records a successful read. `balances` pairs each account with its balance, which is `None` if the read returned
     /// no balance for the account.
     pub fn read(&mut self, balances: &[(u32, Option<i64>)]) {
@@ -47,9 +50,9 @@ impl Bank {
     /// money lost before that read goes unnoticed.
     ///
     /// ```
-    /// use sim_core::check::workload::{Anomaly, Bank};
+    /// use sim_core::check::workload::{Anomaly, BankChecker};
     ///
-    /// let mut bank = Bank::default();
+    /// let mut bank = BankChecker::default();
     /// bank.read(&[(0, Some(95))]);
     /// bank.set_total(100);
     /// let found = &bank.report(false).violations[0];

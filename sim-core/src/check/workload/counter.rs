@@ -11,9 +11,9 @@ use crate::check::consistency::CommitStatus;
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, Counter};
+/// use sim_core::check::workload::{Anomaly, CounterChecker};
 ///
-/// let mut counter = Counter::default();
+/// let mut counter = CounterChecker::default();
 /// counter.add(CommitStatus::Committed, 0..1, 5);
 /// counter.add(CommitStatus::Unknown, 0..u64::MAX, -2);
 /// counter.read(2..3, 4, true);
@@ -23,11 +23,14 @@ use crate::check::consistency::CommitStatus;
 /// assert_eq!(violation, Anomaly::OutOfBounds { found, least, most }, "the final value must be 3 or 5");
 /// ```
 #[derive(Debug, Default)]
-pub struct Counter {
+pub struct CounterChecker {
     operations: u32,
     adds: Vec<AddOperation>,
     reads: Vec<ReadOperation>,
 }
+
+/// The former name of [`CounterChecker`], kept for backward compatibility.
+pub use self::CounterChecker as Counter;
 
 #[derive(Clone, Copy, Debug)]
 struct AddOperation {
@@ -50,7 +53,7 @@ struct ReadOperation {
 /// that the sum cannot overflow.
 type Sum = i128;
 
-impl Counter {
+impl CounterChecker {
     /// Records an addition. `open` is the interval from its invocation to its return.
     pub fn add(&mut self, fate: CommitStatus, open: Range<u64>, amount: i64) {
         let Range { start: invoked, end: returned } = open;

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
 use crate::check::consistency::{
-    Access, CommitStatus, ConsistencyModel, RequiredOrder, Transactions, Verdict,
+    Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict,
 };
 
 /// Checks producers and consumers, like the `kafka` workloads in Jepsen and Maelstrom.
@@ -19,20 +19,23 @@ use crate::check::consistency::{
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, Log, Message};
+/// use sim_core::check::workload::{Anomaly, KafkaLogChecker, Message};
 ///
 /// // The consumer finds the second message, and not the first one.
-/// let mut log = Log::default();
+/// let mut log = KafkaLogChecker::default();
 /// let (key, of) = (0, |offset, value| Message { key: 0, offset: Some(offset), value });
 /// log.add(0, CommitStatus::Committed, 0..1, &[of(0, 70), of(1, 71)], &[]);
 /// log.add(1, CommitStatus::Committed, 2..3, &[], &[of(1, 71)]);
 /// assert!(log.report().violations.iter().any(|it| it.anomaly == Anomaly::Skipped { key, value: 70 }));
 /// ```
 #[derive(Debug, Default)]
-pub struct Log {
+pub struct KafkaLogChecker {
     operations: Vec<Operation>,
     is_subscribed: bool,
 }
+
+/// The former name of [`KafkaLogChecker`], kept for backward compatibility.
+pub use self::KafkaLogChecker as Log;
 
 /// A message, as it was sent or polled.
 ///
@@ -76,6 +79,7 @@ struct Partition {
     indexes: BTreeMap<u32, PositionRange>,
 }
 
+/// A first and a last position in a partition's message order.
 struct PositionRange {
     first: usize,
     last: usize,
@@ -87,7 +91,7 @@ type MessageId = (u32, u32);
 /// Maps each message to the operation that sent it.
 type Senders = BTreeMap<MessageId, u32>;
 
-impl Log {
+impl KafkaLogChecker {
     /// Records an operation, with the messages that it sent and polled in order.
     pub fn add(
         &mut self,
@@ -335,7 +339,7 @@ impl Log {
             let next = u32::try_from(names.len()).expect("fewer than 2^32 messages");
             *names.entry((message.key, message.value)).or_insert(next)
         };
-        let mut history = Transactions::default();
+        let mut history = TransactionHistory::default();
         let has_messages = |(_, it): &(u32, &Operation)| it.sent.len() + it.polled.len() > 0;
         let operations: Vec<(u32, &Operation)> = self.numbered().filter(has_messages).collect();
         for (_, operation) in &operations {

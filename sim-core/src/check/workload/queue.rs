@@ -14,34 +14,37 @@ use crate::check::consistency::CommitStatus;
 ///
 /// ```
 /// use sim_core::check::consistency::CommitStatus;
-/// use sim_core::check::workload::{Anomaly, Queue};
+/// use sim_core::check::workload::{Anomaly, QueueChecker};
 ///
-/// let mut queue = Queue::default();
+/// let mut queue = QueueChecker::default();
 /// queue.enqueue(CommitStatus::Committed, 0..1, 7);
 /// queue.enqueue(CommitStatus::Committed, 2..3, 8);
 /// queue.drain(4..5, &[8]);
 /// assert_eq!(queue.report().violations[0].anomaly, Anomaly::LeftBehind { value: 7 });
 /// ```
 #[derive(Debug, Default)]
-pub struct Queue {
+pub struct QueueChecker {
     operations: u32,
-    elements: BTreeMap<u32, Element>,
+    elements: BTreeMap<u32, ElementHistory>,
     /// The invocation time and index of the last successful drain.
     drained: Option<(u64, u32)>,
     /// Whether a drain has an unknown outcome, in which case it may have removed any element.
     is_in_doubt: bool,
 }
 
+/// The former name of [`QueueChecker`], kept for backward compatibility.
+pub use self::QueueChecker as Queue;
+
 /// The enqueues and dequeues of one element.
 #[derive(Clone, Debug, Default)]
-struct Element {
+struct ElementHistory {
     attempts: usize,
     /// The return time and index of each acknowledged enqueue.
     acknowledged: Vec<(u64, u32)>,
     dequeued: Vec<u32>,
 }
 
-impl Queue {
+impl QueueChecker {
     /// Records an enqueue. `open` is the interval from its invocation to its return.
     pub fn enqueue(&mut self, fate: CommitStatus, open: Range<u64>, element: u32) {
         let of = self.elements.entry(element).or_default();
@@ -78,7 +81,7 @@ impl Queue {
         let mut report = Report::default();
         let until = self.drained.map_or(u64::MAX, |(drained, _)| drained);
         for (&value, element) in &self.elements {
-            let Element { attempts, acknowledged, dequeued } = element;
+            let ElementHistory { attempts, acknowledged, dequeued } = element;
             let before = acknowledged.iter().filter(|(returned, _)| *returned < until);
             let left: Vec<&(u64, u32)> = before.skip(dequeued.len()).collect();
             if let Some((_, enqueue)) = left.first() {

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use super::*;
 use crate::check::consistency::CommitStatus;
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 
 /// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];
@@ -39,7 +39,7 @@ fn fate(draw: &mut KeyedRng) -> CommitStatus {
 
 #[test]
 fn elements_are_lost_if_no_later_read_finds_them() {
-    let mut draw = Key::new(1).draw();
+    let mut draw = RngKey::new(1).draw();
     let mut counts = [0; 3];
     for _ in 0..rounds() {
         let mut set = GrowOnlySetChecker::default();
@@ -120,7 +120,7 @@ fn each_set_anomaly_is_reported() {
 
 #[test]
 fn comments_are_seen_with_those_before_them() {
-    let mut draw = Key::new(2).draw();
+    let mut draw = RngKey::new(2).draw();
     let mut counts = [0; 2];
     for _ in 0..rounds() {
         let mut comments = GrowOnlySetChecker::default();
@@ -149,7 +149,7 @@ fn comments_are_seen_with_those_before_them() {
 #[test]
 fn a_queue_gives_back_what_was_put_in_before_it_was_drained() {
     let queue = |dequeued: &[u32], drained: Option<&[u32]>| {
-        let mut queue = Queue::default();
+        let mut queue = QueueChecker::default();
         queue.enqueue(CommitStatus::Committed, 0..1, 1);
         queue.enqueue(CommitStatus::Unknown, 0..1, 2);
         dequeued.iter().for_each(|element| queue.dequeue(*element));
@@ -172,10 +172,10 @@ fn a_queue_gives_back_what_was_put_in_before_it_was_drained() {
 
 #[test]
 fn counter_verdicts_match_brute_force() {
-    let mut draw = Key::new(3).draw();
+    let mut draw = RngKey::new(3).draw();
     let mut counts = [[0; 2]; 2];
     for _ in 0..rounds() {
-        let mut counter = Counter::default();
+        let mut counter = CounterChecker::default();
         let mut adds = Vec::new();
         for _ in 0..4 {
             let (moment, fate) = (draw.below(10), fate(&mut draw));
@@ -216,7 +216,7 @@ fn counter_verdicts_match_brute_force() {
 #[test]
 fn a_bank_neither_makes_nor_loses_money() {
     let bank = |reads: &[&[(u32, Option<i64>)]], allows_overdrafts: bool| {
-        let mut bank = Bank::default();
+        let mut bank = BankChecker::default();
         reads.iter().for_each(|read| bank.read(read));
         names(&bank.report(allows_overdrafts))[0].clone()
     };
@@ -232,7 +232,7 @@ fn a_bank_neither_makes_nor_loses_money() {
 
 #[test]
 fn a_long_fork_is_two_incomparable_reads() {
-    let mut draw = Key::new(4).draw();
+    let mut draw = RngKey::new(4).draw();
     let mut counts = [0; 2];
     for _ in 0..rounds() {
         let mut forks = LongForkChecker::default();
@@ -263,7 +263,7 @@ fn messages(text: &str) -> Vec<Message> {
 /// sent, messages polled). The special outcomes `a` and `s` stand for assign and subscribe operations, whose last field
 /// is a partition.
 fn log(operations: &[(u32, char, &str, &str)]) -> [Vec<&'static str>; 2] {
-    let mut log = Log::default();
+    let mut log = KafkaLogChecker::default();
     for (moment, &(client, fate, sent, polled)) in (0..).step_by(2).zip(operations) {
         let open = moment..moment + 1;
         let fate = match fate {
@@ -326,9 +326,9 @@ fn messages_arrive_once_and_in_their_order() {
 
 #[test]
 fn a_log_that_works_has_no_anomalies() {
-    let mut draw = Key::new(5).draw();
+    let mut draw = RngKey::new(5).draw();
     for _ in 0..500 {
-        let mut log = Log::default();
+        let mut log = KafkaLogChecker::default();
         let mut partitions: [Vec<u32>; 2] = Default::default();
         let mut read = [[0; 2]; 3];
         for step in 0..60_u32 {

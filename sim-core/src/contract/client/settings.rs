@@ -1,6 +1,6 @@
 //! The settings for the generated client load.
 
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::time::{Duration, Time};
 
 /// The settings shared by all clients.
@@ -49,7 +49,7 @@ impl ClientSettings {
     pub const fn none() -> Self {
         Self {
             count: 0,
-            pace: RequestPacing::Closed { think: Delay::NONE },
+            pace: RequestPacing::Closed { think: DelayDistribution::NONE },
             mix: Vec::new(),
             keys: 1,
             timeout: Duration::from_secs(1),
@@ -71,7 +71,7 @@ impl ClientSettings {
 /// let rate: Rate = "50/s".parse()?;
 /// let every = rate.gap(3).expect("the interval is representable");
 /// assert_eq!(RequestPacing::Open { every }, RequestPacing::Open { every: Duration::from_millis(60) });
-/// # Ok::<(), sim_core::units::UnitError>(())
+/// # Ok::<(), sim_core::units::ParseQuantityError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RequestPacing {
@@ -84,7 +84,7 @@ pub enum RequestPacing {
     /// Closed loop: a client starts its next operation only after the previous operation has completed.
     Closed {
         /// The pause between an answer and the next operation.
-        think: Delay,
+        think: DelayDistribution,
     },
 }
 

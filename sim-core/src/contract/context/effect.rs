@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::contract::protocol::{Protocol, Tag};
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::hash::content;
 use crate::values::id::{NodeId, NodeSet, RequestId};
 
@@ -11,8 +11,8 @@ use crate::values::id::{NodeId, NodeSet, RequestId};
 ///
 /// ```
 /// use sim_core::context::{Destination, Effect};
-/// # use sim_core::{Context, NodeId, example::Highest};
-/// # let mut cx = Context::<Highest>::bare(NodeId(0), 3);
+/// # use sim_core::{Context, NodeId, example::MaxGossipNode};
+/// # let mut cx = Context::<MaxGossipNode>::bare(NodeId(0), 3);
 ///
 /// cx.send(NodeId(1), 7);
 /// let Effect::Send { to: Destination::One(to), message } = &cx.effects()[0] else { panic!() };
@@ -36,7 +36,7 @@ pub enum Effect<P: Protocol> {
         /// The name of the timer.
         timer: P::Timer,
         /// The time until the timer fires, measured on the node's own clock.
-        delay: Delay,
+        delay: DelayDistribution,
     },
     /// Cancels a timer.
     CancelTimer {

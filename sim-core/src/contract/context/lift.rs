@@ -75,12 +75,12 @@ impl<P: Protocol> Context<P> {
 /// ```
 /// use sim_core::context::EffectAdapter;
 /// use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId};
-/// # use sim_core::example::{Highest, Tell};
+/// # use sim_core::example::{MaxGossipNode, Tell};
 ///
-/// /// Embeds `Highest`, and adds a greeting to each of its broadcasts.
+/// /// Embeds `MaxGossipNode`, and adds a greeting to each of its broadcasts.
 /// #[derive(Debug)]
 /// struct Greeter {
-///     highest: Highest,
+///     highest: MaxGossipNode,
 /// }
 ///
 /// #[derive(Clone, Hash, Debug)]
@@ -91,7 +91,7 @@ impl<P: Protocol> Context<P> {
 ///
 /// struct GreeterLift;
 ///
-/// impl EffectAdapter<Highest> for GreeterLift {
+/// impl EffectAdapter<MaxGossipNode> for GreeterLift {
 ///     type Outer = Greeter;
 ///
 ///     fn message(&mut self, number: u64) -> Message {
@@ -116,7 +116,7 @@ impl<P: Protocol> Context<P> {
 /// #     type Reply = u64;
 /// #     type Record = u64;
 /// #     fn new(me: NodeId, cluster: &Cluster<Duration>) -> Self {
-/// #         Self { highest: Highest::new(me, cluster) }
+/// #         Self { highest: MaxGossipNode::new(me, cluster) }
 /// #     }
 /// #     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
 ///     // …

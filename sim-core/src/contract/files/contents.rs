@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
-use super::{Call, put};
+use super::{FileOperation, put};
 
 /// The unit in which space is allocated, as on ext4.
 const PAGE: usize = 4_096;
@@ -11,21 +11,21 @@ const PAGE: usize = 4_096;
 /// The contents of a sparse file. A range that was never written reads as zeros, and takes no memory.
 ///
 /// ```
-/// use sim_core::files::Contents;
+/// use sim_core::files::SparseFileContents;
 ///
-/// let mut contents = Contents::default();
+/// let mut contents = SparseFileContents::default();
 /// contents.write(1 << 30, b"end");
 /// assert_eq!(contents.read((1 << 30) - 1, 10), b"\0end");
 /// assert_eq!((contents.len(), contents.allocated()), ((1 << 30) + 3, 3));
 /// ```
 #[derive(Clone, Default, Debug)]
-pub struct Contents {
+pub struct SparseFileContents {
     /// The allocated pages, keyed by page number. Each is stored only up to its last written byte.
     pages: BTreeMap<usize, Vec<u8>>,
     length: usize,
 }
 
-impl Contents {
+impl SparseFileContents {
     /// The length in bytes, including holes.
     #[must_use]
     pub const fn len(&self) -> usize {
@@ -82,7 +82,7 @@ impl Contents {
 
     /// Returns calls that recreate the file, with one write for each contiguous range of pages.
     #[must_use]
-    pub fn calls(&self, name: &str) -> Vec<Call> {
+    pub fn calls(&self, name: &str) -> Vec<FileOperation> {
         let mut runs = vec![(0, Vec::new())];
         for (&number, page) in &self.pages {
             if runs.last().is_some_and(|(at, bytes)| at + bytes.len() < number * PAGE) {
@@ -93,9 +93,9 @@ impl Contents {
             bytes.resize(number * PAGE + self.length_of(number) - *at, 0);
         }
         let ends_with_hole = runs.last().is_some_and(|(at, bytes)| at + bytes.len() < self.length);
-        let hole =
-            ends_with_hole.then(|| Call::Truncate { file: name.into(), length: self.length });
-        let write = |(at, bytes)| Call::Write { file: name.into(), at, bytes };
+        let hole = ends_with_hole
+            .then(|| FileOperation::Truncate { file: name.into(), length: self.length });
+        let write = |(at, bytes)| FileOperation::Write { file: name.into(), at, bytes };
         runs.into_iter().map(write).chain(hole).collect()
     }
 
@@ -106,7 +106,7 @@ impl Contents {
 }
 
 /// A hole hashes the same as explicitly written zeros, so that an exhaustive search treats the two as the same state.
-impl Hash for Contents {
+impl Hash for SparseFileContents {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         for (number, page) in &self.pages {
             if let Some(last) = page.iter().rposition(|byte| *byte != 0) {
@@ -120,16 +120,16 @@ impl Hash for Contents {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::contract::files::Files;
+    use crate::contract::files::RecoveredFiles;
     use crate::values::hash::content;
-    use crate::values::rng::Key;
+    use crate::values::rng::RngKey;
 
     #[test]
     fn a_sparse_file_behaves_as_a_dense_one() {
         for seed in 0..100 {
-            let mut draw = Key::new(seed).draw();
+            let mut draw = RngKey::new(seed).draw();
             let mut offset = |pages| (draw.index(pages) * PAGE + draw.index(5)).saturating_sub(2);
-            let (mut sparse, mut dense) = (Contents::default(), Vec::new());
+            let (mut sparse, mut dense) = (SparseFileContents::default(), Vec::new());
             for step in 1..12_u8 {
                 let (at, length) = (offset(9), offset(3));
                 if step % 3 == 0 {
@@ -144,10 +144,10 @@ mod tests {
                     sparse.read(at, most) == dense[at.min(dense.len())..dense.len().min(at + most)]
                 );
             }
-            let mut files = Files::default();
+            let mut files = RecoveredFiles::default();
             sparse.calls("a").iter().for_each(|call| files.apply(call));
             assert!(files.read("a") == Some(&dense), "seed {seed}");
-            let mut filled = Contents::default();
+            let mut filled = SparseFileContents::default();
             filled.write(0, &dense);
             assert_eq!(content(&sparse), content(&filled), "seed {seed}");
             assert_eq!((filled.allocated(), filled.calls("a").len()), (dense.len(), 1));
@@ -156,7 +156,7 @@ mod tests {
 
     #[test]
     fn a_hole_is_not_stored() {
-        let mut contents = Contents::default();
+        let mut contents = SparseFileContents::default();
         contents.write(PAGE << 10, &[1]);
         contents.set_len(1 << 30);
         assert_eq!(contents.allocated(), PAGE);

@@ -8,20 +8,20 @@ use std::fmt;
 use std::rc::Rc;
 
 thread_local! {
-    static CURRENT: RefCell<Option<Rc<Host>>> = const { RefCell::new(None) };
+    static CURRENT: RefCell<Option<Rc<HostEnvironment>>> = const { RefCell::new(None) };
 }
 
 /// The settings under which a service is simulated, and the warnings collected during the run.
 ///
 /// ```
-/// use sim_core::process::host::Host;
+/// use sim_core::process::host::HostEnvironment;
 ///
-/// let host = Host { seed: Some(7), ..Host::default() };
-/// host.run(&mut || assert_eq!(Host::current().and_then(|host| host.seed), Some(7)));
-/// assert!(Host::current().is_none());
+/// let host = HostEnvironment { seed: Some(7), ..HostEnvironment::default() };
+/// host.run(&mut || assert_eq!(HostEnvironment::current().and_then(|host| host.seed), Some(7)));
+/// assert!(HostEnvironment::current().is_none());
 /// ```
 #[derive(Default, Debug)]
-pub struct Host {
+pub struct HostEnvironment {
     /// The seed of the run, for error messages.
     pub seed: Option<u64>,
     /// Whether the runtime may delay tasks.
@@ -37,12 +37,12 @@ pub struct Host {
 /// A warning that must be reported with the verdict.
 ///
 /// ```
-/// use sim_core::process::host::{Caveat, Host};
+/// use sim_core::process::host::{Caveat, HostEnvironment};
 ///
 /// let text = String::from("the service blocks: it called `sleep`");
 /// let caveat = Caveat { text, can_hide_violation: false, can_cause_violation: false };
-/// let mut report = || Host::current().unwrap().caveats.borrow_mut().push(caveat.clone());
-/// assert_eq!(Host::default().run(&mut report), [caveat]);
+/// let mut report = || HostEnvironment::current().unwrap().caveats.borrow_mut().push(caveat.clone());
+/// assert_eq!(HostEnvironment::default().run(&mut report), [caveat]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Caveat {
@@ -55,7 +55,7 @@ pub struct Caveat {
     pub can_cause_violation: bool,
 }
 
-impl Host {
+impl HostEnvironment {
     /// Returns the settings of the simulation that is running on this thread, if there is one.
     #[must_use]
     pub fn current() -> Option<Rc<Self>> {
@@ -64,7 +64,8 @@ impl Host {
 
     /// Calls `run` with `self` as this thread's current host, and returns the caveats that were collected.
     pub fn run(self, run: &mut dyn FnMut()) -> Vec<Caveat> {
-        struct RestoreGuard(Option<Rc<Host>>);
+        /// Restores the thread's previous host when dropped.
+        struct RestoreGuard(Option<Rc<HostEnvironment>>);
         impl Drop for RestoreGuard {
             fn drop(&mut self) {
                 CURRENT.set(self.0.take());

@@ -10,6 +10,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
+/// A single-threaded queue whose items tasks can await.
 pub(super) struct Mailbox<T> {
     inner: RefCell<MailboxState<T>>,
 }

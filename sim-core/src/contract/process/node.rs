@@ -13,13 +13,13 @@ use super::host::TASK_DELAY;
 use super::mailbox::ReceiveFuture;
 use super::shared::SharedState;
 use super::sleepers::SleepFuture;
-use super::syncs::{DiskFailed, SyncFuture};
+use super::syncs::{SyncError, SyncFuture};
 use super::tasks::Task;
 use crate::contract::protocol::RecoveredRecords;
 use crate::contract::signed::Signed;
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
 /// A [`Program`]'s handle to the node that it runs on. Clone it to share the node between tasks.
@@ -137,24 +137,27 @@ impl<A: Program> Node<A> {
 impl<A: Program> Node<A> {
     /// Waits for the next message and returns it with its sender. Messages are queued in arrival order.
     pub fn receive(&self) -> impl Future<Output = (NodeId, A::Message)> + Unpin + use<A> {
-        NextItem(self.shared.messages.take())
+        NextItemFuture(self.shared.messages.take())
     }
 
     /// Waits for the next client request. It can be answered at any later time, with [`reply`](Self::reply) or
     /// [`redirect`](Self::redirect).
     pub fn request(&self) -> impl Future<Output = (RequestId, A::Request)> + Unpin + use<A> {
-        NextItem(self.shared.requests.take())
+        NextItemFuture(self.shared.requests.take())
     }
 
     /// Sleeps for `delay`, as measured by the node's own clock. If `delay` is a range, a random duration is chosen from
     /// it.
     #[track_caller]
-    pub fn sleep<D: Into<Delay>>(&self, delay: D) -> impl Future<Output = ()> + Unpin + use<A, D> {
+    pub fn sleep<D: Into<DelayDistribution>>(
+        &self,
+        delay: D,
+    ) -> impl Future<Output = ()> + Unpin + use<A, D> {
         let length = match delay.into() {
-            Delay::Fixed(length) => length,
+            DelayDistribution::Fixed(length) => length,
             drawn => {
                 let entropy = self.shared.cx().choices_mut().entropy();
-                drawn.draw(&mut Key::new(entropy).draw())
+                drawn.draw(&mut RngKey::new(entropy).draw())
             }
         };
         self.sleep_until(self.now().saturating_add(length))
@@ -168,7 +171,7 @@ impl<A: Program> Node<A> {
 
     /// Waits for `future` for at most `delay`. On timeout, drops the future and returns `None`.
     #[track_caller]
-    pub fn timeout<D: Into<Delay>, F: Future>(
+    pub fn timeout<D: Into<DelayDistribution>, F: Future>(
         &self,
         delay: D,
         future: F,
@@ -204,7 +207,7 @@ impl<A: Program> Node<A> {
     /// Makes all earlier writes durable. The sync starts immediately, and other tasks keep running while it is in
     /// progress.
     #[track_caller]
-    pub fn sync(&self) -> impl Future<Output = Result<(), DiskFailed>> + Unpin + use<A> {
+    pub fn sync(&self) -> impl Future<Output = Result<(), SyncError>> + Unpin + use<A> {
         let sync = SyncFuture::new(&self.shared.syncs);
         self.shared.cx().sync(sync.tag());
         sync
@@ -224,7 +227,7 @@ impl<A: Program> Node<A> {
         self.write(record);
         let (sync, node) = (self.sync(), self.clone());
         async move {
-            if let Err(DiskFailed) = sync.await {
+            if let Err(SyncError) = sync.await {
                 node.shared.cx().halt_on_disk_error();
                 std::future::pending::<()>().await;
             }
@@ -304,7 +307,7 @@ impl<A: Program> Node<A> {
 
     /// Returns `true` with the given probability.
     #[must_use]
-    pub fn chance(&self, chance: Chance) -> bool {
+    pub fn chance(&self, chance: Probability) -> bool {
         self.shared.cx().chance(chance)
     }
 
@@ -355,9 +358,9 @@ impl<A: Program> fmt::Debug for Node<A> {
 }
 
 /// A future that resolves to the next item in a mailbox. The mailbox must never be closed.
-struct NextItem<T>(ReceiveFuture<T>);
+struct NextItemFuture<T>(ReceiveFuture<T>);
 
-impl<T> Future for NextItem<T> {
+impl<T> Future for NextItemFuture<T> {
     type Output = T;
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut std::task::Context<'_>) -> Poll<T> {

@@ -10,7 +10,7 @@ use super::tasks::CommandQueue;
 use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::{Cluster, RecoveredRecords};
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::id::{NodeId, RequestId};
 
 /// The state that a process shares with the `Node` handles of its tasks.
@@ -33,6 +33,7 @@ pub(super) struct SharedState<A: Program> {
     pub(super) commands: Rc<CommandQueue>,
 }
 
+/// Whether a process is between steps, in a step, or being dropped.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum StepPhase {
     BetweenSteps,
@@ -73,7 +74,7 @@ impl<A: Program> SharedState<A> {
             None => {}
             Some(TimerUpdate::Cancel) => own.cancel_timer(Sleep),
             Some(TimerUpdate::Set(end, line)) => {
-                let delay = Delay::Fixed(end.since(own.now()));
+                let delay = DelayDistribution::Fixed(end.since(own.now()));
                 own.record_at(line, || Effect::SetTimer { timer: Sleep, delay });
             }
         }

@@ -17,6 +17,7 @@ use crate::values::time::Time;
 /// same deadline are thus ordered by when they were created.
 type SleepKey = (Time, u64);
 
+/// The pending sleeps of a process, ordered by deadline.
 #[derive(Default)]
 pub(super) struct SleepQueue {
     /// The sleeps that have not yet expired.
@@ -33,6 +34,7 @@ struct PendingSleep {
     task: Option<Waker>,
 }
 
+/// A change to the one timer that serves all of a process's sleeps.
 pub(super) enum TimerUpdate {
     /// Set the timer to the given deadline. The source location identifies the `sleep` call that has this deadline.
     Set(Time, SourceLocation),

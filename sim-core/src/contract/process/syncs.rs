@@ -13,28 +13,32 @@ use crate::contract::protocol::{SyncOutcome, Tag};
 /// does not recover them.
 ///
 /// ```
-/// use sim_core::process::{DiskFailed, Node, Program};
+/// use sim_core::process::{SyncError, Node, Program};
 ///
 /// /// Returns whether the record became durable.
 /// async fn save<A: Program<Record = u64>>(node: &Node<A>, record: u64) -> bool {
 ///     node.write(record);
 ///     match node.sync().await {
 ///         Ok(()) => true,
-///         Err(DiskFailed) => false,
+///         Err(SyncError) => false,
 ///     }
 /// }
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct DiskFailed;
+pub struct SyncError;
 
-impl std::fmt::Display for DiskFailed {
+/// The former name of [`SyncError`], kept for backward compatibility.
+pub use self::SyncError as DiskFailed;
+
+impl std::fmt::Display for SyncError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("the disk failed to sync")
     }
 }
 
-impl std::error::Error for DiskFailed {}
+impl std::error::Error for SyncError {}
 
+/// The disk syncs that a process's tasks are awaiting.
 #[derive(Default)]
 pub(super) struct PendingSyncs {
     /// The state of each sync whose future is still alive, keyed by tag.
@@ -45,7 +49,7 @@ pub(super) struct PendingSyncs {
 enum SyncState {
     /// The sync is in progress. Holds the waker of the waiting task, if any.
     InProgress(Option<Waker>),
-    Done(Result<(), DiskFailed>),
+    Done(Result<(), SyncError>),
 }
 
 impl PendingSyncs {
@@ -53,7 +57,7 @@ impl PendingSyncs {
     pub(super) fn end(syncs: &RefCell<Self>, done: SyncOutcome) {
         let (Tag(number), result) = match done {
             SyncOutcome::Synced(tag) => (tag, Ok(())),
-            SyncOutcome::Failed(tag) => (tag, Err(DiskFailed)),
+            SyncOutcome::Failed(tag) => (tag, Err(SyncError)),
         };
         let before = syncs
             .borrow_mut()
@@ -87,9 +91,9 @@ impl SyncFuture {
 }
 
 impl Future for SyncFuture {
-    type Output = Result<(), DiskFailed>;
+    type Output = Result<(), SyncError>;
 
-    fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<(), DiskFailed>> {
+    fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Result<(), SyncError>> {
         let mut syncs = self.syncs.borrow_mut();
         match syncs.open.get_mut(&self.number).expect("the entry lives as long as this future") {
             SyncState::Done(result) => Poll::Ready(*result),

@@ -34,6 +34,7 @@ pub(super) struct Executor {
     owner: Arc<WakerOwner>,
 }
 
+/// A spawned task's future and waker.
 struct TaskEntry {
     job: BoxedFuture,
     task_waker: Arc<TaskWaker>,
@@ -136,14 +137,14 @@ impl Executor {
         // more commands.
         while let Some(command) = commands.next() {
             match command {
-                Command::Spawn(task, job) => {
+                TaskCommand::Spawn(task, job) => {
                     let (owner, is_ready) = (Arc::clone(&self.owner), AtomicBool::new(false));
                     let task_waker = Arc::new(TaskWaker { task, owner, is_ready });
                     let waker = Waker::from(Arc::clone(&task_waker));
                     task_waker.wake_by_ref();
                     self.tasks.insert(task, TaskEntry { job, task_waker, waker });
                 }
-                Command::Cancel(task) => drop(self.tasks.remove(&task)),
+                TaskCommand::Cancel(task) => drop(self.tasks.remove(&task)),
             }
         }
     }
@@ -162,17 +163,17 @@ impl Executor {
 /// Requests to spawn or cancel tasks. They are applied when the current task yields.
 #[derive(Default)]
 pub(super) struct CommandQueue {
-    inner: RefCell<QueueState>,
+    inner: RefCell<CommandQueueState>,
 }
 
 #[derive(Default)]
-struct QueueState {
-    commands: VecDeque<Command>,
+struct CommandQueueState {
+    commands: VecDeque<TaskCommand>,
     /// The number of tasks spawned so far.
     spawned: u64,
 }
 
-enum Command {
+enum TaskCommand {
     Spawn(u64, BoxedFuture),
     Cancel(u64),
 }
@@ -189,7 +190,7 @@ impl CommandQueue {
         let number = inner.spawned;
         let output = result.take();
         let job = Box::pin(async move { result.put(future.await) });
-        inner.commands.push_back(Command::Spawn(number, job));
+        inner.commands.push_back(TaskCommand::Spawn(number, job));
         Task { commands: Rc::clone(self), number, output }
     }
 
@@ -197,7 +198,7 @@ impl CommandQueue {
         self.inner.borrow().commands.is_empty()
     }
 
-    fn next(&self) -> Option<Command> {
+    fn next(&self) -> Option<TaskCommand> {
         self.inner.borrow_mut().commands.pop_front()
     }
 }
@@ -232,7 +233,7 @@ pub struct Task<T> {
 impl<T> Task<T> {
     /// Cancels the task. Its future is dropped as soon as the calling task yields.
     pub fn cancel(self) {
-        self.commands.inner.borrow_mut().commands.push_back(Command::Cancel(self.number));
+        self.commands.inner.borrow_mut().commands.push_back(TaskCommand::Cancel(self.number));
     }
 }
 

@@ -6,6 +6,7 @@ use super::{LostWrites, UnsyncedWrites};
 use crate::contract::decide::SurvivingWrites;
 use crate::contract::protocol::{RecoveredEntry, RecoveredRecords};
 
+/// The durable records of a disk that stores a log.
 #[derive(Clone, Hash)]
 pub(super) struct Log<R> {
     durable: Vec<RecoveredEntry<R>>,

@@ -1,12 +1,12 @@
 //! The settings of the simulated disks.
 
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::time::Duration;
 
 /// The settings of all disks.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 /// use sim_core::world::DiskSettings;
 /// use sim_core::{Duration, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -14,7 +14,7 @@ use crate::values::time::Duration;
 /// let fsync = Duration::from_millis(2);
 /// setup.world.disk = DiskSettings {
 ///     fsync: fsync.into(),
-///     torn_write: Chance::from_percent(10),
+///     torn_write: Probability::from_percent(10),
 ///     ..DiskSettings::default()
 /// };
 /// let mut run = Simulation::new(setup);
@@ -26,18 +26,22 @@ use crate::values::time::Duration;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DiskSettings {
     /// The latency of an fsync.
-    pub fsync: Delay,
+    pub fsync: DelayDistribution,
     /// The probability that a crash loses all unsynced writes. Otherwise, a random prefix of them survives. If the disk
     /// holds [files](crate::files), this is decided independently for each sector and each directory change.
-    pub lose_unsynced: Chance,
+    pub lose_unsynced: Probability,
     /// The probability that a crash causes a torn write. In a log of records, the first record that would have been
     /// lost is left partially written instead. In a file, only half of a write to a sector is applied.
-    pub torn_write: Chance,
+    pub torn_write: Probability,
 }
 
 impl Default for DiskSettings {
     fn default() -> Self {
-        Self { fsync: Delay::NONE, lose_unsynced: Chance::ALWAYS, torn_write: Chance::NEVER }
+        Self {
+            fsync: DelayDistribution::NONE,
+            lose_unsynced: Probability::ALWAYS,
+            torn_write: Probability::NEVER,
+        }
     }
 }
 

@@ -5,7 +5,7 @@ use std::hash::{Hash, Hasher};
 
 use super::{LostWrites, UnsyncedWrites};
 use crate::contract::decide::SurvivingWrites;
-use crate::contract::files::{Call, Contents, SECTOR};
+use crate::contract::files::{FileOperation, SECTOR, SparseFileContents};
 
 /// A callback that is invoked during a sync or a crash. Given the unsynced writes to one sector or one piece of
 /// metadata, it decides how many of them become durable.
@@ -22,7 +22,7 @@ pub(crate) struct Volume {
     durable: BTreeMap<String, Inode>,
     cached: BTreeMap<String, Inode>,
     /// The durable contents of each file, including files whose directory entry is not yet durable.
-    contents: BTreeMap<Inode, Contents>,
+    contents: BTreeMap<Inode, SparseFileContents>,
     /// The unsynced changes with their sequence numbers, oldest first. They are grouped by [file](CachedChange::file),
     /// so that syncing one file does not have to scan the changes to other files.
     dirty: BTreeMap<Option<Inode>, Vec<(u64, CachedChange)>>,
@@ -96,6 +96,7 @@ impl LinkCounts {
 /// Identifies a file independently of its name.
 type Inode = u32;
 
+/// A file system change that is in the page cache but not yet durable.
 #[derive(Clone, Hash)]
 enum CachedChange {
     /// A write that lies within a single sector.
@@ -114,7 +115,7 @@ enum CachedChange {
 
 /// The part of a change that becomes durable.
 #[derive(Clone, Copy, PartialEq)]
-enum DurablePart {
+enum PersistedPortion {
     Nothing,
     Half,
     All,
@@ -129,40 +130,40 @@ impl Volume {
     /// Executes a file system call. If it is a sync, `survivors` selects which of the affected changes become durable.
     pub(super) fn call(
         &mut self,
-        call: &Call,
+        call: &FileOperation,
         survivors: SurvivorSelector<'_>,
         losses: LostWrites<'_>,
     ) {
         match call {
-            Call::Write { file, at, bytes } => self.write(file, *at, bytes),
-            Call::Truncate { file, length } => {
+            FileOperation::Write { file, at, bytes } => self.write(file, *at, bytes),
+            FileOperation::Truncate { file, length } => {
                 if let Some(&file) = self.cached.get(file) {
                     self.add(CachedChange::Length { file, length: *length });
                 }
             }
-            Call::Rename { from, to } => {
+            FileOperation::Rename { from, to } => {
                 if let Some(&file) = self.cached.get(from) {
                     self.link(vec![(from.clone(), None), (to.clone(), Some(file))]);
                 }
             }
-            Call::Remove { file } => {
+            FileOperation::Remove { file } => {
                 if self.cached.contains_key(file) {
                     self.link(vec![(file.clone(), None)]);
                 }
             }
-            Call::Sync { file } => {
+            FileOperation::Sync { file } => {
                 if let Some(&file) = self.cached.get(file) {
                     self.sync(Some(file), survivors, losses);
                 }
             }
-            Call::SyncDirectory => self.sync(None, survivors, losses),
+            FileOperation::SyncDirectory => self.sync(None, survivors, losses),
         }
     }
 
     /// Executes a call and makes it durable immediately, to set up a disk's initial contents. Writes bypass the cache,
     /// because they can be large.
-    pub(super) fn install(&mut self, call: &Call) {
-        if let Call::Write { file, at, bytes } = call {
+    pub(super) fn install(&mut self, call: &FileOperation) {
+        if let FileOperation::Write { file, at, bytes } = call {
             self.write(file, *at, &[]);
             self.contents.entry(self.cached[file]).or_default().write(*at, bytes);
         } else {
@@ -222,7 +223,7 @@ impl Volume {
                 sectors.entry(sector).or_default().push(index);
             }
         }
-        let mut shares = vec![DurablePart::Nothing; covered.len()];
+        let mut shares = vec![PersistedPortion::Nothing; covered.len()];
         for (first, change) in covered.iter().enumerate() {
             let (sector, alone) = (change.sector(), [first]);
             let place = sector.map_or(&alone[..], |sector| &sectors[&sector]);
@@ -234,17 +235,17 @@ impl Volume {
                 survivors(UnsyncedWrites { writes: place.len() as u64, may_tear, has_room: true });
             for (nth, &change) in (0..).zip(place) {
                 shares[change] = match nth {
-                    nth if nth < left.kept => DurablePart::All,
-                    nth if nth == left.kept && left.torn && may_tear => DurablePart::Half,
-                    _ => DurablePart::Nothing,
+                    nth if nth < left.kept => PersistedPortion::All,
+                    nth if nth == left.kept && left.torn && may_tear => PersistedPortion::Half,
+                    _ => PersistedPortion::Nothing,
                 };
             }
         }
         if let Some(losses) = losses {
             losses.extend(covered.iter().zip(&shares).filter_map(|(change, share)| match share {
-                DurablePart::All => None,
-                DurablePart::Half => Some(format!("half of {}", self.describe(change))),
-                DurablePart::Nothing => Some(self.describe(change)),
+                PersistedPortion::All => None,
+                PersistedPortion::Half => Some(format!("half of {}", self.describe(change))),
+                PersistedPortion::Nothing => Some(self.describe(change)),
             }));
         }
         for (change, share) in covered.into_iter().zip(shares) {
@@ -255,17 +256,18 @@ impl Volume {
         }
     }
 
-    fn keep(&mut self, change: CachedChange, share: DurablePart) {
+    fn keep(&mut self, change: CachedChange, share: PersistedPortion) {
         match change {
             CachedChange::Names(names) => {
-                for (name, file) in names.iter().filter(|_| share != DurablePart::Nothing) {
+                for (name, file) in names.iter().filter(|_| share != PersistedPortion::Nothing) {
                     self.references.assign(&mut self.durable, name, *file);
                 }
                 names.iter().for_each(|(_, file)| self.references.remove(*file));
             }
-            _ if share == DurablePart::Nothing => {}
+            _ if share == PersistedPortion::Nothing => {}
             CachedChange::Bytes { file, at, bytes } => {
-                let length = if share == DurablePart::Half { bytes.len() / 2 } else { bytes.len() };
+                let length =
+                    if share == PersistedPortion::Half { bytes.len() / 2 } else { bytes.len() };
                 self.contents.entry(file).or_default().write(at, &bytes[..length]);
             }
             CachedChange::Length { file, length } => {
@@ -276,8 +278,10 @@ impl Volume {
 
     /// Applies the file system calls that a process made just before it terminated. Sync calls are skipped, because
     /// they never completed.
-    pub(super) fn end_process(&mut self, last: &[&Call]) {
-        let syncs = |call: &&&Call| matches!(call, Call::Sync { .. } | Call::SyncDirectory);
+    pub(super) fn end_process(&mut self, last: &[&FileOperation]) {
+        let syncs = |call: &&&FileOperation| {
+            matches!(call, FileOperation::Sync { .. } | FileOperation::SyncDirectory)
+        };
         let last = last.iter().filter(|call| !syncs(call));
         last.for_each(|call| self.call(call, &mut |_| SurvivingWrites::ALL, None));
     }
@@ -286,7 +290,7 @@ impl Volume {
     /// that have not been applied yet.
     pub(super) fn crash(
         &mut self,
-        last: &[&Call],
+        last: &[&FileOperation],
         survivors: SurvivorSelector<'_>,
         losses: LostWrites<'_>,
     ) {
@@ -318,16 +322,16 @@ impl Volume {
         };
         let call = match change {
             CachedChange::Bytes { file, at, bytes } => {
-                Call::Write { file: name(*file), at: *at, bytes: bytes.clone() }
+                FileOperation::Write { file: name(*file), at: *at, bytes: bytes.clone() }
             }
             CachedChange::Length { file, length } => {
-                Call::Truncate { file: name(*file), length: *length }
+                FileOperation::Truncate { file: name(*file), length: *length }
             }
             CachedChange::Names(names) => {
                 let (first, now) = names[0].clone();
                 match (now, names.get(1)) {
-                    (_, Some((to, _))) => Call::Rename { from: first, to: to.clone() },
-                    (None, None) => Call::Remove { file: first },
+                    (_, Some((to, _))) => FileOperation::Rename { from: first, to: to.clone() },
+                    (None, None) => FileOperation::Remove { file: first },
                     (Some(_), None) => return format!("create {first}"),
                 }
             }
@@ -337,7 +341,7 @@ impl Volume {
 
     /// Returns a sequence of file system calls that recreates the files as a new process would see them. This includes
     /// changes that are only in the page cache.
-    pub(super) fn image(&self) -> Vec<Call> {
+    pub(super) fn image(&self) -> Vec<FileOperation> {
         let file = |(name, file): (&String, &Inode)| {
             let mut contents = self.contents.get(file).cloned().unwrap_or_default();
             for (_, change) in self.dirty.get(&Some(*file)).into_iter().flatten() {
@@ -358,7 +362,7 @@ impl Volume {
     }
 
     /// Returns the number of sectors that would be in use after executing `calls`.
-    pub(super) fn size_after(&self, calls: &[&Call]) -> usize {
+    pub(super) fn size_after(&self, calls: &[&FileOperation]) -> usize {
         let mut after = self.clone();
         calls.iter().for_each(|call| after.call(call, &mut |_| SurvivingWrites::ALL, None));
         after.size()
@@ -409,19 +413,19 @@ fn oldest_first<T>(changes: impl Iterator<Item = (u64, T)>) -> Vec<T> {
 mod tests {
     use super::*;
 
-    fn write(file: &str, at: usize, bytes: &[u8]) -> Call {
-        Call::Write { file: file.into(), at, bytes: bytes.into() }
+    fn write(file: &str, at: usize, bytes: &[u8]) -> FileOperation {
+        FileOperation::Write { file: file.into(), at, bytes: bytes.into() }
     }
 
-    fn sync(file: &str) -> Call {
-        Call::Sync { file: file.into() }
+    fn sync(file: &str) -> FileOperation {
+        FileOperation::Sync { file: file.into() }
     }
 
-    fn rename(from: &str, to: &str) -> Call {
-        Call::Rename { from: from.into(), to: to.into() }
+    fn rename(from: &str, to: &str) -> FileOperation {
+        FileOperation::Rename { from: from.into(), to: to.into() }
     }
 
-    fn after(calls: &[Call]) -> Volume {
+    fn after(calls: &[FileOperation]) -> Volume {
         let mut volume = Volume::default();
         calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         volume
@@ -429,7 +433,7 @@ mod tests {
 
     /// Executes `calls`, simulates a crash, and returns the surviving files. `left` specifies how many writes survive
     /// for each sector or metadata change, oldest first.
-    fn found(calls: &[Call], left: &[SurvivingWrites]) -> Vec<Call> {
+    fn found(calls: &[FileOperation], left: &[SurvivingWrites]) -> Vec<FileOperation> {
         let (mut volume, mut left) = (after(calls), left.iter());
         volume.crash(
             &[],
@@ -448,7 +452,7 @@ mod tests {
         assert_eq!(found(&calls, &[SurvivingWrites::NOTHING]), []);
         assert_eq!(found(&calls, &[SurvivingWrites::ALL]), [write("a", 0, &[1])]);
         assert_eq!(found(&calls, &[HALF]), [], "a name is never torn");
-        let calls = [write("a", 0, &[1]), Call::SyncDirectory];
+        let calls = [write("a", 0, &[1]), FileOperation::SyncDirectory];
         assert_eq!(
             found(&calls, &[SurvivingWrites::NOTHING]),
             [write("a", 0, &[])],
@@ -458,7 +462,8 @@ mod tests {
 
     #[test]
     fn a_sync_covers_one_file_and_no_other() {
-        let calls = [write("a", 0, &[1]), write("b", 0, &[2]), Call::SyncDirectory, sync("b")];
+        let calls =
+            [write("a", 0, &[1]), write("b", 0, &[2]), FileOperation::SyncDirectory, sync("b")];
         let left = [write("a", 0, &[]), write("b", 0, &[2])];
         assert_eq!(found(&calls, &[SurvivingWrites::NOTHING]), left);
     }
@@ -466,7 +471,7 @@ mod tests {
     #[test]
     fn each_sector_is_lost_independently_and_a_gap_is_zeros() {
         let bytes = vec![7; SECTOR + 2];
-        let calls = [write("a", 0, &bytes), Call::SyncDirectory];
+        let calls = [write("a", 0, &bytes), FileOperation::SyncDirectory];
         let mut second = vec![0; SECTOR + 2];
         second[SECTOR..].fill(7);
         assert_eq!(
@@ -482,7 +487,8 @@ mod tests {
     #[test]
     fn a_sector_keeps_a_prefix_of_its_writes() {
         let writes = [write("a", 0, &[1, 1]), write("a", 2, &[2, 2]), write("a", 1, &[3, 3])];
-        let calls: Vec<Call> = writes.into_iter().chain([Call::SyncDirectory]).collect();
+        let calls: Vec<FileOperation> =
+            writes.into_iter().chain([FileOperation::SyncDirectory]).collect();
         let kept = |kept, torn| found(&calls, &[SurvivingWrites { kept, torn }]);
         assert_eq!(kept(1, false), [write("a", 0, &[1, 1])]);
         assert_eq!(kept(1, true), [write("a", 0, &[1, 1, 2])]);
@@ -491,9 +497,9 @@ mod tests {
 
     #[test]
     fn a_renamed_file_keeps_its_contents() {
-        let old = [write("a", 0, &[1]), sync("a"), Call::SyncDirectory];
+        let old = [write("a", 0, &[1]), sync("a"), FileOperation::SyncDirectory];
         let new = [write("b", 0, &[2]), sync("b"), rename("b", "a")];
-        let calls: Vec<Call> = old.into_iter().chain(new).collect();
+        let calls: Vec<FileOperation> = old.into_iter().chain(new).collect();
         let (lost, kept) = (SurvivingWrites::NOTHING, SurvivingWrites::ALL);
         assert_eq!(found(&calls, &[lost, lost]), [write("a", 0, &[1])]);
         assert_eq!(found(&calls, &[lost, kept]), [write("a", 0, &[2])]);
@@ -503,10 +509,10 @@ mod tests {
 
     #[test]
     fn names_come_and_go_in_any_order() {
-        let remove = |file: &str| Call::Remove { file: file.into() };
+        let remove = |file: &str| FileOperation::Remove { file: file.into() };
         let files = [write("a", 0, &[1]), write("b", 0, &[2]), sync("a"), sync("b")];
-        let calls = [Call::SyncDirectory, remove("a"), remove("b")];
-        let calls: Vec<Call> = files.into_iter().chain(calls).collect();
+        let calls = [FileOperation::SyncDirectory, remove("a"), remove("b")];
+        let calls: Vec<FileOperation> = files.into_iter().chain(calls).collect();
         assert_eq!(
             found(&calls, &[SurvivingWrites::NOTHING, SurvivingWrites::ALL]),
             [write("a", 0, &[1])]
@@ -519,7 +525,7 @@ mod tests {
 
     #[test]
     fn a_later_sync_does_not_restore_writes_lost_by_a_failed_one() {
-        let mut volume = after(&[write("a", 0, &[1, 1]), Call::SyncDirectory]);
+        let mut volume = after(&[write("a", 0, &[1, 1]), FileOperation::SyncDirectory]);
         volume.call(&sync("a"), &mut |_| SurvivingWrites::NOTHING, None);
         volume.call(&sync("a"), &mut |_| unreachable!("there is nothing to sync"), None);
         assert_eq!(volume.image(), [write("a", 0, &[])]);
@@ -530,7 +536,7 @@ mod tests {
 
     #[test]
     fn the_next_process_sees_the_cache_and_a_later_crash_loses_it() {
-        let mut volume = after(&[write("a", 0, &[1]), sync("a"), Call::SyncDirectory]);
+        let mut volume = after(&[write("a", 0, &[1]), sync("a"), FileOperation::SyncDirectory]);
         volume.end_process(&[&write("a", 1, &[2]), &rename("a", "b"), &sync("b")]);
         assert_eq!(volume.image(), [write("b", 0, &[1, 2])]);
         volume.crash(&[], &mut |_| SurvivingWrites::NOTHING, None);
@@ -542,7 +548,7 @@ mod tests {
     fn a_sync_costs_only_what_it_covers() {
         let mut volume = after(&[write("log", 0, &vec![1; 100_000 * SECTOR])]);
         for file in (0..10_000).map(|number| number.to_string()) {
-            let calls = [write(&file, 0, &[1]), sync(&file), Call::SyncDirectory];
+            let calls = [write(&file, 0, &[1]), sync(&file), FileOperation::SyncDirectory];
             calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         }
         volume.call(&sync("log"), &mut |_| SurvivingWrites::ALL, None);
@@ -551,9 +557,9 @@ mod tests {
 
     #[test]
     fn lost_writes_are_described_as_calls() {
-        let mut volume = after(&[write("a", 0, &[1]), sync("a"), Call::SyncDirectory]);
-        let remove = Call::Remove { file: "b".into() };
-        let cut = Call::Truncate { file: "a".into(), length: 0 };
+        let mut volume = after(&[write("a", 0, &[1]), sync("a"), FileOperation::SyncDirectory]);
+        let remove = FileOperation::Remove { file: "b".into() };
+        let cut = FileOperation::Truncate { file: "a".into(), length: 0 };
         let calls = [write("a", 0, &[2, 2]), cut, write("b", 0, &[]), rename("a", "c"), remove];
         calls.iter().for_each(|call| volume.call(call, &mut |_| SurvivingWrites::ALL, None));
         let mut losses = Vec::new();
@@ -574,11 +580,12 @@ mod tests {
 
     #[test]
     fn a_file_takes_room_until_it_is_unlinked() {
-        let mut volume = after(&[write("a", 0, &[1; SECTOR + 1]), sync("a"), Call::SyncDirectory]);
+        let mut volume =
+            after(&[write("a", 0, &[1; SECTOR + 1]), sync("a"), FileOperation::SyncDirectory]);
         assert_eq!(volume.size(), 2);
-        let remove = Call::Remove { file: "a".into() };
+        let remove = FileOperation::Remove { file: "a".into() };
         assert_eq!(volume.size_after(&[&remove]), 2);
-        assert_eq!(volume.size_after(&[&remove, &Call::SyncDirectory]), 0);
+        assert_eq!(volume.size_after(&[&remove, &FileOperation::SyncDirectory]), 0);
         assert!(volume.rot(1) && !volume.rot(2));
         let mut rotten = vec![1; SECTOR + 1];
         rotten[SECTOR] = !1;
@@ -587,14 +594,15 @@ mod tests {
 
     #[test]
     fn volumes_that_hold_the_same_are_the_same_after_a_crash() {
-        let hash = |calls: &[Call]| {
+        let hash = |calls: &[FileOperation]| {
             let mut volume = after(calls);
             volume.crash(&[], &mut |_| SurvivingWrites::NOTHING, None);
             crate::values::hash::content(&volume)
         };
-        let short = [write("b", 0, &[2]), sync("b"), Call::SyncDirectory];
-        let other = [write("a", 0, &[1]), rename("a", "c"), Call::Remove { file: "c".into() }];
-        let long: Vec<Call> = other.into_iter().chain(short.clone()).collect();
+        let short = [write("b", 0, &[2]), sync("b"), FileOperation::SyncDirectory];
+        let other =
+            [write("a", 0, &[1]), rename("a", "c"), FileOperation::Remove { file: "c".into() }];
+        let long: Vec<FileOperation> = other.into_iter().chain(short.clone()).collect();
         assert_eq!(hash(&short), hash(&long));
     }
 }

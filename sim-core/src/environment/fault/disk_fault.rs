@@ -1,12 +1,12 @@
 //! Disk faults.
 
 use super::FaultCategory;
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 
 /// A disk fault, temporary or permanent.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 /// use sim_core::fault::{DiskFault, Fault, FaultKind};
 /// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
@@ -16,7 +16,7 @@ use crate::values::chance::{Chance, Delay};
 /// let crash = FaultKind::Crash { seats: vec![MachineId(0)], mid_step: false };
 /// // The only record becomes corrupt. The process notices only when it restarts and reads its
 /// // disk.
-/// let rots = disk(DiskFault::Rots { place: Chance::ALWAYS });
+/// let rots = disk(DiskFault::Rots { place: Probability::ALWAYS });
 /// setup.world.faults = vec![
 ///     Fault { at: at(5), until: None, kind: rots },
 ///     Fault { at: at(98), until: Some(at(99)), kind: crash },
@@ -35,14 +35,14 @@ pub enum DiskFault {
     /// The disk is slow.
     Slow {
         /// The fsync latency.
-        fsync: Delay,
+        fsync: DelayDistribution,
     },
     /// Bit rot. A record no longer matches its checksum, and is recovered as
     /// [`Corrupt`](crate::protocol::RecoveredEntry::Corrupt). On a disk with [files](crate::files), every bit of one sector is
     /// silently inverted.
     Rots {
         /// The position of the record in the log, from 0% (oldest) to 100% (newest).
-        place: Chance,
+        place: Probability,
     },
     /// The disk loses all data, as if it were replaced. Protocols that rely on stable storage do
     /// not tolerate this.

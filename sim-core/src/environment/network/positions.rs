@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::Port;
+use super::EndpointIndex;
 use crate::values::time::Time;
 
 /// Counts the messages sent from each sender to each receiver at the current instant. The count distinguishes
@@ -11,7 +11,7 @@ use crate::values::time::Time;
 /// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
 /// to be cleared and does not grow with the cluster.
 pub(crate) struct LinkCounters {
-    slots: [Slot; 1 << SLOTS_LOG2],
+    slots: [LinkCounterSlot; 1 << SLOTS_LOG2],
     /// The simulated time at which the entries in `others` were recorded.
     at: Time,
     /// The counters of links whose slot is already taken by another link. Maps the ID of the first message on a link to
@@ -19,8 +19,9 @@ pub(crate) struct LinkCounters {
     others: BTreeMap<u64, u64>,
 }
 
+/// A hash table slot that tracks one link's latest message.
 #[derive(Clone, Copy)]
-struct Slot {
+struct LinkCounterSlot {
     at: Time,
     /// The ID of the latest message on the link that uses this slot.
     last: u64,
@@ -33,7 +34,7 @@ const SLOTS_LOG2: u32 = 6;
 /// Packs a message's sender, receiver and position on the link into an ID that is unique within one instant. Each port
 /// takes 20 bits and the position takes 24, which is enough for any run that fits in memory.
 #[inline(always)]
-pub(super) const fn message_id(from: Port, to: Port, position: u32) -> u64 {
+pub(super) const fn message_id(from: EndpointIndex, to: EndpointIndex, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64
 }
 
@@ -44,34 +45,39 @@ pub(crate) const fn position(message_id: u64) -> u32 {
 
 impl LinkCounters {
     pub(crate) const fn new() -> Self {
-        let free = Slot { at: Time::MAX, last: 0 };
+        let free = LinkCounterSlot { at: Time::MAX, last: 0 };
         Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
     }
 
     /// Increments the link's counter and returns the new value. The first message sent on the link at time `now` gets
     /// 1.
     #[inline(always)]
-    pub(crate) fn next(&mut self, now: Time, from: Port, to: Port) -> u32 {
+    pub(crate) fn next(&mut self, now: Time, from: EndpointIndex, to: EndpointIndex) -> u32 {
         position(self.next_message_id(now, from, to))
     }
 
     /// Increments the link's counter and returns an ID for the new message. The ID is unique among the messages sent at
     /// time `now`.
     #[inline(always)]
-    pub(crate) fn next_message_id(&mut self, now: Time, from: Port, to: Port) -> u64 {
+    pub(crate) fn next_message_id(
+        &mut self,
+        now: Time,
+        from: EndpointIndex,
+        to: EndpointIndex,
+    ) -> u64 {
         let first = message_id(from, to, 1);
         let slot = &mut self.slots[slot(first)];
         if slot.at == now {
             return self.again(now, first);
         }
-        *slot = Slot { at: now, last: first };
+        *slot = LinkCounterSlot { at: now, last: first };
         first
     }
 
     /// The slow path of [`next_message_id`](Self::next_message_id), for a slot that has already been used at this instant.
     #[inline(never)]
     fn again(&mut self, now: Time, first: u64) -> u64 {
-        let Slot { last, .. } = &mut self.slots[slot(first)];
+        let LinkCounterSlot { last, .. } = &mut self.slots[slot(first)];
         if *last >> 24 == first >> 24 {
             *last += 1;
             return *last;
@@ -106,7 +112,10 @@ mod tests {
             for count in 1..=3 {
                 for from in 0..40 {
                     for to in 0..40 {
-                        assert_eq!(positions.next(now, Port(from), Port(to)), count);
+                        assert_eq!(
+                            positions.next(now, EndpointIndex(from), EndpointIndex(to)),
+                            count
+                        );
                     }
                 }
             }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::values::chance::{Chance, Delay};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::Endpoint;
 use crate::values::time::Duration;
 
@@ -11,13 +11,13 @@ use crate::values::time::Duration;
 /// ```
 /// use sim_core::world::{Endpoint, LinkSettings};
 /// use sim_core::{Duration, MachineId, Simulation};
-/// # use sim_core::chance::Chance;
+/// # use sim_core::chance::Probability;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // All messages from `n0` to `n2` are lost.
 /// let (from, to) = (Endpoint::Seat(MachineId(0)), Endpoint::Seat(MachineId(2)));
 /// let network = &mut setup.world.network;
-/// let lossy = LinkSettings { loss: Chance::ALWAYS, ..network.link };
+/// let lossy = LinkSettings { loss: Probability::ALWAYS, ..network.link };
 /// network.overrides.insert((from, to), lossy);
 /// let mut run = Simulation::new(setup);
 /// run.run();
@@ -30,7 +30,7 @@ pub struct NetworkSettings {
     /// Overrides for individual links, keyed by (sender, receiver).
     pub overrides: BTreeMap<(Endpoint, Endpoint), LinkSettings>,
     /// The latencies between geographic regions. They apply to the nodes that are assigned to a region.
-    pub regions: Regions,
+    pub regions: RegionTopology,
     /// The name of the adversarial [`scheduler`](crate::scheduler) to use, if any, and how long it delays a message.
     pub scheduler: Option<(&'static str, Duration)>,
 }
@@ -38,14 +38,14 @@ pub struct NetworkSettings {
 /// The settings of one link, in one direction.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 /// use sim_core::world::LinkSettings;
 /// use sim_core::Duration;
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// setup.world.network.link = LinkSettings {
 ///     latency: (Duration::from_millis(1)..=Duration::from_millis(10)).into(),
-///     loss: Chance::from_percent(20),
+///     loss: Probability::from_percent(20),
 ///     ..LinkSettings::default()
 /// };
 /// # let mut run = sim_core::Simulation::new(setup);
@@ -56,23 +56,23 @@ pub struct NetworkSettings {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LinkSettings {
     /// The latency of a message.
-    pub latency: Delay,
+    pub latency: DelayDistribution,
     /// The probability that a message is lost.
-    pub loss: Chance,
+    pub loss: Probability,
     /// The probability that a message between nodes is duplicated. Client traffic is assumed to use connections, and is
     /// never duplicated.
-    pub duplicate: Chance,
+    pub duplicate: Probability,
     /// The probability that a message takes ten times as long as usual to arrive, so that later messages overtake it.
-    pub reorder: Chance,
+    pub reorder: Probability,
 }
 
 impl Default for LinkSettings {
     fn default() -> Self {
         Self {
-            latency: Delay::NONE,
-            loss: Chance::NEVER,
-            duplicate: Chance::NEVER,
-            reorder: Chance::NEVER,
+            latency: DelayDistribution::NONE,
+            loss: Probability::NEVER,
+            duplicate: Probability::NEVER,
+            reorder: Probability::NEVER,
         }
     }
 }
@@ -80,13 +80,13 @@ impl Default for LinkSettings {
 /// The geographic region of each machine, and the latencies between regions.
 ///
 /// ```
-/// use sim_core::world::Regions;
+/// use sim_core::world::RegionTopology;
 /// use sim_core::{Duration, MachineId, Simulation, Time};
 /// # let mut setup = sim_core::example::asking(&[7]);
 ///
 /// // Two nodes in Europe, one in America.
 /// let ms = |millis| Duration::from_millis(millis).into();
-/// setup.world.network.regions = Regions {
+/// setup.world.network.regions = RegionTopology {
 ///     of: vec![Some(0), Some(0), Some(1)],
 ///     latency: [((0, 0), ms(1)), ((0, 1), ms(40)), ((1, 0), ms(40))].into(),
 /// };
@@ -95,9 +95,12 @@ impl Default for LinkSettings {
 /// assert_eq!(run.now(), Time::ZERO + Duration::from_millis(10 + 40));
 /// ```
 #[derive(Clone, Default, Debug)]
-pub struct Regions {
+pub struct RegionTopology {
     /// The region of each machine. Machines past the end of the vector have no region.
     pub of: Vec<Option<u16>>,
     /// The latency between each pair of regions. Pairing a region with itself gives the latency within that region.
-    pub latency: BTreeMap<(u16, u16), Delay>,
+    pub latency: BTreeMap<(u16, u16), DelayDistribution>,
 }
+
+/// The former name of [`RegionTopology`], kept for backward compatibility.
+pub use self::RegionTopology as Regions;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{DeliveryOutcome, Link, Port, happens, key_of};
-use crate::values::chance::{Chance, Delay};
-use crate::values::rng::Key;
+use super::{DeliveryOutcome, EndpointIndex, Link, happens, key_of};
+use crate::values::chance::{DelayDistribution, Probability};
+use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 use crate::values::units::Bandwidth;
 
@@ -40,7 +40,7 @@ pub struct TrafficLimits {
     /// period. A reset drops all messages in flight on the connection.
     pub resets: Option<Duration>,
     /// How long a node takes to process a message or request before it can start the next one.
-    pub processing: Delay,
+    pub processing: DelayDistribution,
 }
 
 /// The former name of [`TrafficLimits`], kept for backward compatibility.
@@ -53,7 +53,7 @@ impl Default for TrafficLimits {
             ordered: false,
             bursts: None,
             resets: None,
-            processing: Delay::NONE,
+            processing: DelayDistribution::NONE,
         }
     }
 }
@@ -62,11 +62,12 @@ impl Default for TrafficLimits {
 pub(crate) struct TrafficQueues {
     limits: TrafficLimits,
     /// The queue of each link that has carried a message, keyed by (sender, receiver).
-    links: BTreeMap<(Port, Port), LinkQueue>,
+    links: BTreeMap<(EndpointIndex, EndpointIndex), LinkQueue>,
     /// The time at which each node finishes processing its queued messages, indexed by port.
     free: Vec<Time>,
 }
 
+/// The queueing state of one link.
 #[derive(Clone, Copy)]
 struct LinkQueue {
     /// When the link finishes transmitting its last message.
@@ -92,13 +93,13 @@ impl TrafficQueues {
 
     /// Whether nodes need time to process a message.
     pub(super) fn processes(&self) -> bool {
-        self.limits.processing != Delay::NONE
+        self.limits.processing != DelayDistribution::NONE
     }
 
     /// Decides whether a message is lost. If losses come in bursts, time is divided into windows, and the link drops
     /// either all or none of the messages in each window. This is the channel model of Gilbert (1960), but with
     /// fixed-length windows.
-    pub(super) fn loses(&self, key: Key, message: Key, now: Time, loss: Chance) -> bool {
+    pub(super) fn loses(&self, key: RngKey, message: RngKey, now: Time, loss: Probability) -> bool {
         let Some(burst) = self.limits.bursts else { return happens(message, super::LOSS, loss) };
         let window = now.as_nanos() / burst.as_nanos();
         happens(key.about(window), BURST, loss)
@@ -109,7 +110,7 @@ impl TrafficQueues {
     pub(super) fn carry(
         &mut self,
         link: Link,
-        network: Key,
+        network: RngKey,
         (now, size): (Time, u64),
         fate: DeliveryOutcome,
     ) -> DeliveryOutcome {
@@ -146,7 +147,12 @@ impl TrafficQueues {
     }
 
     /// Queues a message at a node, and returns when the node will have finished processing it.
-    pub(super) fn enqueue_at_node(&mut self, node: Port, message: Key, now: Time) -> Time {
+    pub(super) fn enqueue_at_node(
+        &mut self,
+        node: EndpointIndex,
+        message: RngKey,
+        now: Time,
+    ) -> Time {
         let index = node.0 as usize;
         if self.free.len() <= index {
             self.free.resize(index + 1, Time::ZERO);
@@ -158,7 +164,7 @@ impl TrafficQueues {
 }
 
 /// Whether a connection is reset in the interval `(from, to]`. There is one reset in each window of length `every`.
-fn resets_between(both: Key, every: Duration, from: Time, to: Time) -> bool {
+fn resets_between(both: RngKey, every: Duration, from: Time, to: Time) -> bool {
     let window = |time: Time| time.as_nanos() / every.as_nanos();
     let (first, last) = (window(from), window(to));
     // An interval that spans a whole window always contains a reset.
@@ -174,7 +180,7 @@ fn resets_between(both: Key, every: Duration, from: Time, to: Time) -> bool {
 mod tests {
     use super::*;
 
-    const LINK: Link = Link { from: Port(0), to: Port(1) };
+    const LINK: Link = Link { from: EndpointIndex(0), to: EndpointIndex(1) };
 
     fn ms(millis: u64) -> Duration {
         Duration::from_millis(millis)
@@ -194,12 +200,12 @@ mod tests {
         let mut queues =
             TrafficQueues::new(TrafficLimits { bandwidth, ..TrafficLimits::default() });
         let mut send =
-            |now, link| queues.carry(link, Key::new(1), (at(now), 2_000), arrives(ms(5)));
+            |now, link| queues.carry(link, RngKey::new(1), (at(now), 2_000), arrives(ms(5)));
         assert_eq!([send(0, LINK), send(0, LINK), send(1, LINK)], [7, 9, 10].map(ms).map(arrives));
-        let back = Link { from: Port(1), to: Port(0) };
+        let back = Link { from: EndpointIndex(1), to: EndpointIndex(0) };
         assert_eq!([send(1, back), send(20, LINK)], [ms(7); 2].map(arrives), "these are free");
-        queues.carry(LINK, Key::new(1), (at(40), 2_000), DeliveryOutcome::Lost);
-        let behind = queues.carry(LINK, Key::new(1), (at(40), 2_000), arrives(ms(5)));
+        queues.carry(LINK, RngKey::new(1), (at(40), 2_000), DeliveryOutcome::Lost);
+        let behind = queues.carry(LINK, RngKey::new(1), (at(40), 2_000), arrives(ms(5)));
         assert_eq!(behind, arrives(ms(9)), "a lost message has left too");
     }
 
@@ -207,10 +213,10 @@ mod tests {
     fn an_ordered_link_delivers_in_the_order_of_sending() {
         let mut queues =
             TrafficQueues::new(TrafficLimits { ordered: true, ..TrafficLimits::default() });
-        let key = Key::new(3);
+        let key = RngKey::new(3);
         let mut last = Time::ZERO;
         for sent in 0..1_000 {
-            let latency = Delay::from(ms(1)..=ms(50)).draw(&mut key.about(sent).draw());
+            let latency = DelayDistribution::from(ms(1)..=ms(50)).draw(&mut key.about(sent).draw());
             let copy = sent.is_multiple_of(7).then_some(latency);
             let fate = DeliveryOutcome::Arrives { after: latency, copy };
             let fate = queues.carry(LINK, key, (at(sent), 0), fate);
@@ -224,8 +230,8 @@ mod tests {
     fn losses_in_bursts_are_as_frequent_as_others() {
         let queues =
             TrafficQueues::new(TrafficLimits { bursts: Some(ms(100)), ..TrafficLimits::default() });
-        let loss = Chance::from_percent(10);
-        let lost = |now| queues.loses(Key::new(5), Key::new(now), at(now), loss);
+        let loss = Probability::from_percent(10);
+        let lost = |now| queues.loses(RngKey::new(5), RngKey::new(now), at(now), loss);
         let lost: Vec<bool> = (0..1_000_000).map(lost).collect();
         // Expect 1,000 of the 10,000 windows to be lossy, with a standard deviation of 30. Allow five standard
         // deviations.
@@ -235,7 +241,7 @@ mod tests {
 
     #[test]
     fn a_connection_is_reset_once_in_each_window() {
-        let both = Key::new(7);
+        let both = RngKey::new(7);
         let hits = |length| {
             (0..10_000)
                 .filter(move |&from| resets_between(both, ms(1_000), at(from), at(from + length)))
@@ -256,9 +262,11 @@ mod tests {
         let (mut now, mut waited) = (Time::ZERO, Duration::ZERO);
         const MESSAGES: u64 = 200_000;
         for message in 0..MESSAGES {
-            now += Delay::exponential(ms(2)).draw(&mut Key::new(9).about(message).draw());
-            waited =
-                waited + queues.enqueue_at_node(Port(0), Key::new(message), now).since(now) - ms(1);
+            now += DelayDistribution::exponential(ms(2))
+                .draw(&mut RngKey::new(9).about(message).draw());
+            waited = waited
+                + queues.enqueue_at_node(EndpointIndex(0), RngKey::new(message), now).since(now)
+                - ms(1);
         }
         let mean = waited.as_nanos() / MESSAGES;
         assert!((480_000..520_000).contains(&mean), "{mean} ns");

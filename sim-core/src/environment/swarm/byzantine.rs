@@ -1,10 +1,10 @@
 //! Randomly chooses which nodes are Byzantine and how they misbehave, for runs with randomly generated faults (swarm
 //! testing).
 
-use super::{Span, Swarm, between, pick, u32_below};
-use crate::environment::adversary::{Attack, ByzantineBehaviour};
+use super::{Span, SwarmSettings, between, pick, u32_below};
+use crate::environment::adversary::{ByzantineAttack, ByzantineBehaviour};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::values::id::{MachineId, NodeId, NodeSet};
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -13,25 +13,25 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::adversary::ByzantineBehaviour;
-/// use sim_core::swarm::ByzantineNodes;
-/// # use sim_core::{Duration, Time, rng::RootKeys};
-/// # use sim_core::{swarm::Swarm, world::World};
+/// use sim_core::swarm::ByzantineSettings;
+/// # use sim_core::{Duration, Time, rng::RootRngKeys};
+/// # use sim_core::{swarm::SwarmSettings, world::EnvironmentSettings};
 ///
-/// let settings = ByzantineNodes {
+/// let settings = ByzantineSettings {
 ///     at_most: vec![(4, 1), (7, 2)],
 ///     at_least: 1,
 ///     how: vec![ByzantineBehaviour::Mute, ByzantineBehaviour::Twins],
 ///     late: (Duration::ZERO, Duration::ZERO),
 /// };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = Swarm { corrupt: Some(settings), chaos, ..Swarm::calm() };
-/// # let draw = |seed| swarm.draw(&World::calm(7, chaos), &RootKeys::new(seed)).faults;
+/// # let swarm = SwarmSettings { corrupt: Some(settings), chaos, ..SwarmSettings::calm() };
+/// # let draw = |seed| swarm.draw(&EnvironmentSettings::calm(7, chaos), &RootRngKeys::new(seed)).faults;
 /// let counts: Vec<usize> = (0..20).map(|seed| draw(seed).len()).collect();
 /// assert!(counts.contains(&1) && counts.contains(&2));
 /// assert!(!counts.contains(&0) && !counts.contains(&3), "at most two of seven nodes");
 /// ```
 #[derive(Clone, Debug)]
-pub struct ByzantineNodes {
+pub struct ByzantineSettings {
     /// The maximum number of Byzantine nodes, as (cluster size, maximum) pairs.
     pub at_most: Vec<(u32, u32)>,
     /// The minimum number of Byzantine nodes, capped by `at_most`.
@@ -42,10 +42,10 @@ pub struct ByzantineNodes {
     pub late: Span<Duration>,
 }
 
-impl Swarm {
+impl SwarmSettings {
     /// Makes a random set of nodes Byzantine for the rest of the run. They do not need to recover, because a protocol
     /// that tolerates Byzantine nodes must make progress without their help.
-    pub(super) fn draw_byzantine(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_byzantine(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(settings) = &self.corrupt else { return };
         let nodes = world.nodes;
         let bound =
@@ -78,8 +78,10 @@ impl Swarm {
                     .saturating_add(draw.between(Duration::ZERO, self.chaos.since(Time::ZERO))),
                 _ => Time::ZERO,
             };
-            let kind =
-                FaultKind::Corrupt { seats: vec![MachineId(node)], lie: Attack { how, towards } };
+            let kind = FaultKind::Corrupt {
+                seats: vec![MachineId(node)],
+                lie: ByzantineAttack { how, towards },
+            };
             world.faults.push(Fault { at, until: None, kind });
         }
     }

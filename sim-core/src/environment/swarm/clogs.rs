@@ -1,10 +1,10 @@
 //! Generates clogs. A clog is a fault in which network links hold back messages for a while, and then deliver them all
 //! at once.
 
-use super::{Span, Swarm, between, ends, shuffled};
+use super::{Span, SwarmSettings, between, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::World;
-use crate::values::chance::Chance;
+use crate::environment::world::EnvironmentSettings;
+use crate::values::chance::Probability;
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -13,20 +13,20 @@ use crate::values::time::{Duration, Time};
 /// ends.
 ///
 /// ```
-/// use sim_core::chance::Chance;
+/// use sim_core::chance::Probability;
 /// use sim_core::swarm::LinkStallSettings;
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultCategory, rng::RootKeys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultCategory, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
 /// let clogs = LinkStallSettings {
 ///     every: (secs(1), secs(2)),
 ///     lasting: (ms(50), secs(1)),
-///     swizzle: Chance::from_percent(50),
+///     swizzle: Probability::from_percent(50),
 /// };
 /// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = Swarm { clog: Some(clogs), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(5, Time::ZERO + secs(30)), &RootKeys::new(1));
+/// # let swarm = SwarmSettings { clog: Some(clogs), chaos, ..SwarmSettings::calm() };
+/// # let world = swarm.draw(&EnvironmentSettings::calm(5, Time::ZERO + secs(30)), &RootRngKeys::new(1));
 /// assert!(world.faults.iter().all(|fault| fault.kind.family() == FaultCategory::Clog));
 /// assert!(world.faults.len() > 6, "a clog starts every one to three seconds");
 /// ```
@@ -38,14 +38,14 @@ pub struct LinkStallSettings {
     pub lasting: Span<Duration>,
     /// The probability that a clog is staggered, so that the nodes are clogged one at a time and then unclogged in a
     /// different order (Zhou et al. 2021, "FoundationDB", §4).
-    pub swizzle: Chance,
+    pub swizzle: Probability,
 }
 
 /// The former name of [`LinkStallSettings`], kept for backward compatibility.
 pub use self::LinkStallSettings as Clogs;
 
-impl Swarm {
-    pub(super) fn draw_clogs(&self, world: &mut World, draw: &mut KeyedRng) {
+impl SwarmSettings {
+    pub(super) fn draw_clogs(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(clogs) = &self.clog else { return };
         if world.nodes < 2 {
             return;

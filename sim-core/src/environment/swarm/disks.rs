@@ -1,26 +1,29 @@
 //! Generates disk faults, both temporary ones and permanent data loss.
 
-use super::{Feature, NodeLimit, OutageSettings, Span, Swarm, between, chance_between, u32_below};
+use super::{
+    AffectedNodeLimit, OutageSettings, Span, SwarmFeature, SwarmSettings, between, chance_between,
+    u32_below,
+};
 use crate::environment::fault::{DiskFault, Fault, FaultKind};
-use crate::environment::world::World;
-use crate::values::chance::{Chance, Delay};
+use crate::environment::world::EnvironmentSettings;
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::MachineId;
-use crate::values::rng::{KeyedRng, RootKeys};
+use crate::values::rng::{KeyedRng, RootRngKeys};
 use crate::values::time::{Duration, Time};
 
 /// Settings for random disk faults. Each kind is enabled independently.
 ///
 /// ```
-/// use sim_core::swarm::{NodeLimit, DataLoss, DiskFaultSettings};
+/// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings, DiskFaultSettings};
 /// use sim_core::Duration;
 /// # use sim_core::fault::{DiskFault, FaultKind};
-/// # use sim_core::{Time, rng::RootKeys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
 ///
 /// let every = (Duration::from_secs(1), Duration::from_secs(2));
-/// let disks = DiskFaultSettings { rots: Some(DataLoss { every, at_most: NodeLimit::Minority }), ..DiskFaultSettings::healthy() };
+/// let disks = DiskFaultSettings { rots: Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority }), ..DiskFaultSettings::healthy() };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = Swarm { disks, chaos, ..Swarm::calm() };
-/// # let faults = swarm.draw(&World::calm(5, chaos), &RootKeys::new(1)).faults;
+/// # let swarm = SwarmSettings { disks, chaos, ..SwarmSettings::calm() };
+/// # let faults = swarm.draw(&EnvironmentSettings::calm(5, chaos), &RootRngKeys::new(1)).faults;
 /// let mut rotten: Vec<_> = faults.iter().map(|fault| match &fault.kind {
 ///     FaultKind::Disk { seats, ails: DiskFault::Rots { .. } } => seats[0],
 ///     other => panic!("{other:?}"),
@@ -40,13 +43,13 @@ pub struct DiskFaultSettings {
     /// The fsync latency of a slow disk.
     pub slow_fsync: Span<Duration>,
     /// Settings for faults that corrupt a stored record.
-    pub rots: Option<DataLoss>,
+    pub rots: Option<DataLossSettings>,
     /// Settings for faults that erase an entire disk.
-    pub forgets: Option<DataLoss>,
+    pub forgets: Option<DataLossSettings>,
     /// The probability that the first write lost in a crash is left partially written (torn).
-    pub torn_write: Option<Span<Chance>>,
+    pub torn_write: Option<Span<Probability>>,
     /// The probability that a crash loses all unsynced writes.
-    pub lose_unsynced: Option<Span<Chance>>,
+    pub lose_unsynced: Option<Span<Probability>>,
 }
 
 /// The former name of [`DiskFaultSettings`], kept for backward compatibility.
@@ -72,32 +75,36 @@ impl DiskFaultSettings {
 /// Settings for disk faults that lose data permanently.
 ///
 /// ```
-/// use sim_core::swarm::{NodeLimit, DataLoss};
+/// use sim_core::swarm::{AffectedNodeLimit, DataLossSettings};
 /// use sim_core::Duration;
 ///
 /// // Lose data every few seconds, but only on a minority of the disks.
-/// let data_loss = DataLoss {
+/// let data_loss = DataLossSettings {
 ///     every: (Duration::from_secs(1), Duration::from_secs(10)),
-///     at_most: NodeLimit::Minority,
+///     at_most: AffectedNodeLimit::Minority,
 /// };
 /// assert!(data_loss.every.0 < data_loss.every.1);
 /// ```
 #[derive(Clone, Debug)]
-pub struct DataLoss {
+pub struct DataLossSettings {
     /// The interval between data loss faults.
     pub every: Span<Duration>,
     /// The maximum number of nodes that may suffer a permanent fault during the run. Data loss counts as permanent,
     /// because the data is not restored when fault injection stops.
-    pub at_most: NodeLimit,
+    pub at_most: AffectedNodeLimit,
 }
 
-impl Swarm {
-    pub(super) fn draw_disks(&self, world: &mut World, keys: &RootKeys) {
+impl SwarmSettings {
+    pub(super) fn draw_disks(&self, world: &mut EnvironmentSettings, keys: &RootRngKeys) {
         let disks = &self.disks;
         let passing = [
-            (Feature::DiskFails, &disks.fails, DiskFault::Fails),
-            (Feature::DiskFull, &disks.full, DiskFault::Full),
-            (Feature::DiskSlow, &disks.slow, DiskFault::Slow { fsync: Delay::NONE }),
+            (SwarmFeature::DiskFails, &disks.fails, DiskFault::Fails),
+            (SwarmFeature::DiskFull, &disks.full, DiskFault::Full),
+            (
+                SwarmFeature::DiskSlow,
+                &disks.slow,
+                DiskFault::Slow { fsync: DelayDistribution::NONE },
+            ),
         ];
         for (feature, outages, ails) in passing {
             if let Some(outages) = outages
@@ -114,7 +121,8 @@ impl Swarm {
                 });
             }
         }
-        let lasting = [(Feature::DiskRots, &disks.rots), (Feature::DiskForgets, &disks.forgets)];
+        let lasting =
+            [(SwarmFeature::DiskRots, &disks.rots), (SwarmFeature::DiskForgets, &disks.forgets)];
         for (feature, data_loss) in lasting {
             if let Some(data_loss) = data_loss
                 && let Some(mut draw) = self.keeps(feature, keys)
@@ -126,11 +134,11 @@ impl Swarm {
 
     fn draw_data_loss(
         &self,
-        world: &mut World,
-        (feature, data_loss): (Feature, &DataLoss),
+        world: &mut EnvironmentSettings,
+        (feature, data_loss): (SwarmFeature, &DataLossSettings),
         draw: &mut KeyedRng,
     ) {
-        let at_most = if world.safety_only { NodeLimit::Any } else { data_loss.at_most };
+        let at_most = if world.safety_only { AffectedNodeLimit::Any } else { data_loss.at_most };
         let mut at = Time::ZERO;
         loop {
             at = at.saturating_add(between(draw, data_loss.every));
@@ -139,9 +147,9 @@ impl Swarm {
             }
             let seat = MachineId(u32_below(draw, world.nodes));
             let ails = match feature {
-                Feature::DiskRots => {
-                    DiskFault::Rots { place: chance_between(draw, Chance::NEVER, Chance::ALWAYS) }
-                }
+                SwarmFeature::DiskRots => DiskFault::Rots {
+                    place: chance_between(draw, Probability::NEVER, Probability::ALWAYS),
+                },
                 _ => DiskFault::Forgets,
             };
             let others = (0..world.nodes).map(MachineId).filter(|&other| other != seat);
@@ -155,7 +163,7 @@ impl Swarm {
 }
 
 /// Whether a node is permanently down or has lost data.
-pub(super) fn is_damaged(world: &World, seat: MachineId) -> bool {
+pub(super) fn is_damaged(world: &EnvironmentSettings, seat: MachineId) -> bool {
     world.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Crash { seats, .. } | FaultKind::Pause { seats } => {
             fault.until.is_none() && seats.contains(&seat)
@@ -176,23 +184,23 @@ mod tests {
         let crash = OutageSettings {
             every,
             lasting: every,
-            at_most: NodeLimit::Any,
-            mid_step: Chance::NEVER,
+            at_most: AffectedNodeLimit::Any,
+            mid_step: Probability::NEVER,
             aims: vec![OutageTarget::Any],
-            for_ever: Chance::from_percent(5),
+            for_ever: Probability::from_percent(5),
         };
-        let rots = Some(DataLoss { every, at_most: NodeLimit::Minority });
-        let swarm = Swarm {
+        let rots = Some(DataLossSettings { every, at_most: AffectedNodeLimit::Minority });
+        let swarm = SwarmSettings {
             crash: Some(crash),
             disks: DiskFaultSettings { rots, ..DiskFaultSettings::healthy() },
-            remains: Chance::from_percent(50),
+            remains: Probability::from_percent(50),
             chaos: Time::ZERO + Duration::from_secs(10),
-            ..Swarm::calm()
+            ..SwarmSettings::calm()
         };
-        let base = World::calm(5, Time::ZERO + Duration::from_secs(20));
+        let base = EnvironmentSettings::calm(5, Time::ZERO + Duration::from_secs(20));
         let (mut rotten, mut alone) = (0, 0);
         for seed in 0..200 {
-            let world = swarm.draw(&base, &RootKeys::new(seed));
+            let world = swarm.draw(&base, &RootRngKeys::new(seed));
             let damaged: Vec<u32> =
                 (0..5).filter(|&seat| is_damaged(&world, MachineId(seat))).collect();
             assert!(damaged.len() <= 2, "seed {seed}: {damaged:?}");

@@ -1,9 +1,9 @@
 //! Generates random node outages: crashes, pauses and stopped clocks.
 
-use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
+use super::{Span, SwarmSettings, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::World;
-use crate::values::chance::Chance;
+use crate::environment::world::EnvironmentSettings;
+use crate::values::chance::Probability;
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -11,23 +11,23 @@ use crate::values::time::{Duration, Time};
 /// Settings for random node outages, such as crashes or pauses.
 ///
 /// ```
-/// use sim_core::chance::Chance;
-/// use sim_core::swarm::{OutageTarget, NodeLimit, OutageSettings};
+/// use sim_core::chance::Probability;
+/// use sim_core::swarm::{OutageTarget, AffectedNodeLimit, OutageSettings};
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
 /// let crashes = OutageSettings {
 ///     every: (secs(1), secs(2)),
 ///     lasting: (ms(10), ms(500)),
-///     at_most: NodeLimit::One,
-///     mid_step: Chance::NEVER,
+///     at_most: AffectedNodeLimit::One,
+///     mid_step: Probability::NEVER,
 ///     aims: vec![OutageTarget::Any],
-///     for_ever: Chance::NEVER,
+///     for_ever: Probability::NEVER,
 /// };
 /// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = Swarm { crash: Some(crashes), chaos, ..Swarm::calm() };
-/// # let faults = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &RootKeys::new(1)).faults;
+/// # let swarm = SwarmSettings { crash: Some(crashes), chaos, ..SwarmSettings::calm() };
+/// # let faults = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1)).faults;
 /// // A crashed node restarts before the next one crashes.
 /// assert!((9..=20).contains(&faults.len()), "{} crashes", faults.len());
 /// assert!(faults.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
@@ -39,14 +39,14 @@ pub struct OutageSettings {
     /// The duration of an outage.
     pub lasting: Span<Duration>,
     /// The maximum number of nodes that are affected at the same time.
-    pub at_most: NodeLimit,
+    pub at_most: AffectedNodeLimit,
     /// The probability that a crash happens in the middle of a step.
-    pub mid_step: Chance,
+    pub mid_step: Probability,
     /// The strategies for selecting the affected nodes. Each outage uses a strategy chosen uniformly at random from
     /// this list. If the list is empty, each outage affects a single random node.
     pub aims: Vec<OutageTarget>,
     /// The probability that an outage is permanent. At most a minority of the nodes fail permanently.
-    pub for_ever: Chance,
+    pub for_ever: Probability,
 }
 
 /// The former name of [`OutageSettings`], kept for backward compatibility.
@@ -86,14 +86,14 @@ impl OutageTarget {
 /// A limit on the number of nodes that are affected at the same time.
 ///
 /// ```
-/// use sim_core::swarm::NodeLimit;
+/// use sim_core::swarm::AffectedNodeLimit;
 ///
-/// let named = |text| NodeLimit::ALL.iter().find(|(name, _)| *name == text).map(|(_, bound)| *bound);
-/// assert_eq!(named("minority"), Some(NodeLimit::Minority));
+/// let named = |text| AffectedNodeLimit::ALL.iter().find(|(name, _)| *name == text).map(|(_, bound)| *bound);
+/// assert_eq!(named("minority"), Some(AffectedNodeLimit::Minority));
 /// assert_eq!(named("2"), None);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NodeLimit {
+pub enum AffectedNodeLimit {
     /// At most one node is affected at a time.
     One,
     /// Fewer than half of the nodes.
@@ -102,10 +102,10 @@ pub enum NodeLimit {
     Any,
 }
 
-/// The former name of [`NodeLimit`], kept for backward compatibility.
-pub use self::NodeLimit as AtMost;
+/// The former name of [`AffectedNodeLimit`], kept for backward compatibility.
+pub use self::AffectedNodeLimit as AtMost;
 
-impl NodeLimit {
+impl AffectedNodeLimit {
     /// All variants, paired with the names used for them in scenario files.
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
@@ -126,8 +126,8 @@ struct NodeOutage {
     until: Time,
 }
 
-impl Swarm {
-    pub(super) fn draw_crashes(&self, world: &mut World, draw: &mut KeyedRng) {
+impl SwarmSettings {
+    pub(super) fn draw_crashes(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(crashes) = &self.crash else { return };
         self.draw_outages(world, crashes, draw, |seat, draw| {
             let mid_step = draw.chance(crashes.mid_step);
@@ -135,7 +135,7 @@ impl Swarm {
         });
     }
 
-    pub(super) fn draw_pauses(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_pauses(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(pauses) = &self.pause else { return };
         self.draw_outages(world, pauses, draw, |seat, _| FaultKind::Pause { seats: vec![seat] });
     }
@@ -143,7 +143,11 @@ impl Swarm {
     /// Picks some of the paused nodes and cuts their incoming links until after they have resumed. When such a node
     /// resumes, it acts on stale state. It also processes replies that were queued before the links were cut as if they
     /// had just arrived.
-    pub(super) fn draw_isolated_resumes(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_isolated_resumes(
+        &self,
+        world: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) {
         let Some(partitions) = self.partition.as_ref().filter(|_| world.nodes > 1) else { return };
         let mut cuts = Vec::new();
         for fault in &world.faults {
@@ -163,7 +167,7 @@ impl Swarm {
         world.faults.extend(cuts);
     }
 
-    pub(super) fn draw_clock_stops(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_clock_stops(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(stops) = &self.clock_stops else { return };
         self.draw_outages(world, stops, draw, |seat, _| FaultKind::ClockStops {
             seats: vec![seat],
@@ -172,13 +176,13 @@ impl Swarm {
 
     pub(super) fn draw_outages(
         &self,
-        world: &mut World,
+        world: &mut EnvironmentSettings,
         outages: &OutageSettings,
         draw: &mut KeyedRng,
         kind: impl Fn(MachineId, &mut KeyedRng) -> FaultKind,
     ) {
         let nodes = world.nodes;
-        let at_most = if world.safety_only { NodeLimit::Any } else { outages.at_most };
+        let at_most = if world.safety_only { AffectedNodeLimit::Any } else { outages.at_most };
         let bound = at_most.of(nodes);
         let mut back: Vec<Time> = vec![Time::ZERO; nodes as usize];
         let mut gone = 0;
@@ -198,7 +202,7 @@ impl Swarm {
                 if back[seat.index()] > at || out >= bound {
                     continue;
                 }
-                let most_gone = NodeLimit::Minority.of(nodes).min(bound);
+                let most_gone = AffectedNodeLimit::Minority.of(nodes).min(bound);
                 let never = !outages.for_ever.is_never() && draw.chance(outages.for_ever);
                 let until = if never && gone < most_gone { None } else { Some(until) };
                 gone += usize::from(until.is_none());
@@ -231,7 +235,7 @@ impl OutageSettings {
         match aim {
             OutageTarget::Any => at_once(&[MachineId(u32_below(draw, nodes))]),
             OutageTarget::Minority => {
-                let most = u32::try_from(NodeLimit::Minority.of(nodes))
+                let most = u32::try_from(AffectedNodeLimit::Minority.of(nodes))
                     .expect("fewer than 2³² nodes")
                     .max(1);
                 let many = 1 + u32_below(draw, most);

@@ -2,22 +2,26 @@
 //! the nodes is still working.
 
 use super::disks::is_damaged;
-use super::{NodeLimit, Swarm, ends, shuffled};
+use super::{AffectedNodeLimit, SwarmSettings, ends, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::{Endpoint, World};
+use crate::environment::world::{Endpoint, EnvironmentSettings};
 use crate::values::id::{ClientId, MachineId, NodeId, NodeSet};
 use crate::values::rng::KeyedRng;
 
-impl Swarm {
+impl SwarmSettings {
     /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail
     /// permanently. Nodes that already have a permanent fault are not selected for the majority.
-    pub(super) fn draw_permanent_failures(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_permanent_failures(
+        &self,
+        world: &mut EnvironmentSettings,
+        draw: &mut KeyedRng,
+    ) {
         let (damaged, mut order): (Vec<MachineId>, Vec<MachineId>) =
             shuffled(world.nodes, draw).into_iter().partition(|&seat| is_damaged(world, seat));
         order.extend(damaged);
         let clients = (0..world.clients.count).map(|client| Endpoint::Client(ClientId(client)));
         let clients: Vec<Endpoint> = clients.collect();
-        let broken = order.split_off(order.len() - NodeLimit::Minority.of(world.nodes));
+        let broken = order.split_off(order.len() - AffectedNodeLimit::Minority.of(world.nodes));
         for seat in broken {
             let kind = match draw.below(4) {
                 0 => FaultKind::Crash { seats: vec![seat], mid_step: false },

@@ -1,8 +1,8 @@
 //! Generates message priorities, to find bugs that need a rare delivery order rather than a fault.
 
-use super::{Span, Swarm, between, ends, pick, shuffled, u32_below};
+use super::{Span, SwarmSettings, between, ends, pick, shuffled, u32_below};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::{LinkSettings, World};
+use crate::environment::world::{EnvironmentSettings, LinkSettings};
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -14,15 +14,15 @@ use crate::values::time::{Duration, Time};
 /// within the configured bounds. Each priority change demotes one node, or one of its links, to the lowest priority.
 ///
 /// ```
-/// use sim_core::swarm::PrioritySettings;
+/// use sim_core::swarm::MessagePrioritySettings;
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
 ///
 /// let ms = Duration::from_millis;
-/// let priorities = PrioritySettings { latency: (ms(1), ms(400)), changes: 2 };
+/// let priorities = MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 2 };
 /// # let chaos = Time::ZERO + Duration::from_secs(20);
-/// # let swarm = Swarm { priorities: Some(priorities), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(3, chaos), &RootKeys::new(1));
+/// # let swarm = SwarmSettings { priorities: Some(priorities), chaos, ..SwarmSettings::calm() };
+/// # let world = swarm.draw(&EnvironmentSettings::calm(3, chaos), &RootRngKeys::new(1));
 /// # let latency = |kind: &FaultKind| match kind {
 /// #     FaultKind::Link { link, .. } => link.latency.to_string(),
 /// #     _ => unreachable!("nothing else is configured"),
@@ -32,7 +32,7 @@ use crate::values::time::{Duration, Time};
 /// assert_eq!(latencies, ["25ms", "50ms", "100ms", "200ms", "400ms"]);
 /// ```
 #[derive(Clone, Debug)]
-pub struct PrioritySettings {
+pub struct MessagePrioritySettings {
     /// The minimum and maximum latency. Messages with the lowest priority have the maximum latency.
     pub latency: Span<Duration>,
     /// The number of priority changes during a run. In the terminology of the PCT paper (Burckhardt et al. 2010), this
@@ -40,15 +40,15 @@ pub struct PrioritySettings {
     pub changes: u32,
 }
 
-/// The former name of [`PrioritySettings`], kept for backward compatibility.
-pub use self::PrioritySettings as Priorities;
+/// The former name of [`MessagePrioritySettings`], kept for backward compatibility.
+pub use self::MessagePrioritySettings as Priorities;
 
-impl Swarm {
+impl SwarmSettings {
     /// Generates random priorities, and adds them to `world` as faults that change link latencies. All other link
     /// settings are copied from `link`.
     pub(super) fn draw_priorities(
         &self,
-        world: &mut World,
+        world: &mut EnvironmentSettings,
         link: LinkSettings,
         draw: &mut KeyedRng,
     ) {
@@ -85,7 +85,7 @@ impl Swarm {
 /// A demotion to the lowest priority, as (time, sender, receiver). A receiver of `None` means all receivers.
 type Demotion = (Time, MachineId, Option<MachineId>);
 
-impl PrioritySettings {
+impl MessagePrioritySettings {
     /// Returns the latency of the priority level that has `below` levels beneath it.
     fn latency(&self, below: usize) -> Duration {
         let (shortest, longest) = self.latency;
@@ -98,27 +98,27 @@ impl PrioritySettings {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::chance::{Chance, Delay};
-    use crate::values::rng::RootKeys;
+    use crate::values::chance::{DelayDistribution, Probability};
+    use crate::values::rng::RootRngKeys;
 
     #[test]
     fn a_changed_priority_is_the_lowest() {
         let ms = Duration::from_millis;
         let chaos = Time::ZERO + Duration::from_secs(20);
-        let loss = Some((Chance::from_percent(5), Chance::from_percent(5)));
-        let priorities = Some(PrioritySettings { latency: (ms(1), ms(400)), changes: 3 });
-        let swarm = Swarm { priorities, loss, chaos, ..Swarm::calm() };
-        let base = World::calm(5, chaos);
+        let loss = Some((Probability::from_percent(5), Probability::from_percent(5)));
+        let priorities = Some(MessagePrioritySettings { latency: (ms(1), ms(400)), changes: 3 });
+        let swarm = SwarmSettings { priorities, loss, chaos, ..SwarmSettings::calm() };
+        let base = EnvironmentSettings::calm(5, chaos);
         let (mut links, mut nodes) = (0, 0);
         for seed in 0..100 {
-            let world = swarm.draw(&base, &RootKeys::new(seed));
+            let world = swarm.draw(&base, &RootRngKeys::new(seed));
             let mut longest = Duration::ZERO;
             // Skip the first fault, which applies to the whole network.
             for fault in &world.faults[1..] {
                 let FaultKind::Link { to, link, .. } = &fault.kind else { panic!("{fault:?}") };
-                let Delay::Fixed(latency) = link.latency else { panic!("{fault:?}") };
+                let DelayDistribution::Fixed(latency) = link.latency else { panic!("{fault:?}") };
                 assert!(latency > longest && fault.until == Some(chaos));
-                assert_eq!(link.loss, Chance::from_percent(5), "what else was drawn stays");
+                assert_eq!(link.loss, Probability::from_percent(5), "what else was drawn stays");
                 longest = latency;
                 links += u32::from(to.len() == 1);
                 nodes += u32::from(to.len() == 4);

@@ -1,8 +1,8 @@
 //! Generates network partitions of various shapes.
 
-use super::{Span, Swarm, between, ends, pick, shuffled};
+use super::{Span, SwarmSettings, between, ends, pick, shuffled};
 use crate::environment::fault::{Fault, FaultKind};
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -12,7 +12,7 @@ use crate::values::time::{Duration, Time};
 /// ```
 /// use sim_core::swarm::{PartitionSettings, PartitionShape};
 /// use sim_core::Duration;
-/// # use sim_core::{Time, fault::FaultKind, rng::RootKeys, swarm::Swarm, world::World};
+/// # use sim_core::{Time, fault::FaultKind, rng::RootRngKeys, swarm::SwarmSettings, world::EnvironmentSettings};
 ///
 /// let (ms, secs) = (Duration::from_millis, Duration::from_secs);
 /// let partitions = PartitionSettings {
@@ -21,8 +21,8 @@ use crate::values::time::{Duration, Time};
 ///     shapes: vec![PartitionShape::Halves, PartitionShape::OneAlone],
 /// };
 /// # let chaos = Time::ZERO + secs(20);
-/// # let swarm = Swarm { partition: Some(partitions), chaos, ..Swarm::calm() };
-/// # let world = swarm.draw(&World::calm(3, Time::ZERO + secs(30)), &RootKeys::new(1));
+/// # let swarm = SwarmSettings { partition: Some(partitions), chaos, ..SwarmSettings::calm() };
+/// # let world = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + secs(30)), &RootRngKeys::new(1));
 /// // A partition starts every one to three seconds, for twenty seconds.
 /// assert!((6..=20).contains(&world.faults.len()), "{} partitions", world.faults.len());
 /// assert!(world.faults.iter().all(|fault| matches!(fault.kind, FaultKind::Partition { .. })));
@@ -84,8 +84,8 @@ impl PartitionShape {
     ];
 }
 
-impl Swarm {
-    pub(super) fn draw_partitions(&self, world: &mut World, draw: &mut KeyedRng) {
+impl SwarmSettings {
+    pub(super) fn draw_partitions(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(partitions) = &self.partition else { return };
         if world.nodes < 2 {
             return;
@@ -177,14 +177,14 @@ fn majorities_ring(ring: &[MachineId]) -> Vec<FaultKind> {
 mod tests {
     use super::*;
     use crate::values::id::Endpoint;
-    use crate::values::rng::Key;
+    use crate::values::rng::RngKey;
 
     #[test]
     fn in_a_ring_of_majorities_each_node_reaches_a_different_one() {
         for nodes in [5, 7, 9] {
             let order: Vec<MachineId> = (0..nodes).map(MachineId).collect();
             let cuts =
-                divide(PartitionShape::MajoritiesRing, order.clone(), &mut Key::new(1).draw());
+                divide(PartitionShape::MajoritiesRing, order.clone(), &mut RngKey::new(1).draw());
             let reached = |from: MachineId| {
                 let passes = |to: &MachineId| {
                     !cuts.iter().any(|cut| match cut {
@@ -204,7 +204,7 @@ mod tests {
             }
         }
         let three = (0..3).map(MachineId).collect();
-        assert_eq!(divide(PartitionShape::MajoritiesRing, three, &mut Key::new(1).draw()), []);
+        assert_eq!(divide(PartitionShape::MajoritiesRing, three, &mut RngKey::new(1).draw()), []);
     }
 
     #[test]
@@ -212,7 +212,7 @@ mod tests {
         let order: Vec<MachineId> = (0..3).map(MachineId).collect();
         let (at, until) = (Time::from_nanos(1_000), Time::from_nanos(2_000));
         for key in 0..50 {
-            let flaps = flapping(&order, (at, until), &mut Key::new(key).draw());
+            let flaps = flapping(&order, (at, until), &mut RngKey::new(key).draw());
             assert!((2..=8).contains(&flaps.len()));
             assert!(flaps[0].at == at && flaps.last().unwrap().until <= Some(until));
             assert!(flaps.windows(2).all(|pair| pair[0].until < Some(pair[1].at)));
@@ -223,7 +223,7 @@ mod tests {
     fn a_random_partition_has_at_least_two_groups() {
         for key in 0..200 {
             let order = (0..4).map(MachineId).collect();
-            for kind in divide(PartitionShape::Random, order, &mut Key::new(key).draw()) {
+            for kind in divide(PartitionShape::Random, order, &mut RngKey::new(key).draw()) {
                 let FaultKind::Partition { groups } = kind else { panic!("no partition") };
                 assert!(groups.len() >= 2 && groups.iter().flatten().count() == 4);
             }

@@ -1,10 +1,12 @@
 //! Generates traps, which are faults triggered by protocol events.
 
-use super::{Span, Swarm, between, pick, u32_below};
+use super::{Span, SwarmSettings, between, pick, u32_below};
 use crate::environment::fault::FaultKind;
-use crate::environment::trap::{IT, REST, Tampering, Trap, TrapAction, Trigger, another};
-use crate::environment::world::{Endpoint, World};
-use crate::values::chance::{Chance, Delay};
+use crate::environment::trap::{
+    IT, MessageTampering, REST, Trigger, TriggeredAction, TriggeredFault, another,
+};
+use crate::environment::world::{Endpoint, EnvironmentSettings};
+use crate::values::chance::{DelayDistribution, Probability};
 use crate::values::id::MachineId;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
@@ -16,15 +18,15 @@ use crate::values::time::{Duration, Time};
 ///
 /// ```
 /// use sim_core::fault::FaultCategory;
-/// use sim_core::swarm::{Swarm, TriggeredFaultSettings};
+/// use sim_core::swarm::{SwarmSettings, TriggeredFaultSettings};
 /// use sim_core::trap::Trigger;
-/// use sim_core::{Duration, Time, rng::RootKeys, world::World};
+/// use sim_core::{Duration, Time, rng::RootRngKeys, world::EnvironmentSettings};
 ///
 /// let ms = Duration::from_millis;
 /// let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
 /// let traps = TriggeredFaultSettings { at: vec![Trigger::Role("leader")], count: 3, after, lasting };
-/// let swarm = Swarm { traps: Some(traps), chaos: Time::ZERO + ms(20_000), ..Swarm::calm() };
-/// let world = swarm.draw(&World::calm(3, Time::ZERO + ms(30_000)), &RootKeys::new(1));
+/// let swarm = SwarmSettings { traps: Some(traps), chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
+/// let world = swarm.draw(&EnvironmentSettings::calm(3, Time::ZERO + ms(30_000)), &RootRngKeys::new(1));
 /// assert!((1..=3).contains(&world.traps.len()));
 /// assert!(world.traps.iter().all(|trap| trap.until == swarm.chaos));
 /// ```
@@ -47,19 +49,20 @@ pub use self::TriggeredFaultSettings as Traps;
 /// the protocol might never make enough progress for a fault to expose a bug.
 const FIRE_PERCENTS: [u32; 3] = [100, 50, 10];
 
-impl Swarm {
-    pub(super) fn draw_traps(&self, world: &mut World, draw: &mut KeyedRng) {
+impl SwarmSettings {
+    pub(super) fn draw_traps(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let Some(traps) = &self.traps else { return };
         for _ in 0..=u32_below(draw, traps.count) {
             let when = pick(&traps.at, draw).clone();
             let blow = blow(draw);
-            let chance = Chance::from_percent(*pick(&FIRE_PERCENTS, draw));
-            let after = Delay::Uniform { from: Duration::ZERO, to: between(draw, traps.after) };
+            let chance = Probability::from_percent(*pick(&FIRE_PERCENTS, draw));
+            let after =
+                DelayDistribution::Uniform { from: Duration::ZERO, to: between(draw, traps.after) };
             let (from, to) = traps.lasting;
-            let lasting = Some(Delay::Uniform { from, to });
-            let set = Trap::set(when, blow, self.chaos);
+            let lasting = Some(DelayDistribution::Uniform { from, to });
+            let set = TriggeredFault::set(when, blow, self.chaos);
             // Set the cooldown (`rest`) so that each fault ends before the trap can fire again.
-            world.traps.push(Trap { chance, rest: to, after, lasting, ..set });
+            world.traps.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
         }
     }
 }
@@ -67,15 +70,15 @@ impl Swarm {
 /// The probability of delivering a late duplicate of a message is chosen from these percentages.
 const DUPLICATE_PERCENTS: [u32; 3] = [20, 5, 1];
 
-impl Swarm {
+impl SwarmSettings {
     /// Adds traps that deliver a duplicate of a message much later, for example after a restart or two elections. These
     /// traps are added to half of the runs that have message triggers, and only if the scenario allows the network to
     /// duplicate messages.
-    pub(super) fn draw_late_copies(&self, world: &mut World, draw: &mut KeyedRng) {
+    pub(super) fn draw_late_copies(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
         let may_copy = self.duplicate.is_some() || !world.network.link.duplicate.is_never();
         let triggers = self.traps.iter().flat_map(|traps| &traps.at);
         let messages = triggers.filter(|when| matches!(when, Trigger::Message(_)));
-        let chance = Chance::from_percent(*pick(&DUPLICATE_PERCENTS, draw));
+        let chance = Probability::from_percent(*pick(&DUPLICATE_PERCENTS, draw));
         if draw.below(2) == 0 || !may_copy {
             return;
         }
@@ -84,22 +87,28 @@ impl Swarm {
         // Stop creating duplicates early enough that all of them arrive before fault injection ends.
         let until = Time::from_nanos(chaos - chaos / 4);
         for when in messages {
-            let copy = TrapAction::Tamper(Tampering::Copy(Delay::Uniform { from, to }));
-            world.traps.push(Trap { chance, ..Trap::set(when.clone(), copy, until) });
+            let copy =
+                TriggeredAction::Tamper(MessageTampering::Copy(DelayDistribution::Uniform {
+                    from,
+                    to,
+                }));
+            world
+                .traps
+                .push(TriggeredFault { chance, ..TriggeredFault::set(when.clone(), copy, until) });
         }
     }
 }
 
 /// Chooses the fault to apply to the node that triggers a trap. This is a crash, a mid-step crash, a pause or a
 /// partition. A partition isolates either that node alone, or that node and one other.
-fn blow(draw: &mut KeyedRng) -> TrapAction {
+fn blow(draw: &mut KeyedRng) -> TriggeredAction {
     let partition = |with: &[MachineId]| {
         let group = with.iter().map(|&seat| Endpoint::Seat(seat)).collect();
         FaultKind::Partition { groups: vec![group, vec![Endpoint::Seat(REST)]] }
     };
-    TrapAction::Fault(match draw.below(5) {
+    TriggeredAction::Fault(match draw.below(5) {
         0 => FaultKind::Crash { seats: vec![IT], mid_step: false },
-        1 => return TrapAction::CutStep,
+        1 => return TriggeredAction::CutStep,
         2 => FaultKind::Pause { seats: vec![IT] },
         3 => partition(&[IT]),
         _ => partition(&[IT, another(0)]),
@@ -109,7 +118,7 @@ fn blow(draw: &mut KeyedRng) -> TrapAction {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::rng::RootKeys;
+    use crate::values::rng::RootRngKeys;
 
     #[test]
     fn every_fault_is_combined_with_every_trigger() {
@@ -117,14 +126,15 @@ mod tests {
         let at = vec![Trigger::Role("leader"), Trigger::Reached("split_vote")];
         let (after, lasting) = ((ms(0), ms(150)), (ms(50), ms(400)));
         let traps = Some(TriggeredFaultSettings { at: at.clone(), count: 3, after, lasting });
-        let swarm = Swarm { traps, chaos: Time::ZERO + ms(20_000), ..Swarm::calm() };
-        let base = World::calm(3, Time::ZERO + ms(30_000));
-        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootKeys::new(seed)).traps);
-        let drawn: Vec<Trap> = drawn.collect();
+        let swarm =
+            SwarmSettings { traps, chaos: Time::ZERO + ms(20_000), ..SwarmSettings::calm() };
+        let base = EnvironmentSettings::calm(3, Time::ZERO + ms(30_000));
+        let drawn = (0..300).flat_map(|seed| swarm.draw(&base, &RootRngKeys::new(seed)).traps);
+        let drawn: Vec<TriggeredFault> = drawn.collect();
         // Each of the 300 runs has one to three traps, so expect 600 in total, with a standard deviation of 14.
         assert!((544..656).contains(&drawn.len()), "{} traps", drawn.len());
         for moment in &at {
-            let mut blows: Vec<&TrapAction> = Vec::new();
+            let mut blows: Vec<&TriggeredAction> = Vec::new();
             for trap in drawn.iter().filter(|trap| trap.when == *moment) {
                 if !blows.contains(&&trap.blow) {
                     blows.push(&trap.blow);

@@ -42,7 +42,7 @@ pub trait Observer {
     fn happened(&mut self, time: Time, event: &Event<'_>);
 
     /// Called with the source code locations that caused the next events to be reported for the node or client `place`.
-    /// See [`Trace::caused_by`](crate::trace::Trace::caused_by).
+    /// See [`TraceObserver::caused_by`](crate::trace::TraceObserver::caused_by).
     fn caused_by(&mut self, place: Endpoint, lines: &[&'static Location<'static>]) {
         let _ = (place, lines);
     }

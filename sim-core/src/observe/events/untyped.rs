@@ -1,16 +1,16 @@
 //! Converts the engine's typed events into type-erased ones.
 //!
-//! The engine emits typed events because they cannot be rebuilt from type-erased events. A [`Trace`] needs references
+//! The engine emits typed events because they cannot be rebuilt from type-erased events. A [`TraceObserver`] needs references
 //! to the protocol's own effect, request and reply types, and these cannot be recovered from a `&dyn Debug`.
 
 use std::fmt::Debug;
 use std::panic::Location;
 
-use super::{Effect, Event, Input, Message, Observer, Process};
-use crate::contract::client::{Answer, Client};
+use super::{Effect, Event, Input, Message, Observer, ProcessView};
+use crate::contract::client::{Client, NodeResponse};
 use crate::contract::context;
 use crate::contract::protocol::Protocol;
-use crate::observe::trace::{HandlerInput, Trace, TraceEvent};
+use crate::observe::trace::{HandlerInput, TraceEvent, TraceObserver};
 use crate::values::id::Endpoint;
 use crate::values::time::Time;
 
@@ -80,7 +80,7 @@ pub struct ObserverAdapter<F>(pub F);
 /// The former name of [`ObserverAdapter`], kept for backward compatibility.
 pub use self::ObserverAdapter as Untyped;
 
-impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for ObserverAdapter<F> {
+impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAdapter<F> {
     fn happened(&mut self, time: Time, what: &TraceEvent<'_, P, C>) {
         self.0.happened(
             time,
@@ -115,9 +115,9 @@ impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for ObserverAdapter<F> 
                     Event::Asked { id: *id, request: *request, to: *to }
                 }
                 TraceEvent::Answered { client, from, id, answer } => {
-                    let answer: Answer<&dyn Debug> = match answer {
-                        Answer::Reply(reply) => Answer::Reply(reply),
-                        Answer::Redirect(to) => Answer::Redirect(*to),
+                    let answer: NodeResponse<&dyn Debug> = match answer {
+                        NodeResponse::Reply(reply) => NodeResponse::Reply(reply),
+                        NodeResponse::Redirect(to) => NodeResponse::Redirect(*to),
                     };
                     Event::Answered { client: *client, from: *from, id: *id, answer }
                 }
@@ -138,8 +138,8 @@ impl<P: Protocol, C: Client<P>, F: Observer> Trace<P, C> for ObserverAdapter<F> 
     }
 }
 
-fn process<P: Protocol>(state: &P) -> Process<'_> {
-    Process { role: state.role(), state }
+fn process<P: Protocol>(state: &P) -> ProcessView<'_> {
+    ProcessView { role: state.role(), state }
 }
 
 fn all<P: Protocol>(effects: &[context::Effect<P>]) -> Vec<Effect<'_>> {

@@ -47,47 +47,53 @@ impl<T: Debug + Hash> Payload for T {
 /// A type-erased view of a process.
 ///
 /// ```
-/// use sim_core::events::Process;
+/// use sim_core::events::ProcessView;
 ///
-/// let process = Process { role: "leader", state: &("term", 3) };
+/// let process = ProcessView { role: "leader", state: &("term", 3) };
 /// assert_eq!(format!("{} {:?}", process.role, process.state), r#"leader ("term", 3)"#);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct Process<'a> {
+pub struct ProcessView<'a> {
     /// The current role of the process.
     pub role: &'static str,
     /// The full state of the process.
-    pub state: &'a dyn State,
+    pub state: &'a dyn ErasedState,
 }
+
+/// The former name of [`ProcessView`], kept for backward compatibility.
+pub use self::ProcessView as Process;
 
 /// A type-erased process state. It can be printed, or downcast by code that knows the protocol.
 ///
 /// ```
 /// use std::any::Any;
 ///
-/// use sim_core::events::State;
+/// use sim_core::events::ErasedState;
 ///
-/// let state: &dyn State = &7_u64;
+/// let state: &dyn ErasedState = &7_u64;
 /// let inside: &dyn Any = state;
 /// assert_eq!((format!("{state:?}").as_str(), inside.downcast_ref()), ("7", Some(&7_u64)));
 /// ```
-pub trait State: Debug + Any {}
+pub trait ErasedState: Debug + Any {}
 
-impl<T: Debug + Any> State for T {}
+/// The former name of [`ErasedState`], kept for backward compatibility.
+pub use self::ErasedState as State;
+
+impl<T: Debug + Any> ErasedState for T {}
 
 /// A type-erased list of disk records, oldest first. The records either belong to a checkpoint or were recovered from
 /// disk after a restart.
 ///
 /// ```
-/// use sim_core::events::Records;
+/// use sim_core::events::ErasedRecords;
 /// use sim_core::protocol::{RecoveredEntry, RecoveredRecords};
 ///
 /// let found = RecoveredRecords::new(vec![RecoveredEntry::Record(7), RecoveredEntry::Torn]);
-/// let records: &dyn Records = &found;
+/// let records: &dyn ErasedRecords = &found;
 /// assert_eq!(records.count(), 2);
 /// assert!(matches!(records.record(1), RecoveredEntry::Torn));
 /// ```
-pub trait Records {
+pub trait ErasedRecords {
     /// The number of records.
     fn count(&self) -> usize;
     /// Returns the record at the given index.
@@ -98,7 +104,10 @@ pub trait Records {
     fn record(&self, index: usize) -> RecoveredEntry<&dyn Debug>;
 }
 
-impl<R: Debug> Records for Vec<R> {
+/// The former name of [`ErasedRecords`], kept for backward compatibility.
+pub use self::ErasedRecords as Records;
+
+impl<R: Debug> ErasedRecords for Vec<R> {
     fn count(&self) -> usize {
         self.len()
     }
@@ -108,7 +117,7 @@ impl<R: Debug> Records for Vec<R> {
     }
 }
 
-impl<R: Debug> Records for RecoveredRecords<R> {
+impl<R: Debug> ErasedRecords for RecoveredRecords<R> {
     fn count(&self) -> usize {
         self.found().len()
     }
@@ -122,17 +131,17 @@ impl<R: Debug> Records for RecoveredRecords<R> {
     }
 }
 
-impl Debug for dyn Records + '_ {
+impl Debug for dyn ErasedRecords + '_ {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let records = (0..self.count()).map(|index| self.record(index));
-        f.debug_list().entries(records.map(BareRecord)).finish()
+        f.debug_list().entries(records.map(RecordFormatter)).finish()
     }
 }
 
 /// Formats an entry without the `Record(…)` wrapper.
-struct BareRecord<'a>(RecoveredEntry<&'a dyn Debug>);
+struct RecordFormatter<'a>(RecoveredEntry<&'a dyn Debug>);
 
-impl Debug for BareRecord<'_> {
+impl Debug for RecordFormatter<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
             RecoveredEntry::Record(record) => record.fmt(f),

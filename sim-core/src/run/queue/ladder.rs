@@ -18,6 +18,7 @@ const BUCKETS: usize = 1024;
 /// Marks the end of a bucket's linked list.
 const NONE: u32 = u32::MAX;
 
+/// A ladder queue: a priority queue that buckets keys by time and sorts only the earliest.
 pub(super) struct LadderQueue {
     /// The earliest keys in the queue. They are sorted in descending order, so the smallest key can be popped from the
     /// end.
@@ -323,13 +324,13 @@ impl ListArena {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::values::rng::Key;
+    use crate::values::rng::RngKey;
     use std::collections::BTreeSet;
 
     /// Applies the same mix of pushes and pops to a ladder queue and a `BTreeSet`, and asserts that they return the
     /// same keys. The keys' times increase as the test goes on.
     fn agrees(seed: u64, pending: u64, mut spread: impl FnMut(u64) -> u128) {
-        let mut draw = Key::new(seed).draw();
+        let mut draw = RngKey::new(seed).draw();
         let (mut ladder, mut tree) = (LadderQueue::new(), BTreeSet::new());
         let (mut now, mut arrivals) = (0, 0);
         for number in 0..20_000 {

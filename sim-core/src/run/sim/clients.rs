@@ -6,20 +6,20 @@ use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
 use crate::check::builtin;
 use crate::contract::client::{
-    Answer, Client, ClientAction, ClientContext, ClientSetup, ScriptedTask,
+    Client, ClientAction, ClientContext, ClientSetup, NodeResponse, ScriptedTask,
 };
-use crate::contract::decide::{TrafficHeader, TrafficKind, ask};
+use crate::contract::decide::{PacketHeader, PacketKind, ask};
 use crate::contract::protocol::Protocol;
-use crate::environment::network::{Link, LinkState, Port};
+use crate::environment::network::{EndpointIndex, Link, LinkState};
 use crate::environment::world::{Endpoint, RequestPacing};
 use crate::observe::history::Outcome;
 use crate::observe::trace::TraceEvent;
 use crate::run::timers::{Deadline, TimerEntryAction, TimerState};
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
-use crate::values::rng::{Key, KeyedRng};
+use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
 
 /// An offset that is added to the position of each client message. A message's random numbers are derived from its
@@ -31,8 +31,8 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     machine: C,
     cx: ClientContext<P, C>,
     location: ClientLocation,
-    port: Port,
-    key: Key,
+    port: EndpointIndex,
+    key: RngKey,
     /// Tasks that arrived while the client was busy.
     queue: VecDeque<QueuedTask<C::Task>>,
     /// `Some` while an operation is in progress. If the operation came from the scenario's script, the inner value
@@ -74,7 +74,7 @@ struct QueuedTask<T> {
 }
 
 impl<P: Protocol, C: Client<P>> ClientState<P, C> {
-    fn new(setup: ClientSetup, location: ClientLocation, port: Port, key: Key) -> Self {
+    fn new(setup: ClientSetup, location: ClientLocation, port: EndpointIndex, key: RngKey) -> Self {
         Self {
             machine: C::new(&setup),
             cx: ClientContext::new(setup, key.draw()),
@@ -97,7 +97,7 @@ impl<P: Protocol, C: Client<P>> ClientState<P, C> {
     }
 
     /// Reseeds this client, so that its future random numbers are derived from the key `clients`.
-    pub(super) fn draw_from(&mut self, clients: Key) {
+    pub(super) fn draw_from(&mut self, clients: RngKey) {
         self.key = key(clients, self.me());
     }
 
@@ -141,7 +141,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         };
         let key = key(self.state.keys.clients, me);
         let port = match location {
-            ClientLocation::Beside(seat) => Port(seat.0),
+            ClientLocation::Beside(seat) => EndpointIndex(seat.0),
             ClientLocation::Own => self.state.network.port(Endpoint::Client(me)),
             ClientLocation::With(first) => self.client_port(first),
         };
@@ -275,7 +275,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         request: P::Request,
     ) {
-        let link = Link { from: self.client_port(from), to: Port(to.0) };
+        let link = Link { from: self.client_port(from), to: EndpointIndex(to.0) };
         let ends = (Endpoint::Client(from), Endpoint::Seat(to));
         match self.state.link_state(link) {
             LinkState::Open => self.request_reaches(from, to, id, hash, request),
@@ -292,10 +292,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         from: MachineId,
         id: RequestId,
         hash: u64,
-        answer: Answer<P::Reply>,
+        answer: NodeResponse<P::Reply>,
     ) {
         let client = id.client;
-        let link = Link { from: Port(from.0), to: self.client_port(client) };
+        let link = Link { from: EndpointIndex(from.0), to: self.client_port(client) };
         let ends = (Endpoint::Seat(from), Endpoint::Client(client));
         match self.state.link_state(link) {
             LinkState::Open => {
@@ -313,15 +313,15 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &mut self,
         from: MachineId,
         id: RequestId,
-        answer: Answer<P::Reply>,
+        answer: NodeResponse<P::Reply>,
         what: u64,
     ) {
         let hash = content(&answer);
         self.state.fingerprint.absorb_both(hash, what ^ content(&id));
-        let link = Link { from: Port(from.0), to: self.client_port(id.client) };
+        let link = Link { from: EndpointIndex(from.0), to: self.client_port(id.client) };
         let position = self.state.positions.next(self.state.now, link.from, link.to);
         let (from_end, to_end) = (Endpoint::Seat(from), Endpoint::Client(id.client));
-        let sent = TrafficHeader { from: from_end, to: to_end, what: TrafficKind::Reply };
+        let sent = PacketHeader { from: from_end, to: to_end, what: PacketKind::Reply };
         let size = self.state.network.message_size(&answer);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Answer { from, id, hash, answer: answer.clone() });
@@ -401,11 +401,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         request: &P::Request,
     ) {
         let sender = self.state.network.port(Endpoint::Client(from));
-        let position =
-            CLIENT_POSITION + self.state.positions.next(self.state.now, sender, Port(to.0));
-        let link = Link { from: self.client_port(from), to: Port(to.0) };
+        let position = CLIENT_POSITION
+            + self.state.positions.next(self.state.now, sender, EndpointIndex(to.0));
+        let link = Link { from: self.client_port(from), to: EndpointIndex(to.0) };
         let (from_end, to_end) = (Endpoint::Client(from), Endpoint::Seat(to));
-        let sent = TrafficHeader { from: from_end, to: to_end, what: TrafficKind::Request };
+        let sent = PacketHeader { from: from_end, to: to_end, what: PacketKind::Request };
         let size = self.state.network.message_size(request);
         let fate = self.state.fate(link, position, size, &sent);
         self.travel(to_end, fate, || Event::Request {
@@ -495,7 +495,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// The network port that a client sends from and receives on.
-    fn client_port(&self, client: ClientId) -> Port {
+    fn client_port(&self, client: ClientId) -> EndpointIndex {
         self.clients[client.index()].port
     }
 }
@@ -514,7 +514,7 @@ impl RunState {
         link: Link,
         position: u32,
         size: u64,
-        sent: &TrafficHeader,
+        sent: &PacketHeader,
     ) -> DeliveryOutcome {
         if link.from == link.to {
             return DeliveryOutcome::Arrives { after: Duration::ZERO, copy: None };
@@ -532,9 +532,11 @@ impl RunState {
 
     /// Randomly chooses the time at which a client gets its next task. Returns `None` if that time is after clients are
     /// configured to stop.
-    fn next_arrival(&self, client: ClientId, key: Key, after: Time) -> Option<Time> {
+    fn next_arrival(&self, client: ClientId, key: RngKey, after: Time) -> Option<Time> {
         let drawn = match self.world.clients.pace {
-            RequestPacing::Open { every } => Delay::exponential(every).draw(&mut key.draw()),
+            RequestPacing::Open { every } => {
+                DelayDistribution::exponential(every).draw(&mut key.draw())
+            }
             RequestPacing::Closed { think } => think.draw(&mut key.draw()),
         };
         let gap = ask(self.decider.as_ref(), drawn, |decider, drawn| decider.gap(client, drawn));
@@ -543,12 +545,12 @@ impl RunState {
     }
 
     /// Returns the random number generator for one of a client's tasks or operations.
-    fn client_draws(&self, client: ClientId, key: Key) -> KeyedRng {
+    fn client_draws(&self, client: ClientId, key: RngKey) -> KeyedRng {
         ask(self.decider.as_ref(), key, |decider, key| decider.stream(client, key)).draw()
     }
 }
 
 /// Returns the key that seeds the random numbers of client `me`.
-const fn key(clients: Key, me: ClientId) -> Key {
+const fn key(clients: RngKey, me: ClientId) -> RngKey {
     clients.about(me.0 as u64)
 }

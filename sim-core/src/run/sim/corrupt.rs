@@ -5,15 +5,17 @@ use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
 use crate::contract::context::{Context, Effect};
 use crate::contract::protocol::Protocol;
-use crate::environment::adversary::{Adversary, Attack, ByzantineBehaviour, GenericAdversary};
+use crate::environment::adversary::{
+    Adversary, ByzantineAttack, ByzantineBehaviour, GenericAdversary,
+};
 use crate::environment::fault::FaultCategory;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
-use crate::run::node::{ActiveAdversary, Input, Status};
+use crate::run::node::{ActiveAdversary, Input, ProcessStatus};
 use crate::values::id::Endpoint;
 use crate::values::id::{MachineId, NodeId};
-use crate::values::rng::Key;
+use crate::values::rng::RngKey;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Lets an [`Adversary`] control a machine, from its next step until the end of the run.
@@ -53,8 +55,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn begin_corruption(&mut self, fault: u32, seat: MachineId, attack: &Attack) {
-        if self.nodes[seat.index()].status == Status::Left {
+    pub(super) fn begin_corruption(
+        &mut self,
+        fault: u32,
+        seat: MachineId,
+        attack: &ByzantineAttack,
+    ) {
+        if self.nodes[seat.index()].status == ProcessStatus::Left {
             return;
         }
         self.state.counters.fault(FaultCategory::Corrupt);
@@ -85,7 +92,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 let forge = self.forgery(attack.how);
                 // Derive the random key from the behaviour and the current time rather than from the fault's index.
                 // That way, removing another fault from the schedule does not change the key.
-                let about = Key::new(attack.how.word()).about(self.state.now.as_nanos()).word();
+                let about = RngKey::new(attack.how.word()).about(self.state.now.as_nanos()).word();
                 self.add_adversary(
                     seat,
                     Some(fault),
@@ -96,7 +103,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    pub(super) fn end_corruption(&mut self, fault: u32, seat: MachineId, attack: &Attack) {
+    pub(super) fn end_corruption(&mut self, fault: u32, seat: MachineId, attack: &ByzantineAttack) {
         match attack.how {
             ByzantineBehaviour::Late(_) => self.state.network.end(fault as usize),
             ByzantineBehaviour::Twins => {
@@ -152,7 +159,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: MachineId) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
-            // Detach the run's `Decider` before the adversary runs. The decider is only allowed to override the random
+            // Detach the run's `DecisionHook` before the adversary runs. The decider is only allowed to override the random
             // choices of non-Byzantine processes.
             cx.choices_mut().decided_by(None, seat);
             cx.choices_mut().draw_from(corruption.choices);
@@ -170,12 +177,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-fn twin(world: &World, node: NodeId) -> Option<MachineId> {
+fn twin(world: &EnvironmentSettings, node: NodeId) -> Option<MachineId> {
     world.seats_of(node).nth(1)
 }
 
 /// Returns the source and destination endpoints of the links from a Byzantine node to the targets of its attack.
-fn links(world: &World, node: NodeId, attack: &Attack) -> (Vec<Endpoint>, Vec<Endpoint>) {
+fn links(
+    world: &EnvironmentSettings,
+    node: NodeId,
+    attack: &ByzantineAttack,
+) -> (Vec<Endpoint>, Vec<Endpoint>) {
     let ends_of = |node| world.seats_of(node).map(Endpoint::Seat);
     let targets = match &attack.towards {
         Some(nodes) => nodes.iter().flat_map(ends_of).collect(),

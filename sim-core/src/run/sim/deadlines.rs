@@ -2,7 +2,7 @@
 //! and requests must be answered. This module is not generic over the protocol, so it is compiled only once.
 
 use crate::check::builtin;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::values::id::RequestId;
 use crate::values::time::{Duration, Time};
 
@@ -71,7 +71,7 @@ enum LivenessWindow {
 
 impl Deadlines {
     /// Creates the deadlines of a run, initially without liveness properties.
-    pub(super) fn new(world: &World, reply_within: Option<Duration>) -> Self {
+    pub(super) fn new(world: &EnvironmentSettings, reply_within: Option<Duration>) -> Self {
         let (last_fault, end) = (world.calm_from(), world.end);
         let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
         deadlines.open_goals();

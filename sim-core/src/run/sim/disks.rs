@@ -2,13 +2,13 @@
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
-use crate::contract::decide::{Decider, ask};
+use crate::contract::decide::{DecisionHook, ask};
 use crate::contract::protocol::{Protocol, SyncOutcome, Tag};
 use crate::environment::fault::FaultCategory;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
-use crate::run::node::{Input, Status};
-use crate::values::chance::Delay;
+use crate::run::node::{Input, ProcessStatus};
+use crate::values::chance::DelayDistribution;
 use crate::values::id::MachineId;
 use crate::values::time::Duration;
 
@@ -56,7 +56,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         node.syncs += 1;
         let drawn = match node.disk.fsync(self.state.world.disk.fsync) {
-            Delay::Fixed(length) => length,
+            DelayDistribution::Fixed(length) => length,
             delay => {
                 let about = self.state.keys.disks.about(u64::from(seat.0));
                 delay.draw(&mut about.about(u64::from(node.incarnation)).about(node.syncs).draw())
@@ -83,7 +83,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &self.nodes[seat.index()];
         // Resume the step only if the process is running. A flush can complete while the process is paused, and the
         // step must then wait for the pause to end.
-        if node.status == Status::Up {
+        if node.status == ProcessStatus::Up {
             self.resume_step(seat);
         }
     }
@@ -115,7 +115,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         // Use a different random key than crashes do, so that the writes that survive a failed sync are chosen
         // independently of the writes that survive a crash.
         let mut draw = about.about(0).about(upto).draw();
-        let decide = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
+        let decide = |decider: &mut dyn DecisionHook, drawn| decider.left(seat, drawn);
         let mut losses = Vec::new();
         let covers = node.disk.fail(
             upto,

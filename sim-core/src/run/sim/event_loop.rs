@@ -7,7 +7,7 @@ use crate::check::builtin;
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::run::node::Input;
-use crate::run::queue::ArrivalNumber;
+use crate::run::queue::EventSequenceNumber;
 use crate::run::timers::{Deadline, TimerEntryAction};
 use crate::values::hash::content;
 
@@ -143,7 +143,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     // The handlers called from here are marked `#[inline(never)]`. This leaves more CPU registers free for message
     // delivery, which is the hot path of the event loop.
     #[inline(always)]
-    fn dispatch(&mut self, arrival: ArrivalNumber, event: Event<P>) {
+    fn dispatch(&mut self, arrival: EventSequenceNumber, event: Event<P>) {
         match event {
             Event::Message { .. } => unreachable!("`next_event` dispatches messages itself"),
             Event::Scheduled { from, to, hash, message } => {

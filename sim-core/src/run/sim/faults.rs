@@ -1,7 +1,7 @@
 //! Starts and ends each kind of fault.
 
 use super::Simulation;
-use super::lifecycle::PageCache;
+use super::lifecycle::PageCacheRetention;
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
@@ -9,7 +9,7 @@ use crate::environment::fault::{Fault, FaultCategory, FaultKind};
 use crate::environment::network::LinkState;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
-use crate::run::node::Status;
+use crate::run::node::ProcessStatus;
 use crate::values::id::MachineId;
 use crate::values::time::Time;
 
@@ -30,7 +30,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             FaultKind::Link { from, to, link } => network.change(id, from, to, *link),
             FaultKind::Crash { seats, mid_step } => {
                 for &seat in seats {
-                    self.begin_crash(number, seat, *mid_step, PageCache::Lost);
+                    self.begin_crash(number, seat, *mid_step, PageCacheRetention::Lost);
                 }
                 return;
             }
@@ -38,7 +38,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return self.each(&fault, seats, &|sim, seat| sim.restart_seat(seat));
             }
             FaultKind::Upgrade { seat, .. } if fault.kind.is_kill() => {
-                return self.begin_crash(number, *seat, false, PageCache::Kept);
+                return self.begin_crash(number, *seat, false, PageCacheRetention::Kept);
             }
             FaultKind::Upgrade { seat, to } => {
                 return self.begin_upgrade(number, *seat, *to, fault.until.is_none());
@@ -153,13 +153,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    fn begin_crash(&mut self, fault: u32, seat: MachineId, mid_step: bool, cache: PageCache) {
+    fn begin_crash(
+        &mut self,
+        fault: u32,
+        seat: MachineId,
+        mid_step: bool,
+        cache: PageCacheRetention,
+    ) {
         let node = &mut self.nodes[seat.index()];
-        if matches!(node.status, Status::Absent | Status::Left) {
+        if matches!(node.status, ProcessStatus::Absent | ProcessStatus::Left) {
             return;
         }
         node.down_by.hold(FaultCause::Fault(fault));
-        if node.status == Status::Down && cache == PageCache::Lost && node.disk.has_cache() {
+        if node.status == ProcessStatus::Down
+            && cache == PageCacheRetention::Lost
+            && node.disk.has_cache()
+        {
             let losses = self.discard_unsynced(seat, cache);
             return self.emit_losses(seat, &losses);
         }
@@ -180,12 +189,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Upgrades a node. A process that is already down gets the new configuration when it starts.
     fn begin_upgrade(&mut self, fault: u32, seat: MachineId, to: u32, at_once: bool) {
         let node = &mut self.nodes[seat.index()];
-        if node.status == Status::Left {
+        if node.status == ProcessStatus::Left {
             return;
         }
         self.cluster.upgrade(node.identity, self.upgrades[to as usize].clone());
         self.state.counters.fault(FaultCategory::Upgrade);
-        if node.status == Status::Absent {
+        if node.status == ProcessStatus::Absent {
             return;
         }
         node.down_by.hold(FaultCause::Fault(fault));
@@ -198,33 +207,34 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Removes `cause` from the reasons why a process is down. If no other reason remains, restarts the process.
     pub(super) fn release(&mut self, seat: MachineId, cause: FaultCause) {
         let node = &mut self.nodes[seat.index()];
-        if node.down_by.release(cause) && node.status == Status::Down {
+        if node.down_by.release(cause) && node.status == ProcessStatus::Down {
             self.start(seat);
         }
     }
 
     fn restart_seat(&mut self, seat: MachineId) -> bool {
-        let stopped = matches!(self.nodes[seat.index()].status, Status::Down | Status::Absent);
+        let stopped =
+            matches!(self.nodes[seat.index()].status, ProcessStatus::Down | ProcessStatus::Absent);
         self.start(seat);
         stopped
     }
 
     fn pause(&mut self, fault: u32, seat: MachineId) -> bool {
         let node = &mut self.nodes[seat.index()];
-        let up = node.status == Status::Up;
+        let up = node.status == ProcessStatus::Up;
         if node.status.is_alive() {
             node.paused_by.hold(FaultCause::Fault(fault));
-            node.status = Status::Paused;
+            node.status = ProcessStatus::Paused;
         }
         up
     }
 
     fn resume(&mut self, seat: MachineId) -> bool {
         let node = &mut self.nodes[seat.index()];
-        let paused = node.status == Status::Paused;
+        let paused = node.status == ProcessStatus::Paused;
         node.paused_by.clear();
         if paused {
-            node.status = Status::Up;
+            node.status = ProcessStatus::Up;
             self.resume_step(seat);
         }
         paused
@@ -233,7 +243,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn leave(&mut self, seat: MachineId) -> bool {
         let alive = self.nodes[seat.index()].status.is_alive();
         self.crash(seat);
-        self.nodes[seat.index()].status = Status::Left;
+        self.nodes[seat.index()].status = ProcessStatus::Left;
         alive
     }
 

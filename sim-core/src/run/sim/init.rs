@@ -2,17 +2,17 @@
 
 use std::mem::{swap, take};
 
-use super::properties::Properties;
+use super::properties::PropertyCheckers;
 use super::state::{InitialEvent, RunState};
-use super::{Event, Reseed, Setup, Simulation, postpone};
+use super::{Event, SeedChange, Simulation, SimulationSetup, postpone};
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
 use crate::environment::world::TrafficLimits;
 use crate::observe::history::History;
-use crate::observe::trace::Trace;
+use crate::observe::trace::TraceObserver;
 use crate::run::node::Node;
-use crate::run::queue::Queue;
+use crate::run::queue::EventQueue;
 use crate::values::id::{MachineId, NodeId};
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -22,7 +22,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// Panics if the number of configs in the cluster differs from the number of nodes in `setup.world`.
     #[must_use]
-    pub fn new(mut setup: Setup<P, C>) -> Self {
+    pub fn new(mut setup: SimulationSetup<P, C>) -> Self {
         let reseeds = take(&mut setup.reseeds);
         let mut simulation = Self::without_buffers(setup);
         simulation.prepare(&reseeds);
@@ -49,7 +49,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ///
     /// Panics if the number of configs in the cluster differs from the number of nodes in `setup.world`, or if the
     /// network settings name an unknown scheduler.
-    pub fn restart(&mut self, mut setup: Setup<P, C>) {
+    pub fn restart(&mut self, mut setup: SimulationSetup<P, C>) {
         let reseeds = take(&mut setup.reseeds);
         let mut next = Self::without_buffers(setup);
         next.reuse_buffers(self);
@@ -59,7 +59,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Creates a simulation that has no nodes, clients or events yet.
     #[inline(never)]
-    fn without_buffers(setup: Setup<P, C>) -> Self {
+    fn without_buffers(setup: SimulationSetup<P, C>) -> Self {
         let scheduler = postpone::scheduler_of(&setup.world, &setup.schedulers);
         Self {
             state: RunState::new(
@@ -71,7 +71,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             ),
             cluster: setup.cluster,
             upgrades: setup.upgrades,
-            queue: Queue::new(),
+            queue: EventQueue::new(),
             nodes: Vec::new(),
             clients: Vec::new(),
             workload: setup.workload,
@@ -80,7 +80,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             cx: None,
             spare: Vec::new(),
             held: Vec::new(),
-            properties: Properties::new(setup.invariants, setup.goals),
+            properties: PropertyCheckers::new(setup.invariants, setup.goals),
             trace: None,
             forgeries: setup.forgeries,
             scheduler,
@@ -106,7 +106,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Empties the buffers, creates the nodes and clients, and queues the first events.
     #[inline(never)]
-    fn prepare(&mut self, reseeds: &[Reseed]) {
+    fn prepare(&mut self, reseeds: &[SeedChange]) {
         self.queue.clear(self.state.world.seeded_ties.then_some(self.state.keys.ties));
         let cx = self.cx.get_or_insert_with(|| Box::new(Context::new(NodeId(0), 0)));
         cx.resize(self.state.world.nodes);
@@ -155,8 +155,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.update_hooks();
     }
 
-    /// Attaches a [`Trace`] that observes the rest of the run, replacing any previous one.
-    pub fn follow(&mut self, trace: Box<dyn Trace<P, C>>) {
+    /// Attaches a [`TraceObserver`] that observes the rest of the run, replacing any previous one.
+    pub fn follow(&mut self, trace: Box<dyn TraceObserver<P, C>>) {
         self.trace = Some(trace);
         self.update_hooks();
     }

@@ -3,16 +3,16 @@
 use super::{FingerprintTag, Simulation};
 use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
-use crate::contract::decide::{Decider, ask};
+use crate::contract::decide::{DecisionHook, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::disk::UnsyncedWrites;
 use crate::observe::trace::TraceEvent;
-use crate::run::node::{Input, Status};
+use crate::run::node::{Input, ProcessStatus};
 use crate::values::id::MachineId;
 
 /// What happens to the page cache when a process ends.
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum PageCache {
+pub(super) enum PageCacheRetention {
     /// The page cache is lost, because the whole machine crashed.
     Lost,
     /// The page cache survives, because only the process was killed.
@@ -24,13 +24,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// disk.
     pub(super) fn start(&mut self, seat: MachineId) {
         let node = &mut self.nodes[seat.index()];
-        if node.status.is_alive() || node.status == Status::Left {
+        if node.status.is_alive() || node.status == ProcessStatus::Left {
             return;
         }
-        if node.status == Status::Down {
+        if node.status == ProcessStatus::Down {
             node.incarnation += 1;
         }
-        node.status = Status::Up;
+        node.status = ProcessStatus::Up;
         node.down_by.clear();
         node.syncs = 0;
         let key = self.process_key(seat);
@@ -53,17 +53,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Crashes a machine. Its process and page cache are lost, and only its disk survives.
     pub(super) fn crash(&mut self, seat: MachineId) {
-        self.end_process(seat, PageCache::Lost);
+        self.end_process(seat, PageCacheRetention::Lost);
     }
 
     /// Terminates the process on a machine, if one is running.
-    pub(super) fn end_process(&mut self, seat: MachineId, cache: PageCache) {
+    pub(super) fn end_process(&mut self, seat: MachineId, cache: PageCacheRetention) {
         if !self.nodes[seat.index()].status.is_alive() {
             return;
         }
         let losses = self.discard_unsynced(seat, cache);
         let node = &mut self.nodes[seat.index()];
-        node.status = Status::Down;
+        node.status = ProcessStatus::Down;
         let cut = node.suspended.take();
         node.process = None;
         node.forget();
@@ -87,20 +87,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Decides which of a node's unsynced writes survive, and discards the rest. If tracing is enabled, returns a
     /// description of each discarded write.
-    pub(super) fn discard_unsynced(&mut self, seat: MachineId, cache: PageCache) -> Vec<String> {
+    pub(super) fn discard_unsynced(
+        &mut self,
+        seat: MachineId,
+        cache: PageCacheRetention,
+    ) -> Vec<String> {
         let node = &mut self.nodes[seat.index()];
         let about =
             self.state.keys.disks.about(u64::from(seat.0)).about(u64::from(node.incarnation));
         let mut draw = about.about(0).draw();
-        let decide = |decider: &mut dyn Decider, drawn| decider.left(seat, drawn);
+        let decide = |decider: &mut dyn DecisionHook, drawn| decider.left(seat, drawn);
         let mut leave = |lost: UnsyncedWrites| {
             ask(self.state.decider.as_ref(), lost.left(&self.state.world.disk, &mut draw), decide)
         };
         let mut losses = Vec::new();
         let traced = self.trace.is_some().then_some(&mut losses);
         match cache {
-            PageCache::Lost => node.disk.crash(leave, traced),
-            PageCache::Kept => node.disk.kill(&mut leave, traced),
+            PageCacheRetention::Lost => node.disk.crash(leave, traced),
+            PageCacheRetention::Kept => node.disk.kill(&mut leave, traced),
         }
         losses
     }

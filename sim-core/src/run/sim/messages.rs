@@ -4,9 +4,9 @@ use super::step::SEND;
 use super::{Event, FingerprintTag, Simulation, count};
 use crate::contract::client::Client;
 use crate::contract::context::Destination;
-use crate::contract::decide::{TrafficHeader, TrafficKind, ask};
+use crate::contract::decide::{PacketHeader, PacketKind, ask};
 use crate::contract::protocol::Protocol;
-use crate::environment::network::{Link, LinkState, Port, position};
+use crate::environment::network::{EndpointIndex, Link, LinkState, position};
 use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
 use crate::values::fate::DeliveryOutcome;
@@ -79,8 +79,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(always)]
     fn send_to_seat(&mut self, from: MachineId, to: MachineId, hash: u64, message: &P::Message) {
         count(&mut self.state.counters.sent);
-        let message_id =
-            self.state.positions.next_message_id(self.state.now, Port(from.0), Port(to.0));
+        let message_id = self.state.positions.next_message_id(
+            self.state.now,
+            EndpointIndex(from.0),
+            EndpointIndex(to.0),
+        );
         if let Some(after) = self.state.network.fast_path_delay(message_id, self.state.now) {
             let event = || Event::Message { from, to, hash, message: message.clone() };
             return self.queue.push(self.state.now.saturating_add(after), event);
@@ -97,7 +100,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         message: &P::Message,
         position: u32,
     ) {
-        let link = Link { from: Port(from.0), to: Port(to.0) };
+        let link = Link { from: EndpointIndex(from.0), to: EndpointIndex(to.0) };
         let size = self.state.network.message_size(message);
         let mut drawn = self.state.network.fate(link, self.state.now, position, size);
         if self.state.armed.watch_messages {
@@ -109,7 +112,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let fate = ask(self.state.decider.as_ref(), drawn, |decider, drawn| {
             let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
             decider.fate(
-                &TrafficHeader { from, to, what: TrafficKind::Message(P::kind(message)) },
+                &PacketHeader { from, to, what: PacketKind::Message(P::kind(message)) },
                 drawn,
             )
         });
@@ -166,7 +169,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         hash: u64,
         message: P::Message,
     ) {
-        let link = Link { from: Port(from.0), to: Port(to.0) };
+        let link = Link { from: EndpointIndex(from.0), to: EndpointIndex(to.0) };
         let ends = (Endpoint::Seat(from), Endpoint::Seat(to));
         match self.state.network.link_state(link) {
             LinkState::Open => {

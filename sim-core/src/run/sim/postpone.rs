@@ -4,8 +4,8 @@
 use super::{Event, FingerprintTag, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::environment::network::Port;
-use crate::environment::world::World;
+use crate::environment::network::EndpointIndex;
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::trace::{NonDeliveryReason, TraceEvent};
 use crate::run::node::Input;
 use crate::run::scheduler::{DelayPredicate, DueMessage};
@@ -15,7 +15,7 @@ use crate::values::time::{Duration, Time};
 /// Looks up the adversarial scheduler named in the network settings. Returns its predicate for selecting messages, and
 /// how long it delays them.
 pub(super) fn scheduler_of<P: Protocol>(
-    world: &World,
+    world: &EnvironmentSettings,
     known: &[(&'static str, DelayPredicate<P>)],
 ) -> Option<(DelayPredicate<P>, Duration)> {
     let (wanted, late) = world.network.scheduler?;
@@ -36,8 +36,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     ) {
         let put_off = self.postponed_until(from, to, &message);
         self.state.counters.held += u64::from(put_off.is_some());
-        let turn = put_off
-            .or_else(|| self.state.network.enqueue_at_node(Port(to.0), hash, self.state.now));
+        let turn = put_off.or_else(|| {
+            self.state.network.enqueue_at_node(EndpointIndex(to.0), hash, self.state.now)
+        });
         let Some(until) = turn else { return self.dispatch_message(from, to, hash, message) };
         self.absorb(FingerprintTag::PutOff, to.0, hash.wrapping_add(u64::from(from.0)));
         self.emit_turn((Endpoint::Seat(from), Endpoint::Seat(to)), until);
@@ -68,7 +69,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         request: P::Request,
     ) {
         match self.state.network.enqueue_at_node(
-            Port(to.0),
+            EndpointIndex(to.0),
             hash ^ u64::from(id.number),
             self.state.now,
         ) {

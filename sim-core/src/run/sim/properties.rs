@@ -6,12 +6,12 @@ use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
 use crate::observe::trace::TraceEvent;
-use crate::run::node::{Node, Status};
+use crate::run::node::{Node, ProcessStatus};
 use crate::values::id::{MachineId, NodeId, RequestId};
 use crate::values::time::{Duration, Time};
 
 /// The checkers for the invariants and liveness properties of a run.
-pub(super) struct Properties<P: Protocol> {
+pub(super) struct PropertyCheckers<P: Protocol> {
     pub(super) invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
     pub(super) goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,
     /// The indexes into `invariants` of the checkers that [observe inputs](Invariant::observes_inputs).
@@ -70,7 +70,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Whether a fault is in effect now.
     fn has_fault(&self) -> bool {
         let is_faulty = |node: &Node<P>| {
-            matches!(node.status, Status::Down | Status::Paused | Status::Left)
+            matches!(node.status, ProcessStatus::Down | ProcessStatus::Paused | ProcessStatus::Left)
                 || node.is_byzantine
                 || node.disk.has_fault()
                 || node.clock.is_stopped(self.state.now)
@@ -171,12 +171,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// ```
     /// use sim_core::check::{LivenessChecker, Step};
     /// use sim_core::{Duration, Simulation, Time};
-    /// # use sim_core::example::{Highest, asking};
+    /// # use sim_core::example::{MaxGossipNode, asking};
     ///
     /// struct Never;
     ///
-    /// impl LivenessChecker<Highest> for Never {
-    ///     fn observe(&mut self, _: &Step<'_, Highest>) {}
+    /// impl LivenessChecker<MaxGossipNode> for Never {
+    ///     fn observe(&mut self, _: &Step<'_, MaxGossipNode>) {}
     ///     fn met_since(&self) -> Option<Time> {
     ///         None
     ///     }
@@ -225,7 +225,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 }
 
-impl<P: Protocol> Properties<P> {
+impl<P: Protocol> PropertyCheckers<P> {
     pub(super) fn new(
         invariants: Vec<(&'static str, Box<dyn Invariant<P>>)>,
         goals: Vec<(&'static str, Duration, Box<dyn LivenessChecker<P>>)>,

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use super::Reseed;
+use super::SeedChange;
 use crate::check::{Invariant, LivenessChecker};
 use crate::contract::client::{Client, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::ForgeFn;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::RequestId;
 use crate::values::rng::KeyedRng;
@@ -40,13 +40,13 @@ pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 ///
 /// ```
 /// use sim_core::client::{ExpectedOutcome, SingleReplyClient, ScriptedTask};
-/// use sim_core::{Cluster, Duration, NodeId, Setup, Simulation, Time, world::World};
-/// # use sim_core::example::Highest;
+/// use sim_core::{Cluster, Duration, NodeId, SimulationSetup, Simulation, Time, world::EnvironmentSettings};
+/// # use sim_core::example::MaxGossipNode;
 ///
 /// let ms = Duration::from_millis;
-/// let world = World::calm(3, Time::ZERO + ms(100));
+/// let world = EnvironmentSettings::calm(3, Time::ZERO + ms(100));
 /// let cluster = Cluster::new(vec![ms(10); 3]);
-/// let mut setup = Setup::<Highest, SingleReplyClient<Highest>>::new(1, world, cluster);
+/// let mut setup = SimulationSetup::<MaxGossipNode, SingleReplyClient<MaxGossipNode>>::new(1, world, cluster);
 /// setup.world.disk.fsync = ms(2).into();
 /// setup.script.push(ScriptedTask {
 ///     at: Time::ZERO + ms(5),
@@ -59,11 +59,11 @@ pub type Workload<T> = dyn Fn(RequestId, &mut KeyedRng) -> T;
 /// assert_eq!(run.violation(), None);
 /// assert_eq!(run.history().operations()[0].ended.map(|end| end.time), Some(Time::ZERO + ms(7)));
 /// ```
-pub struct Setup<P: Protocol, C: Client<P>> {
+pub struct SimulationSetup<P: Protocol, C: Client<P>> {
     /// The source of all randomness.
     pub seed: u64,
     /// The environment: network, disks, clocks, clients and faults.
-    pub world: World,
+    pub world: EnvironmentSettings,
     /// The config of each node.
     pub cluster: Cluster<P::Config>,
     /// The configs that nodes can be upgraded to. Upgrade faults refer to them by index.
@@ -83,7 +83,7 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     /// An optional hook that can record or override the run's random decisions.
     pub decider: Option<SharedDecider>,
     /// The times at which the run switches to a different seed.
-    pub reseeds: Vec<Reseed>,
+    pub reseeds: Vec<SeedChange>,
     /// The functions that forge this protocol's messages, by name.
     pub forgeries: Vec<(&'static str, ForgeFn<P>)>,
     /// The adversarial schedulers that this protocol provides, each with its name. The network settings specify which
@@ -91,9 +91,12 @@ pub struct Setup<P: Protocol, C: Client<P>> {
     pub schedulers: Vec<(&'static str, DelayPredicate<P>)>,
 }
 
-impl<P: Protocol, C: Client<P>> Setup<P, C> {
+/// The former name of [`SimulationSetup`], kept for backward compatibility.
+pub use self::SimulationSetup as Setup;
+
+impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {
     /// Creates a setup without clients, in which only the built-in properties are checked.
-    pub fn new(seed: u64, world: World, cluster: Cluster<P::Config>) -> Self {
+    pub fn new(seed: u64, world: EnvironmentSettings, cluster: Cluster<P::Config>) -> Self {
         Self {
             seed,
             world,

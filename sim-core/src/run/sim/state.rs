@@ -9,25 +9,25 @@ use std::mem::swap;
 
 use super::deadlines::Deadlines;
 use super::swap::ReplySwapper;
-use super::traps::{ArmedTraps, TrapStates};
+use super::traps::{ArmedTraps, TriggeredFaultStates};
 use crate::check::NodeFailure;
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
 use crate::environment::network::{LinkCounters, Network};
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::violation::Violation;
-use crate::run::counters::Counters;
+use crate::run::counters::RunCounters;
 use crate::run::panics::panic_message;
 use crate::values::hash::Fingerprint;
 use crate::values::id::MachineId;
-use crate::values::rng::RootKeys;
+use crate::values::rng::RootRngKeys;
 use crate::values::time::{Duration, Time};
 
 /// The time, the environment and the results of a run.
 pub(super) struct RunState {
-    pub(super) keys: RootKeys,
-    pub(super) world: World,
+    pub(super) keys: RootRngKeys,
+    pub(super) world: EnvironmentSettings,
     pub(super) now: Time,
     /// The number of events processed since simulated time last advanced.
     pub(super) at_this_instant: u32,
@@ -37,13 +37,13 @@ pub(super) struct RunState {
     pub(super) late: Vec<(usize, Time)>,
     pub(super) begins_when_free: bool,
     pub(super) deadlines: Deadlines,
-    pub(super) counters: Counters,
+    pub(super) counters: RunCounters,
     /// When each coverage point was first reached.
     pub(super) firsts: Vec<Time>,
     pub(super) fingerprint: Fingerprint,
     pub(super) violation: Option<Violation>,
     pub(super) decider: Option<SharedDecider>,
-    /// Whether anything can alter the effects of a step: a `Decider`, a triggered fault, an adversary or a reply swap.
+    /// Whether anything can alter the effects of a step: a `DecisionHook`, a triggered fault, an adversary or a reply swap.
     pub(super) intercepted: bool,
     /// Whether a checker, a trace or a fault trigger needs to see each completed step.
     pub(super) observed: bool,
@@ -51,7 +51,7 @@ pub(super) struct RunState {
     pub(super) inputs_observed: bool,
     /// The number of adversaries that are active on all nodes.
     pub(super) adversaries: usize,
-    pub(super) traps: TrapStates,
+    pub(super) traps: TriggeredFaultStates,
     pub(super) armed: ArmedTraps,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
@@ -76,15 +76,15 @@ impl RunState {
     /// nodes.
     pub(super) fn new(
         seed: u64,
-        mut world: World,
+        mut world: EnvironmentSettings,
         configs: u32,
         reply_within: Option<Duration>,
         decider: Option<SharedDecider>,
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
         world.seat_twins();
-        let keys = RootKeys::new(seed);
-        let traps = TrapStates::new(&world);
+        let keys = RootRngKeys::new(seed);
+        let traps = TriggeredFaultStates::new(&world);
         let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
             keys,
@@ -95,7 +95,7 @@ impl RunState {
             late: Vec::new(),
             begins_when_free: false,
             deadlines: Deadlines::new(&world, reply_within),
-            counters: Counters::default(),
+            counters: RunCounters::default(),
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),
             violation: None,
@@ -228,7 +228,7 @@ fn hits_process_at_start(fault: &Fault) -> bool {
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join
 /// late, and the duplicates of a node ("twins") that a Byzantine fault creates.
-fn starts_at_once(world: &World, seat: MachineId) -> bool {
+fn starts_at_once(world: &EnvironmentSettings, seat: MachineId) -> bool {
     let node = world.identity(seat);
     let own = MachineId(node.0);
     let creates = |fault: &Fault| seat != own && fault.kind.doubles().contains(&own);

@@ -4,13 +4,13 @@ use super::disks::FlushStatus;
 use super::unplanned::InputKind;
 use super::{Event, Simulation, count};
 use crate::check::UpcomingStep;
-use crate::contract::client::{Answer, Client};
+use crate::contract::client::{Client, NodeResponse};
 use crate::contract::context::{Context, Effect};
 use crate::contract::decide::ask;
 use crate::contract::protocol::Protocol;
 use crate::observe::trace::{HandlerInput, TraceEvent};
 use crate::run::node::{Input, SuspendedStep};
-use crate::values::chance::Delay;
+use crate::values::chance::DelayDistribution;
 use crate::values::hash::content;
 use crate::values::id::{Endpoint, MachineId};
 
@@ -348,7 +348,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[inline]
-    fn set_timer(&mut self, seat: MachineId, timer: P::Timer, delay: Delay) {
+    fn set_timer(&mut self, seat: MachineId, timer: P::Timer, delay: DelayDistribution) {
         let node = &mut self.nodes[seat.index()];
         let (slot, named) = node.timers.slot(timer, node.key);
         let drawn = delay.sample(named.next_key());
@@ -387,12 +387,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 unreachable!("handled by `perform`")
             }
             Effect::Reply { request, reply } => {
-                self.answer(seat, *request, Answer::Reply(reply.clone()), what);
+                self.answer(seat, *request, NodeResponse::Reply(reply.clone()), what);
             }
             Effect::Redirect { request, to } => {
                 let known = to.is_none_or(|node| node.0 < self.state.world.nodes);
                 assert!(known, "{request} was redirected to {to:?}, which is not a node");
-                self.answer(seat, *request, Answer::Redirect(*to), what);
+                self.answer(seat, *request, NodeResponse::Redirect(*to), what);
             }
             Effect::Halt => self.state.fingerprint.absorb(what),
             Effect::Reached { point } => {

@@ -6,10 +6,10 @@ use std::fmt::Debug;
 
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
-use crate::environment::world::World;
+use crate::environment::world::EnvironmentSettings;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, RequestId};
-use crate::values::rng::{KeyedRng, RootKeys};
+use crate::values::rng::{KeyedRng, RootRngKeys};
 use crate::values::small_map::SmallMap;
 use crate::values::time::{Duration, Time};
 
@@ -21,14 +21,14 @@ pub(super) struct ReplySwapper {
     after: Time,
     /// The sequence number and kind of each client's latest request.
     asked: SmallMap<ClientId, (u32, usize)>,
-    kinds: Vec<RequestKind>,
+    kinds: Vec<RecordedReplies>,
     /// The kind of request whose reply will be replaced, as an index into `kinds`.
     chosen: Option<usize>,
     is_done: bool,
 }
 
 /// A kind of request, and the distinct replies that requests of this kind have received.
-struct RequestKind {
+struct RecordedReplies {
     name: String,
     /// The distinct replies seen so far, with their hashes.
     replies: Vec<(u64, Box<dyn Any>)>,
@@ -38,7 +38,7 @@ struct RequestKind {
 const MEMORY: usize = 64;
 
 impl ReplySwapper {
-    pub(super) fn new(keys: &RootKeys, world: &World) -> Self {
+    pub(super) fn new(keys: &RootRngKeys, world: &EnvironmentSettings) -> Self {
         let mut draw = keys.swarm.about(content("a reply is swapped")).draw();
         let served = world.clients.until.min(world.end).since(Time::ZERO);
         let after = Time::ZERO + draw.between(Duration::ZERO, served);
@@ -57,7 +57,7 @@ impl ReplySwapper {
         let name = kind_of(&format!("{request:?}"));
         let known = self.kinds.iter().position(|kind| kind.name == name);
         let kind = known.unwrap_or_else(|| {
-            self.kinds.push(RequestKind { name, replies: Vec::new() });
+            self.kinds.push(RecordedReplies { name, replies: Vec::new() });
             self.kinds.len() - 1
         });
         self.asked.insert(id.client, (id.number, kind));

@@ -12,9 +12,11 @@ use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{MessageKindId, Protocol};
 use crate::environment::fault::Fault;
-use crate::environment::schedule::StepName;
-use crate::environment::trap::{Tampering, Trap, TrapAction, TrapTargets, Trigger};
-use crate::environment::world::World;
+use crate::environment::schedule::StepKind;
+use crate::environment::trap::{
+    MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
+};
+use crate::environment::world::EnvironmentSettings;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::Node;
 use crate::values::fate::DeliveryOutcome;
@@ -27,14 +29,15 @@ use crate::values::time::{Duration, Time};
 const TRAPS: u64 = u64::MAX - 1;
 
 /// The runtime state of a run's event-triggered faults.
-pub(super) struct TrapStates {
-    states: Vec<TrapState>,
+pub(super) struct TriggeredFaultStates {
+    states: Vec<TriggeredFaultState>,
     /// The last observed incarnation and role of each process.
     roles: Vec<(u32, &'static str)>,
 }
 
+/// The runtime state of one event-triggered fault.
 #[derive(Clone, Default)]
-struct TrapState {
+struct TriggeredFaultState {
     /// How many times the trigger has occurred.
     seen: u64,
     sprung: u32,
@@ -65,11 +68,11 @@ impl TriggerEvent<'_> {
     }
 }
 
-impl TrapStates {
-    pub(super) fn new(world: &World) -> Self {
+impl TriggeredFaultStates {
+    pub(super) fn new(world: &EnvironmentSettings) -> Self {
         let seats = if world.traps.is_empty() { 0 } else { world.seats() as usize };
         Self {
-            states: vec![TrapState::default(); world.traps.len()],
+            states: vec![TriggeredFaultState::default(); world.traps.len()],
             roles: vec![(u32::MAX, ""); seats],
         }
     }
@@ -87,7 +90,7 @@ impl TrapStates {
 
     /// Records that the trigger of an event-triggered fault has occurred. If the fault is allowed to fire now, returns
     /// how many times the trigger has occurred so far.
-    fn count(&mut self, number: usize, trap: &Trap, now: Time) -> Option<u64> {
+    fn count(&mut self, number: usize, trap: &TriggeredFault, now: Time) -> Option<u64> {
         if now < trap.from || now >= trap.until {
             return None;
         }
@@ -231,7 +234,7 @@ impl RunState {
         }
         let mut draw = self.try_fire(number)?;
         let it = holders[draw.index(holders.len())];
-        self.inject_fault(number, TrapTargets { it, receiver: None, seats }, draw);
+        self.inject_fault(number, TriggeredFaultTargets { it, receiver: None, seats }, draw);
         Some(it)
     }
 
@@ -239,13 +242,13 @@ impl RunState {
     fn fire_all(&mut self, it: MachineId, receiver: Option<MachineId>, what: TriggerEvent<'_>) {
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            if !matches!(trap.blow, TrapAction::Fault(_)) || !what.matches(&trap.when) {
+            if !matches!(trap.blow, TriggeredAction::Fault(_)) || !what.matches(&trap.when) {
                 continue;
             }
             if let Some(draw) = self.try_fire(number) {
                 self.inject_fault(
                     number,
-                    TrapTargets { it, receiver, seats: self.world.seats() },
+                    TriggeredFaultTargets { it, receiver, seats: self.world.seats() },
                     draw,
                 );
             }
@@ -258,7 +261,7 @@ impl RunState {
         let (mut fate, mut times) = (drawn, 0);
         for number in 0..self.world.traps.len() {
             let trap = &self.world.traps[number];
-            let TrapAction::Tamper(tampering) = trap.blow else { continue };
+            let TriggeredAction::Tamper(tampering) = trap.blow else { continue };
             if !TriggerEvent::Message(kind).matches(&trap.when) || drawn == DeliveryOutcome::Cut {
                 continue;
             }
@@ -300,8 +303,8 @@ impl RunState {
     }
 
     fn record_firing(&mut self, number: usize) {
-        let Trap { rest, ref blow, .. } = self.world.traps[number];
-        if let TrapAction::Tamper(_) = blow {
+        let TriggeredFault { rest, ref blow, .. } = self.world.traps[number];
+        if let TriggeredAction::Tamper(_) = blow {
             self.counters.fault(blow.family());
         }
         self.counters.sprung(number);
@@ -314,9 +317,9 @@ impl RunState {
     }
 
     /// Appends a triggered fault to the fault schedule. The caller must queue its start and end events.
-    fn inject_fault(&mut self, number: usize, targets: TrapTargets, mut draw: KeyedRng) {
+    fn inject_fault(&mut self, number: usize, targets: TriggeredFaultTargets, mut draw: KeyedRng) {
         let trap = &self.world.traps[number];
-        let TrapAction::Fault(kind) = &trap.blow else { return };
+        let TriggeredAction::Fault(kind) = &trap.blow else { return };
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
@@ -349,7 +352,7 @@ fn effects_until_trigger<P: Protocol>(
 
 /// Picks the start and end times of a fault that has just been triggered. Returns `None` if the fault would not start
 /// before the time by which it must end.
-fn interval(trap: &Trap, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option<Time>)> {
+fn interval(trap: &TriggeredFault, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option<Time>)> {
     let at = now.saturating_add(trap.after.draw(draw).max(NEXT));
     let last = last_moment(trap);
     if at >= last {
@@ -361,7 +364,7 @@ fn interval(trap: &Trap, now: Time, draw: &mut KeyedRng) -> Option<(Time, Option
 
 /// Returns the time by which a triggered fault must end. This is just before `trap.until`, so that the affected nodes
 /// and links have recovered when the trigger expires.
-fn last_moment(trap: &Trap) -> Time {
+fn last_moment(trap: &TriggeredFault) -> Time {
     Time::from_nanos(trap.until.as_nanos() - NEXT.as_nanos())
 }
 
@@ -369,16 +372,20 @@ fn last_moment(trap: &Trap) -> Time {
 /// happen at the same simulated time as the trigger.
 const NEXT: Duration = Duration::from_nanos(1);
 
-fn tampered(tampering: Tampering, fate: DeliveryOutcome, draw: &mut KeyedRng) -> DeliveryOutcome {
+fn tampered(
+    tampering: MessageTampering,
+    fate: DeliveryOutcome,
+    draw: &mut KeyedRng,
+) -> DeliveryOutcome {
     match (tampering, fate) {
-        (Tampering::Drop, _) => DeliveryOutcome::Lost,
-        (Tampering::Delay(delay), DeliveryOutcome::Arrives { copy, .. }) => {
+        (MessageTampering::Drop, _) => DeliveryOutcome::Lost,
+        (MessageTampering::Delay(delay), DeliveryOutcome::Arrives { copy, .. }) => {
             DeliveryOutcome::Arrives { after: delay.draw(draw), copy }
         }
-        (Tampering::Copy(delay), DeliveryOutcome::Arrives { after, .. }) => {
+        (MessageTampering::Copy(delay), DeliveryOutcome::Arrives { after, .. }) => {
             DeliveryOutcome::Arrives { after, copy: Some(delay.draw(draw)) }
         }
-        (Tampering::Delay(delay) | Tampering::Copy(delay), _) => {
+        (MessageTampering::Delay(delay) | MessageTampering::Copy(delay), _) => {
             DeliveryOutcome::Arrives { after: delay.draw(draw), copy: None }
         }
     }
@@ -386,19 +393,20 @@ fn tampered(tampering: Tampering, fate: DeliveryOutcome, draw: &mut KeyedRng) ->
 
 /// Returns whether `step` describes the input that caused the current step (`cause`).
 #[inline]
-fn is_step_named(step: &StepName, cause: &StepCause<'_>) -> bool {
+fn is_step_named(step: &StepKind, cause: &StepCause<'_>) -> bool {
     match (step, cause) {
-        (StepName::Start, StepCause::Start)
-        | (StepName::Request, StepCause::Request)
-        | (StepName::Disk, StepCause::Disk) => true,
-        (StepName::Message(one), StepCause::Message(other)) => one == other,
-        (StepName::Timer(name), StepCause::Timer(timer)) => prints_as(timer, name),
+        (StepKind::Start, StepCause::Start)
+        | (StepKind::Request, StepCause::Request)
+        | (StepKind::Disk, StepCause::Disk) => true,
+        (StepKind::Message(one), StepCause::Message(other)) => one == other,
+        (StepKind::Timer(name), StepCause::Timer(timer)) => prints_as(timer, name),
         _ => false,
     }
 }
 
 /// Whether the `Debug` output of a value equals `text`. Stops at the first difference, and does not allocate.
 fn prints_as(value: &dyn fmt::Debug, text: &str) -> bool {
+    /// A writer that fails unless the text written to it is a prefix of the expected string.
     struct PrefixMatcher<'a>(&'a str);
 
     impl Write for PrefixMatcher<'_> {

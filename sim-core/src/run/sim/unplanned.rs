@@ -1,4 +1,4 @@
-//! Mid-step crashes that are not in the fault schedule, but are requested by a fault trigger or a `Decider`.
+//! Mid-step crashes that are not in the fault schedule, but are requested by a fault trigger or a `DecisionHook`.
 
 use super::{Event, Simulation};
 use crate::contract::client::Client;
@@ -37,7 +37,7 @@ impl<T: Copy> InputKind<T> {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Returns how many of this step's effects are applied before the process crashes, or `None` if it does not crash.
-    /// `planned` is the crash point from the fault schedule. A fault trigger or a `Decider` can make the crash happen
+    /// `planned` is the crash point from the fault schedule. A fault trigger or a `DecisionHook` can make the crash happen
     /// earlier than that.
     pub(super) fn crash_in_this_step(
         &mut self,

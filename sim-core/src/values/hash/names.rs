@@ -151,10 +151,10 @@ impl Hasher for PermutingHasher<'_> {
 /// use std::collections::BTreeMap;
 ///
 /// use sim_core::NodeId;
-/// use sim_core::hash::{NodePermutation, Unordered, content};
+/// use sim_core::hash::{NodePermutation, OrderInsensitive, content};
 ///
 /// let votes = |a: &str, b: &str| {
-///     Unordered(BTreeMap::from([(NodeId(0), a.to_owned()), (NodeId(1), b.to_owned())]))
+///     OrderInsensitive(BTreeMap::from([(NodeId(0), a.to_owned()), (NodeId(1), b.to_owned())]))
 /// };
 /// let (swapped, same) = (NodePermutation::new(vec![NodeId(1), NodeId(0)]), NodePermutation::same(2));
 /// assert_eq!(swapped.hash(&votes("yes", "no")), same.hash(&votes("no", "yes")));
@@ -162,9 +162,12 @@ impl Hasher for PermutingHasher<'_> {
 /// assert_eq!(content(&votes("yes", "no")), content(&votes("yes", "no").0));
 /// ```
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
-pub struct Unordered<C>(pub C);
+pub struct OrderInsensitive<C>(pub C);
 
-impl<C> Hash for Unordered<C>
+/// The former name of [`OrderInsensitive`], kept for backward compatibility.
+pub use self::OrderInsensitive as Unordered;
+
+impl<C> Hash for OrderInsensitive<C>
 where
     for<'a> &'a C: IntoIterator<Item: Hash, IntoIter: ExactSizeIterator>,
 {
@@ -180,7 +183,7 @@ where
     }
 }
 
-impl<C> Deref for Unordered<C> {
+impl<C> Deref for OrderInsensitive<C> {
     type Target = C;
 
     fn deref(&self) -> &C {
@@ -188,7 +191,7 @@ impl<C> Deref for Unordered<C> {
     }
 }
 
-impl<C> DerefMut for Unordered<C> {
+impl<C> DerefMut for OrderInsensitive<C> {
     fn deref_mut(&mut self) -> &mut C {
         &mut self.0
     }
@@ -217,8 +220,8 @@ mod tests {
     fn unordered_collections_have_boundaries() {
         let same = NodePermutation::same(4);
         let nested = |sets: &[&[u32]]| {
-            let sets = sets.iter().map(|set| Unordered(set.to_vec()));
-            same.hash(&Unordered(sets.collect::<Vec<_>>()))
+            let sets = sets.iter().map(|set| OrderInsensitive(set.to_vec()));
+            same.hash(&OrderInsensitive(sets.collect::<Vec<_>>()))
         };
         assert_eq!(nested(&[&[1, 2], &[3]]), nested(&[&[3], &[2, 1]]));
         assert_ne!(nested(&[&[1, 2], &[3]]), nested(&[&[1], &[2, 3]]));
@@ -239,8 +242,8 @@ mod tests {
         assert_eq!(names.hash(&1_u128), NodePermutation::same(2).hash(&1_u128));
         assert_ne!(names.hash(&1_u128), names.hash(&(1_u128 << 64 | 1)));
         let set: BTreeSet<u128> = BTreeSet::from([1, 2]);
-        assert_eq!(content(&Unordered(set.clone())), content(&set));
+        assert_eq!(content(&OrderInsensitive(set.clone())), content(&set));
         let map = BTreeMap::from([(NodeId(0), NodeSet::new())]);
-        assert_eq!(content(&Unordered(map.clone())), content(&map));
+        assert_eq!(content(&OrderInsensitive(map.clone())), content(&map));
     }
 }

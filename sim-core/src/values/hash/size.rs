@@ -58,13 +58,13 @@ mod tests {
     use std::collections::BTreeSet;
 
     use super::*;
-    use crate::values::hash::Unordered;
+    use crate::values::hash::OrderInsensitive;
     use crate::values::id::NodeId;
 
     #[test]
     fn names_of_nodes_count_as_numbers() {
         assert_eq!(size(&NodeId(3)), 4);
-        assert_eq!(size(&Unordered(BTreeSet::from([1_u16, 2]))), 8 + 2 * 2);
+        assert_eq!(size(&OrderInsensitive(BTreeSet::from([1_u16, 2]))), 8 + 2 * 2);
         assert_eq!(size(&1_u128), 16);
         assert_eq!(size("vote"), 4 + 1, "a string has a one-byte terminator");
     }

@@ -87,13 +87,14 @@ mod tests {
 
     #[test]
     fn marking_ends_even_after_a_panic() {
-        struct Panics;
-        impl fmt::Debug for Panics {
+        /// A value whose `Debug` implementation panics.
+        struct PanickingDebug;
+        impl fmt::Debug for PanickingDebug {
             fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
                 panic!("while formatting")
             }
         }
-        assert!(catch_unwind(|| TextWithNodeIds::new(format_args!("{Panics:?}"))).is_err());
+        assert!(catch_unwind(|| TextWithNodeIds::new(format_args!("{PanickingDebug:?}"))).is_err());
         assert_eq!(NodeId(3).to_string(), "n3");
     }
 }

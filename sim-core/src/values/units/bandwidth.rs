@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::{NumberError, UnitError, scaled, split};
+use super::{ParseNumberError, ParseQuantityError, scaled, split};
 use crate::values::time::Duration;
 
 /// The bandwidth of a link, such as `1MB/s` or `10Mbit/s`. Prefixes are decimal, as is usual in networking.
@@ -15,7 +15,7 @@ use crate::values::time::Duration;
 /// let bandwidth: Bandwidth = "8Mbit/s".parse()?;
 /// assert_eq!("1MB/s".parse(), Ok(bandwidth));
 /// assert_eq!(bandwidth.time_for(500), Duration::from_micros(500));
-/// # Ok::<(), sim_core::units::UnitError>(())
+/// # Ok::<(), sim_core::units::ParseQuantityError>(())
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bandwidth(u64);
@@ -53,34 +53,37 @@ const UNITS: [(&str, u64); 8] = [
 ];
 
 impl FromStr for Bandwidth {
-    type Err = UnitError;
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let right = "write a number followed by kB/s, MB/s, GB/s, kbit/s, Mbit/s or Gbit/s, such as `10Mbit/s`";
         let (number, unit) = split(text);
         let Some((_, bits)) = UNITS.iter().find(|(known, _)| *known == unit) else {
             return Err(match meant(unit) {
                 _ if number.is_empty() => {
-                    UnitError::new(format!("`{text}` is not a bandwidth"), right)
+                    ParseQuantityError::new(format!("`{text}` is not a bandwidth"), right)
                 }
-                Some(meant) => UnitError::new(
+                Some(meant) => ParseQuantityError::new(
                     format!("`{unit}` is not a unit"),
                     format!("write `{number}{meant}`"),
                 ),
-                None if unit.is_empty() => UnitError::new(format!("`{text}` has no unit"), right),
-                None => UnitError::new(format!("`{text}` is not a bandwidth"), right),
+                None if unit.is_empty() => {
+                    ParseQuantityError::new(format!("`{text}` has no unit"), right)
+                }
+                None => ParseQuantityError::new(format!("`{text}` is not a bandwidth"), right),
             });
         };
         match scaled(number, *bits) {
             Ok(bits) if bits >= 8 => Ok(Self(bits / 8)),
-            Ok(_) => {
-                Err(UnitError::new(format!("`{text}` is less than one byte per second"), right))
-            }
-            Err(NumberError::TooLarge) => Err(UnitError::new(
+            Ok(_) => Err(ParseQuantityError::new(
+                format!("`{text}` is less than one byte per second"),
+                right,
+            )),
+            Err(ParseNumberError::TooLarge) => Err(ParseQuantityError::new(
                 format!("`{text}` is too large"),
                 "omit the setting for unlimited bandwidth",
             )),
-            Err(_) => Err(UnitError::new(format!("`{text}` is not a bandwidth"), right)),
+            Err(_) => Err(ParseQuantityError::new(format!("`{text}` is not a bandwidth"), right)),
         }
     }
 }

@@ -2,17 +2,17 @@
 
 use std::str::FromStr;
 
-use super::{ClockJump, InclusiveRange, NumberError, UnitError, scaled, split};
-use crate::values::chance::Delay;
+use super::{ClockJump, InclusiveRange, ParseNumberError, ParseQuantityError, scaled, split};
+use crate::values::chance::DelayDistribution;
 use crate::values::time::Duration;
 
 impl FromStr for Duration {
-    type Err = UnitError;
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let (number, unit) = split(text);
         if let Some(positive) = text.strip_prefix('-') {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 "a duration cannot be negative",
                 format!(
                     "write a number followed by a unit, such as `{}`",
@@ -21,7 +21,7 @@ impl FromStr for Duration {
             ));
         }
         if number.is_empty() {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 format!("`{text}` is not a duration"),
                 format!("write a number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             ));
@@ -31,15 +31,15 @@ impl FromStr for Duration {
         };
         match scaled(number, nanos) {
             Ok(nanos) => Ok(Self::from_nanos(nanos)),
-            Err(NumberError::NotANumber) => Err(UnitError::new(
+            Err(ParseNumberError::NotANumber) => Err(ParseQuantityError::new(
                 format!("`{number}` is not a number"),
                 "write a number followed by a unit, such as `50ms` or `1.5s`",
             )),
-            Err(NumberError::TooFine) => Err(UnitError::new(
+            Err(ParseNumberError::TooFine) => Err(ParseQuantityError::new(
                 format!("`{text}` is not a whole number of nanoseconds"),
                 "the resolution of simulated time is `1ns`",
             )),
-            Err(NumberError::TooLarge) => Err(UnitError::new(
+            Err(ParseNumberError::TooLarge) => Err(ParseQuantityError::new(
                 format!("`{text}` is too long"),
                 "durations are limited to 584 years, and runs to 100 years (`876_000h`)",
             )),
@@ -47,16 +47,16 @@ impl FromStr for Duration {
     }
 }
 
-fn unknown_unit(text: &str, number: &str, unit: &str) -> UnitError {
+fn unknown_unit(text: &str, number: &str, unit: &str) -> ParseQuantityError {
     let meant = match unit.trim().to_lowercase().as_str() {
         "" if unit.is_empty() => {
-            return UnitError::new(
+            return ParseQuantityError::new(
                 format!("`{text}` has no unit"),
                 format!("add a unit, as in `{number}ms` or `{number}s`"),
             );
         }
         "m" => {
-            return UnitError::new(
+            return ParseQuantityError::new(
                 "`m` could mean minutes or milliseconds",
                 format!("write `{number}min` or `{number}ms`"),
             );
@@ -68,34 +68,34 @@ fn unknown_unit(text: &str, number: &str, unit: &str) -> UnitError {
         "min" | "mins" | "minute" | "minutes" => "min",
         "h" | "hr" | "hour" | "hours" => "h",
         "%" | "ppm" => {
-            return UnitError::new(
+            return ParseQuantityError::new(
                 format!("`{text}` is a proportion, but a duration is expected here"),
                 format!("write a number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             );
         }
         _ => {
-            return UnitError::new(
+            return ParseQuantityError::new(
                 format!("`{unit}` is not a unit of time"),
                 format!("write a single number followed by a unit ({UNIT_NAMES}), such as `50ms`"),
             );
         }
     };
-    UnitError::new(
+    ParseQuantityError::new(
         format!("`{}` is not a unit of time", unit.trim()),
         format!("did you mean `{number}{meant}`? The units are {UNIT_NAMES}"),
     )
 }
 
 impl FromStr for ClockJump {
-    type Err = UnitError;
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let (sign, length) = match text.as_bytes().first() {
             Some(b'+') => (1, &text[1..]),
             Some(b'-') => (-1, &text[1..]),
             _ => {
                 let length = or_example(text, "2s");
-                return Err(UnitError::new(
+                return Err(ParseQuantityError::new(
                     format!("`{text}` has no sign"),
                     format!("write `+{length}` to jump forwards or `-{length}` to jump backwards"),
                 ));
@@ -104,7 +104,7 @@ impl FromStr for ClockJump {
         let nanos = length.parse::<Duration>()?.as_nanos();
         match i64::try_from(nanos) {
             Ok(nanos) => Ok(Self(sign * nanos)),
-            Err(_) => Err(UnitError::new(
+            Err(_) => Err(ParseQuantityError::new(
                 format!("`{text}` is too large for a clock jump"),
                 "a clock can jump by at most 292 years",
             )),
@@ -112,12 +112,12 @@ impl FromStr for ClockJump {
     }
 }
 
-/// Parses the format that [`Delay`] prints: `5ms`, `1ms..10ms`, `mean 5ms max 100ms`,
+/// Parses the format that [`DelayDistribution`] prints: `5ms`, `1ms..10ms`, `mean 5ms max 100ms`,
 /// `median 5ms p99 40ms max 1s`.
-impl FromStr for Delay {
-    type Err = UnitError;
+impl FromStr for DelayDistribution {
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         if !text.starts_with("me") {
             let InclusiveRange { from, to } = text.parse()?;
             return Ok(if from == to { Self::Fixed(from) } else { Self::Uniform { from, to } });
@@ -132,8 +132,8 @@ impl FromStr for Delay {
     }
 }
 
-fn not_a_delay(text: &str) -> UnitError {
-    UnitError::new(format!("`{text}` is not a delay"), DELAY_FORMS)
+fn not_a_delay(text: &str) -> ParseQuantityError {
+    ParseQuantityError::new(format!("`{text}` is not a delay"), DELAY_FORMS)
 }
 
 /// The named parameters of a delay.
@@ -159,24 +159,27 @@ impl DelayParameters {
         })
     }
 
-    pub(crate) fn delay(self) -> Result<Delay, UnitError> {
+    pub(crate) fn delay(self) -> Result<DelayDistribution, ParseQuantityError> {
         let max = self.max.unwrap_or(Duration::MAX);
         let delay = match (self.mean, self.median, self.p99) {
-            (Some(mean), None, None) => Delay::Exponential { mean, max },
+            (Some(mean), None, None) => DelayDistribution::Exponential { mean, max },
             (None, Some(median), Some(p99)) => {
                 if median.is_zero() || p99 < median {
-                    return Err(UnitError::new(
+                    return Err(ParseQuantityError::new(
                         format!("no distribution has a median of {median} and a p99 of {p99}"),
                         "the median must be above zero and no greater than the p99, as in \
                          `{ median: 5ms, p99: 40ms }`",
                     ));
                 }
-                Delay::LogNormal { median, p99, max }
+                DelayDistribution::LogNormal { median, p99, max }
             }
             (None, Some(_), None) => {
-                return Err(UnitError::new("a delay with a median also needs a p99", DELAY_FORMS));
+                return Err(ParseQuantityError::new(
+                    "a delay with a median also needs a p99",
+                    DELAY_FORMS,
+                ));
             }
-            _ => return Err(UnitError::new("this is not a valid delay", DELAY_FORMS)),
+            _ => return Err(ParseQuantityError::new("this is not a valid delay", DELAY_FORMS)),
         };
         let (name, middle, right) = match (self.mean, self.median, self.p99) {
             (None, Some(median), Some(p99)) => {
@@ -188,7 +191,7 @@ impl DelayParameters {
             }
         };
         if max < middle {
-            return Err(UnitError::new(
+            return Err(ParseQuantityError::new(
                 format!("the maximum ({max}) is less than the {name} ({middle})"),
                 format!("the maximum caps the delay, so raise it, as in `{right}`"),
             ));

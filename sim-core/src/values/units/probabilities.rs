@@ -2,16 +2,16 @@
 
 use std::str::FromStr;
 
-use super::{Drift, NumberError, Ppm, UnitError, scaled, split};
-use crate::values::chance::Chance;
+use super::{ClockDrift, ParseNumberError, ParseQuantityError, PartsPerMillion, scaled, split};
+use crate::values::chance::Probability;
 
-impl FromStr for Chance {
-    type Err = UnitError;
+impl FromStr for Probability {
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let not_a_chance = || {
             let right = "write a number followed by % or ppm, such as `2%`, `0.5%` or `20ppm`";
-            UnitError::new(format!("`{text}` is not a probability"), right)
+            ParseQuantityError::new(format!("`{text}` is not a probability"), right)
         };
         let (number, unit) = split(text);
         let scale = match unit {
@@ -22,24 +22,27 @@ impl FromStr for Chance {
         };
         match scaled(number, scale) {
             Ok(ppm) => u32::try_from(ppm).ok().and_then(Self::from_ppm).ok_or_else(|| above(text)),
-            Err(NumberError::TooLarge) => Err(above(text)),
-            Err(NumberError::TooFine) => Err(UnitError::new(
+            Err(ParseNumberError::TooLarge) => Err(above(text)),
+            Err(ParseNumberError::TooFine) => Err(ParseQuantityError::new(
                 format!("`{text}` is not a whole number of parts per million"),
                 "the resolution of probabilities is `1ppm`",
             )),
-            Err(NumberError::NotANumber) => Err(not_a_chance()),
+            Err(ParseNumberError::NotANumber) => Err(not_a_chance()),
         }
     }
 }
 
-fn bare_chance(number: &str) -> UnitError {
+fn bare_chance(number: &str) -> ParseQuantityError {
     // Assume that a number with a decimal point, such as 0.02, was meant as a fraction. Treat any other number as a
     // percentage.
-    let percent = match scaled(number, Chance::CERTAIN_PPM) {
-        Ok(ppm) if number.contains('.') && ppm <= Chance::CERTAIN_PPM => percentage(ppm),
+    let percent = match scaled(number, Probability::CERTAIN_PPM) {
+        Ok(ppm) if number.contains('.') && ppm <= Probability::CERTAIN_PPM => percentage(ppm),
         _ => format!("{number}%"),
     };
-    UnitError::new(format!("`{number}` has no unit"), format!("add a unit, as in `{percent}`"))
+    ParseQuantityError::new(
+        format!("`{number}` has no unit"),
+        format!("add a unit, as in `{percent}`"),
+    )
 }
 
 fn percentage(ppm: u64) -> String {
@@ -47,53 +50,55 @@ fn percentage(ppm: u64) -> String {
     format!("{}%", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-fn above(text: &str) -> UnitError {
-    UnitError::new(format!("`{text}` is not a probability"), "the maximum is `100%`")
+fn above(text: &str) -> ParseQuantityError {
+    ParseQuantityError::new(format!("`{text}` is not a probability"), "the maximum is `100%`")
 }
 
-impl FromStr for Ppm {
-    type Err = UnitError;
+impl FromStr for PartsPerMillion {
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         const LIMIT: u64 = 1_000_000;
         let right = "write the drift in parts per million (less than 1_000_000), such as `200ppm`";
         match split(text) {
             (number, "ppm") => match scaled(number, 1) {
                 Ok(ppm) if ppm < LIMIT => Ok(Self(
                     u32::try_from(ppm)
-                        .map_err(|_| UnitError::new("the drift is too large", right))?,
+                        .map_err(|_| ParseQuantityError::new("the drift is too large", right))?,
                 )),
-                Ok(_) | Err(NumberError::TooLarge) => {
-                    Err(UnitError::new(format!("`{text}` would stop a clock"), right))
+                Ok(_) | Err(ParseNumberError::TooLarge) => {
+                    Err(ParseQuantityError::new(format!("`{text}` would stop a clock"), right))
                 }
-                Err(_) => Err(UnitError::new(format!("`{text}` is not a clock drift"), right)),
+                Err(_) => {
+                    Err(ParseQuantityError::new(format!("`{text}` is not a clock drift"), right))
+                }
             },
-            (number, "") if !number.is_empty() => Err(UnitError::new(
+            (number, "") if !number.is_empty() => Err(ParseQuantityError::new(
                 format!("`{text}` has no unit"),
                 format!("add a unit, as in `{number}ppm`"),
             )),
-            _ => Err(UnitError::new(format!("`{text}` is not a clock drift"), right)),
+            _ => Err(ParseQuantityError::new(format!("`{text}` is not a clock drift"), right)),
         }
     }
 }
 
-impl FromStr for Drift {
-    type Err = UnitError;
+impl FromStr for ClockDrift {
+    type Err = ParseQuantityError;
 
-    fn from_str(text: &str) -> Result<Self, UnitError> {
+    fn from_str(text: &str) -> Result<Self, ParseQuantityError> {
         let (faster, size) = match text.as_bytes().first() {
             Some(b'+') => (true, &text[1..]),
             Some(b'-') => (false, &text[1..]),
             _ => {
-                let size = if text.parse::<Ppm>().is_ok() { text } else { "50ppm" };
-                return Err(UnitError::new(
+                let size = if text.parse::<PartsPerMillion>().is_ok() { text } else { "50ppm" };
+                return Err(ParseQuantityError::new(
                     format!("`{text}` has no sign"),
                     format!("write `+{size}` for a fast clock or `-{size}` for a slow one"),
                 ));
             }
         };
-        let size =
-            i32::try_from(size.parse::<Ppm>()?.0).expect("a parsed drift is less than a million");
+        let size = i32::try_from(size.parse::<PartsPerMillion>()?.0)
+            .expect("a parsed drift is less than a million");
         Ok(Self(if faster { size } else { -size }))
     }
 }

@@ -7,13 +7,13 @@ use std::hint::black_box;
 use std::rc::Rc;
 
 use sim_core::adversary::Adversary;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::ScriptedTask;
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::protocol::Tag;
-use sim_core::rng::Key;
-use sim_core::world::{LinkSettings, RequestPacing, World};
+use sim_core::rng::RngKey;
+use sim_core::world::{EnvironmentSettings, LinkSettings, RequestPacing};
 use sim_core::{Context, MachineId, NodeId, Simulation};
 
 use crate::common::*;
@@ -27,14 +27,14 @@ thread_local! {
 /// nodes do not influence each other. Each message encodes its sender and a sequence number.
 fn random_sender(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     match input {
-        Input::Start => cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(4) }),
+        Input::Start => cx.set_timer(1, DelayDistribution::Uniform { from: ms(1), to: ms(4) }),
         Input::Timer(_) => {
             me.memory.push(0);
             let name = u64::from(cx.me().0) * 1_000 + me.memory.len() as u64;
             let to = NodeId(u32::try_from(cx.choose(3)).unwrap());
             cx.write(name);
             cx.sync(Tag(name));
-            cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(4) });
+            cx.set_timer(1, DelayDistribution::Uniform { from: ms(1), to: ms(4) });
             cx.send(to, name * 10);
             if UNSENT.get() != name * 10 + 1 {
                 cx.broadcast(name * 10 + 1);
@@ -58,19 +58,19 @@ fn random_sender_with_second_timer(me: &mut TestNode, cx: &mut Context<TestNode>
         random_sender(me, cx, input);
     }
     if cx.me() == NodeId(0) {
-        cx.set_timer(2, Delay::Uniform { from: ms(1), to: ms(2) });
+        cx.set_timer(2, DelayDistribution::Uniform { from: ms(1), to: ms(2) });
     }
 }
 
-fn unreliable_world() -> World {
+fn unreliable_world() -> EnvironmentSettings {
     let mut world = world(3, ms(0), 100);
     world.network.link = LinkSettings {
-        latency: Delay::Uniform { from: ms(1), to: ms(20) },
-        loss: Chance::from_percent(10),
-        duplicate: Chance::from_percent(10),
-        reorder: Chance::from_percent(10),
+        latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
+        loss: Probability::from_percent(10),
+        duplicate: Probability::from_percent(10),
+        reorder: Probability::from_percent(10),
     };
-    world.disk.fsync = Delay::Uniform { from: ms(1), to: ms(5) };
+    world.disk.fsync = DelayDistribution::Uniform { from: ms(1), to: ms(5) };
     world
 }
 
@@ -133,7 +133,7 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
         disk_fault(2, DiskFault::Fails),
         disk_fault(2, DiskFault::Full),
         disk_fault(2, DiskFault::Slow { fsync: ms(9).into() }),
-        disk_fault(2, DiskFault::Rots { place: Chance::ALWAYS }),
+        disk_fault(2, DiskFault::Rots { place: Probability::ALWAYS }),
         disk_fault(2, DiskFault::Forgets),
         FaultKind::Jump { seats: vec![MachineId(2)], by_nanos: 5 },
         FaultKind::ClockStops { seats: vec![MachineId(2)] },
@@ -153,8 +153,9 @@ fn rule_6_taking_a_fault_away_changes_nothing_that_it_did_not_touch() {
 
 #[test]
 fn rule_6_taking_a_fault_away_does_not_move_a_mid_step_crash() {
-    let crashes =
-        |seed, world: &World| log_of(seed, world, random_sender).timed("s2! crashes after");
+    let crashes = |seed, world: &EnvironmentSettings| {
+        log_of(seed, world, random_sender).timed("s2! crashes after")
+    };
     for seed in 0..50 {
         let plan = with_fault(unreliable_world(), 30, 60, crash_mid_step(2));
         let jump = FaultKind::Jump { seats: vec![MachineId(0)], by_nanos: 7 };
@@ -197,7 +198,7 @@ fn rule_6_an_extra_timer_does_not_affect_other_timers() {
 fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
     fn handler(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         if let Input::Start = input {
-            let delay = Delay::Uniform { from: ms(1), to: ms(90) };
+            let delay = DelayDistribution::Uniform { from: ms(1), to: ms(90) };
             (0..10).for_each(|timer| cx.set_timer(timer, delay));
         }
     }
@@ -215,10 +216,10 @@ fn rule_6_each_timer_of_each_node_has_lengths_of_its_own() {
 #[test]
 fn rule_6_an_absent_fault_draws_nothing() {
     let calm = LinkSettings {
-        latency: Delay::Uniform { from: ms(1), to: ms(20) },
+        latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
         ..LinkSettings::default()
     };
-    let some = Chance::from_percent(20);
+    let some = Probability::from_percent(20);
     let arrivals = |link| facts(&log_of(3, &with_link(unreliable_world(), link), random_sender));
     let all = arrivals(calm);
     let lossy = arrivals(LinkSettings { loss: some, ..calm });
@@ -252,7 +253,7 @@ struct PassiveAdversary;
 impl Adversary<TestNode> for PassiveAdversary {
     fn rewrite(&mut self, cx: &mut Context<TestNode>) {
         cx.choose(1_000);
-        cx.chance(Chance::from_percent(50));
+        cx.chance(Probability::from_percent(50));
     }
 }
 
@@ -276,7 +277,7 @@ fn rule_6_an_extra_client_does_not_affect_other_clients() {
     }
     let told = |count| {
         let mut world = world(3, ms(0), 200);
-        world.network.link.latency = Delay::Uniform { from: us(100), to: ms(2) };
+        world.network.link.latency = DelayDistribution::Uniform { from: us(100), to: ms(2) };
         let mut setup = test_setup(5, &world, answers);
         setup.world.clients.count = count;
         setup.world.clients.pace = RequestPacing::Open { every: ms(5) };
@@ -307,13 +308,13 @@ fn rule_8_overflow_checks_are_on_in_this_profile() {
 #[test]
 fn rule_8_distributions_give_the_same_draws_on_every_platform() {
     let delays = [
-        Delay::Fixed(ms(3)),
-        Delay::Uniform { from: ms(1), to: ms(9) },
-        Delay::exponential(ms(5)),
-        Delay::LogNormal { median: ms(2), p99: ms(20), max: ms(50) },
+        DelayDistribution::Fixed(ms(3)),
+        DelayDistribution::Uniform { from: ms(1), to: ms(9) },
+        DelayDistribution::exponential(ms(5)),
+        DelayDistribution::LogNormal { median: ms(2), p99: ms(20), max: ms(50) },
     ];
     let drawn = delays.map(|delay| {
-        let mut draw = Key::new(2026).draw();
+        let mut draw = RngKey::new(2026).draw();
         [0; 3].map(|_| delay.draw(&mut draw).as_nanos())
     });
     assert_eq!(drawn, GOLDEN_DELAYS);
@@ -362,7 +363,7 @@ fn rule_11_a_fingerprint_covers_sender_receiver_and_content_of_lost_messages() {
         always(cx, input);
         sends(2, 1, 7)(cx, input);
     }
-    let nothing_arrives = LinkSettings { loss: Chance::ALWAYS, ..LinkSettings::default() };
+    let nothing_arrives = LinkSettings { loss: Probability::ALWAYS, ..LinkSettings::default() };
     let world = with_link(world(3, ms(1), 50), nothing_arrives);
     let acts: [Handler; 4] = [first, another_message, another_receiver, another_sender];
     let prints = acts.map(|handler| simulate(test_setup(1, &world, handler)).0.fingerprint());

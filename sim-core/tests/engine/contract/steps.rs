@@ -3,11 +3,11 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::protocol::{RecoveredEntry, SyncOutcome, Tag};
-use sim_core::world::World;
-use sim_core::{Context, MachineId, NodeId, Status, Time};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Context, MachineId, NodeId, ProcessStatus, Time};
 
 use crate::common::*;
 
@@ -99,7 +99,7 @@ fn rule_2_a_crash_may_fall_between_any_two_effects() {
         let prefix: Vec<_> =
             (1..=arrived.len()).map(|number| format!("s1 <- s0 {number}")).collect();
         assert_eq!(arrived, prefix, "seed {seed}");
-        assert_eq!(run.status(MachineId(0)), Status::Down);
+        assert_eq!(run.status(MachineId(0)), ProcessStatus::Down);
         assert_eq!(run.counters().cut_steps, 1);
         assert!(log.has(&format!("s0! crashes after {} of 4", arrived.len())), "{log:?}");
         seen[arrived.len()] += 1;
@@ -124,7 +124,7 @@ fn persists(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
     }
 }
 
-fn slow_disk() -> World {
+fn slow_disk() -> EnvironmentSettings {
     let mut world = world(2, ms(1), 100);
     world.disk.fsync = ms(50).into();
     world
@@ -261,8 +261,8 @@ fn rule_3_write_and_sync_do_not_wait() {
 #[test]
 fn rule_3_a_crash_may_lose_tear_or_keep_unsynced_writes() {
     let mut world = with_fault(slow_disk(), 60, 70, crash(0));
-    world.disk.lose_unsynced = Chance::from_percent(50);
-    world.disk.torn_write = Chance::from_percent(50);
+    world.disk.lose_unsynced = Probability::from_percent(50);
+    world.disk.torn_write = Probability::from_percent(50);
     let found = |seed| {
         let (run, _) = simulate(test_setup(seed, &world, writes));
         format!("{:?}", run.process(MachineId(0)).unwrap().found)
@@ -311,7 +311,7 @@ fn rule_4_a_crashed_node_has_no_process() {
     let (run, _) =
         simulate(test_setup(1, &with_permanent(world(1, ms(1), 100), 5, crash(0)), lives_once));
     assert!(run.process(MachineId(0)).is_none());
-    assert_eq!(run.status(MachineId(0)), Status::Down);
+    assert_eq!(run.status(MachineId(0)), ProcessStatus::Down);
 }
 
 #[test]
@@ -394,7 +394,7 @@ fn rule_5_a_timer_that_waits_for_a_busy_node_can_still_be_cancelled() {
 fn a_delay_of_a_timer_is_drawn_within_its_range() {
     fn handler(_: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
         if let Input::Start | Input::Timer(_) = input {
-            cx.set_timer(1, Delay::Uniform { from: ms(1), to: ms(3) });
+            cx.set_timer(1, DelayDistribution::Uniform { from: ms(1), to: ms(3) });
         }
     }
     let log = log_of(1, &world(1, ms(1), 10_000), handler);

@@ -6,13 +6,13 @@ use std::fs;
 use std::path::Path;
 
 use sim_core::adversary::Adversary;
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::client::NoClient;
 use sim_core::context::Effect;
 use sim_core::protocol::{Cluster, Never};
 use sim_core::signed::Signed;
-use sim_core::world::{LinkSettings, World};
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation};
+use sim_core::world::{EnvironmentSettings, LinkSettings};
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
 
 use crate::common::{EventLog, ms, seats, with_fault, world};
 
@@ -53,9 +53,13 @@ impl Protocol for Broadcaster {
     }
 }
 
-fn run_broadcasters(world: &World, forges: bool) -> (Simulation<Broadcaster>, EventLog) {
+fn run_broadcasters(
+    world: &EnvironmentSettings,
+    forges: bool,
+) -> (Simulation<Broadcaster>, EventLog) {
     let cluster = Cluster::new(vec![(); 4]);
-    let mut simulation = Simulation::<_, NoClient>::new(Setup::new(1, world.clone(), cluster));
+    let mut simulation =
+        Simulation::<_, NoClient>::new(SimulationSetup::new(1, world.clone(), cluster));
     let log = EventLog::default();
     simulation.follow(Box::new(log.clone()));
     if forges {
@@ -66,13 +70,13 @@ fn run_broadcasters(world: &World, forges: bool) -> (Simulation<Broadcaster>, Ev
     (simulation, log)
 }
 
-fn unreliable_world() -> World {
+fn unreliable_world() -> EnvironmentSettings {
     let mut world = world(4, Duration::ZERO, 200);
     world.network.link = LinkSettings {
-        latency: Delay::Uniform { from: ms(1), to: ms(20) },
-        loss: Chance::from_percent(10),
-        duplicate: Chance::from_percent(20),
-        reorder: Chance::from_percent(20),
+        latency: DelayDistribution::Uniform { from: ms(1), to: ms(20) },
+        loss: Probability::from_percent(10),
+        duplicate: Probability::from_percent(20),
+        reorder: Probability::from_percent(20),
     };
     let clog = sim_core::fault::FaultKind::Clog { from: seats(&[1]), to: seats(&[0, 2]) };
     with_fault(world, 50, 100, clog)
@@ -101,7 +105,8 @@ fn rule_9_the_network_alters_nothing() {
 fn rule_9_a_scheduler_delays_messages_and_does_nothing_else() {
     let mut world = world(4, ms(1), 100);
     world.network.scheduler = Some(("everything_late", ms(30)));
-    let mut setup = Setup::<Broadcaster, NoClient>::new(1, world, Cluster::new(vec![(); 4]));
+    let mut setup =
+        SimulationSetup::<Broadcaster, NoClient>::new(1, world, Cluster::new(vec![(); 4]));
     setup.schedulers.push(("everything_late", |_| true));
     let mut run = Simulation::new(setup);
     run.run();

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::{Context, NodeId, Protocol};
 
 use crate::common::*;
@@ -11,7 +11,7 @@ use crate::common::*;
 /// Flips a biased coin up to three times. If it lands heads within two flips, sends to two random peers. Otherwise
 /// picks a colour.
 fn flips(me: &mut TestNode, cx: &mut Context<TestNode>, _: Input) {
-    let throws = (1..=3).find(|_| cx.chance(Chance::from_percent(30))).unwrap_or(4);
+    let throws = (1..=3).find(|_| cx.chance(Probability::from_percent(30))).unwrap_or(4);
     me.memory.push(throws);
     if throws < 3 {
         let told = cx.sample(2);

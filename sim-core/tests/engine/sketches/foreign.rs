@@ -4,7 +4,7 @@
 use rand_chacha::rand_core::Rng;
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
-use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
+use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
 
 use crate::common::*;
 
@@ -12,6 +12,7 @@ use crate::common::*;
 mod library {
     use super::Rng;
 
+    /// A gossip node from a library that knows nothing of the simulator.
     pub(crate) struct Gossiper {
         rumours: Vec<Box<str>>,
         on_news: Box<dyn FnMut(&str)>,
@@ -43,15 +44,16 @@ mod library {
     }
 }
 
-struct Adapter(library::Gossiper);
+/// Runs the library's gossiper as a protocol.
+struct GossiperAdapter(library::Gossiper);
 
-impl std::fmt::Debug for Adapter {
+impl std::fmt::Debug for GossiperAdapter {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("a spreader")
     }
 }
 
-struct Outbox<'a>(&'a mut Context<Adapter>);
+struct Outbox<'a>(&'a mut Context<GossiperAdapter>);
 
 impl library::Outbox for Outbox<'_> {
     fn post(&mut self, to: usize, wire: &[u8]) {
@@ -63,7 +65,7 @@ impl library::Outbox for Outbox<'_> {
     }
 }
 
-impl Protocol for Adapter {
+impl Protocol for GossiperAdapter {
     type Config = ();
     type Message = Vec<u8>;
     type Timer = ();
@@ -100,8 +102,8 @@ thread_local! {
 fn a_foreign_state_machine_runs_and_is_reproducible() {
     let run = |seed| {
         HEARD.set(0);
-        let setup = Setup::new(seed, world(6, ms(1), 200), Cluster::new(vec![(); 6]));
-        let mut run = Simulation::<Adapter, NoClient>::new(setup);
+        let setup = SimulationSetup::new(seed, world(6, ms(1), 200), Cluster::new(vec![(); 6]));
+        let mut run = Simulation::<GossiperAdapter, NoClient>::new(setup);
         run.run();
         assert_eq!(run.violation(), None);
         assert!(run.process(MachineId(5)).is_some());

@@ -7,10 +7,11 @@ use sim_core::fault::DiskFault;
 use sim_core::history::Outcome;
 use sim_core::id::RequestId;
 use sim_core::protocol::{Cluster, Never, RecoveredRecords, SyncOutcome, Tag};
-use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
+use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
 
 use crate::common::*;
 
+/// A node that saves entries in groups, with one fsync per group.
 #[derive(Debug)]
 struct Ledger {
     saved: Vec<u64>,
@@ -81,11 +82,11 @@ fn request(
 }
 
 fn ledger(
-    mut world: sim_core::world::World,
+    mut world: sim_core::world::EnvironmentSettings,
     script: Vec<ScriptedTask<u64, usize>>,
 ) -> (Simulation<Ledger, SingleReplyClient<Ledger>>, EventLog) {
     world.disk.fsync = ms(10).into();
-    let mut setup = Setup::new(1, world, Cluster::new(vec![()]));
+    let mut setup = SimulationSetup::new(1, world, Cluster::new(vec![()]));
     setup.script = script;
     let mut run = Simulation::new(setup);
     let log = EventLog::default();
@@ -101,7 +102,7 @@ fn many_requests_share_one_fsync() {
     world.clients.count = 20;
     world.disk.fsync = ms(10).into();
     let mut setup =
-        Setup::<Ledger, SingleReplyClient<Ledger>>::new(1, world, Cluster::new(vec![()]));
+        SimulationSetup::<Ledger, SingleReplyClient<Ledger>>::new(1, world, Cluster::new(vec![()]));
     setup.workload = Some(std::rc::Rc::new(|id, _| u64::from(id.number)));
     let mut run = Simulation::new(setup);
     run.run();

@@ -2,7 +2,7 @@
 //! other nodes for the messages that it missed.
 
 use sim_core::fault::{DiskFault, FaultKind};
-use sim_core::{Context, MachineId, NodeId, Status};
+use sim_core::{Context, MachineId, NodeId, ProcessStatus};
 
 use crate::common::*;
 
@@ -45,5 +45,5 @@ fn a_node_that_never_joins_is_absent_and_no_crash_starts_it() {
     world = with_fault(world, 30, 40, disk_fault(2, DiskFault::Fails));
     world.late = vec![NodeId(2)];
     let (run, _) = simulate(test_setup(1, &world, gossips));
-    assert_eq!(run.status(MachineId(2)), Status::Absent);
+    assert_eq!(run.status(MachineId(2)), ProcessStatus::Absent);
 }

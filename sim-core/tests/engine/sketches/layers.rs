@@ -2,19 +2,19 @@
 //! nodes that the detector considers alive. The detector knows nothing about the outer protocol, so the outer protocol
 //! converts the detector's effects to its own types.
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
 use sim_core::context::EffectAdapter;
 use sim_core::id::{NodeSet, RequestId};
 use sim_core::protocol::{Cluster, Never, RecoveredRecords};
-use sim_core::{Context, MachineId, NodeId, Protocol, Setup, Simulation};
+use sim_core::{Context, MachineId, NodeId, Protocol, Simulation, SimulationSetup};
 
 use crate::common::*;
 
 /// A failure detector that sends periodic heartbeats. Each time its timer fires, it considers a node alive if that
 /// node's heartbeat arrived during the last period.
 #[derive(Default, Debug)]
-struct Detector {
+struct FailureDetector {
     heard: NodeSet,
     alive: NodeSet,
     rounds: u32,
@@ -23,7 +23,7 @@ struct Detector {
 #[derive(Clone, Hash, Debug)]
 struct Heartbeat;
 
-impl Protocol for Detector {
+impl Protocol for FailureDetector {
     type Config = ();
     type Message = Heartbeat;
     type Timer = ();
@@ -59,7 +59,7 @@ impl Protocol for Detector {
 /// A protocol that sends a greeting to every node that its embedded failure detector considers alive.
 #[derive(Debug)]
 struct Greeter {
-    detector: Detector,
+    detector: FailureDetector,
     greeted: Vec<NodeId>,
 }
 
@@ -84,7 +84,7 @@ impl Protocol for Greeter {
     type Record = u32;
 
     fn new(me: NodeId, cluster: &Cluster<()>) -> Self {
-        Self { detector: Detector::new(me, cluster), greeted: Vec::new() }
+        Self { detector: FailureDetector::new(me, cluster), greeted: Vec::new() }
     }
 
     fn restore(&mut self, found: RecoveredRecords<u32>) {
@@ -92,14 +92,14 @@ impl Protocol for Greeter {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        cx.set_timer(Timer::Greet, Delay::from(ms(25)));
-        cx.within(&mut DetectorLift, |inner| self.detector.on_start(inner));
+        cx.set_timer(Timer::Greet, DelayDistribution::from(ms(25)));
+        cx.within(&mut DetectorEffectAdapter, |inner| self.detector.on_start(inner));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, timer: Timer) {
         match timer {
             Timer::Detector => {
-                cx.within(&mut DetectorLift, |inner| self.detector.on_timer(inner, ()))
+                cx.within(&mut DetectorEffectAdapter, |inner| self.detector.on_timer(inner, ()))
             }
             Timer::Greet => {
                 let alive = self.detector.alive.clone();
@@ -112,16 +112,19 @@ impl Protocol for Greeter {
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {
         match message {
             Message::Heartbeat(beat) => {
-                cx.within(&mut DetectorLift, |inner| self.detector.on_message(inner, from, beat));
+                cx.within(&mut DetectorEffectAdapter, |inner| {
+                    self.detector.on_message(inner, from, beat)
+                });
             }
             Message::Hello => self.greeted.push(from),
         }
     }
 }
 
-struct DetectorLift;
+/// Converts the failure detector's effects into the greeter's.
+struct DetectorEffectAdapter;
 
-impl EffectAdapter<Detector> for DetectorLift {
+impl EffectAdapter<FailureDetector> for DetectorEffectAdapter {
     type Outer = Greeter;
 
     fn message(&mut self, beat: Heartbeat) -> Message {
@@ -141,7 +144,7 @@ impl EffectAdapter<Detector> for DetectorLift {
 #[test]
 fn an_inner_protocol_sends_persists_and_sets_timers_through_the_outer_one() {
     let world = with_fault(world(3, ms(1), 99), 40, 90, crash(2));
-    let setup = Setup::new(1, world, Cluster::new(vec![(); 3]));
+    let setup = SimulationSetup::new(1, world, Cluster::new(vec![(); 3]));
     let mut run = Simulation::<Greeter, NoClient>::new(setup);
     let log = EventLog::default();
     run.follow(Box::new(log.clone()));

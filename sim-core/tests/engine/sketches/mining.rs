@@ -2,11 +2,11 @@
 //! only one timer. The distribution is memoryless, so a miner can simply reset its timer to a new random duration
 //! whenever a block arrives.
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::client::NoClient;
 use sim_core::protocol::{Cluster, Never};
-use sim_core::world::World;
-use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time};
 
 #[derive(Debug)]
 struct Miner {
@@ -35,7 +35,7 @@ impl Protocol for Miner {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        cx.set_timer((), Delay::exponential(self.mean));
+        cx.set_timer((), DelayDistribution::exponential(self.mean));
     }
 
     fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
@@ -53,7 +53,7 @@ impl Protocol for Miner {
 impl Miner {
     fn extend(&mut self, cx: &mut Context<Self>, height: u64, tip: NodeId) {
         (self.height, self.tip) = (height, tip);
-        cx.set_timer((), Delay::exponential(self.mean));
+        cx.set_timer((), DelayDistribution::exponential(self.mean));
     }
 }
 
@@ -62,9 +62,12 @@ impl Miner {
 fn height(seed: u64, means: &[u64], seconds: u64) -> u64 {
     let end = Time::ZERO + Duration::from_secs(seconds);
     let configs = means.iter().map(|&mean| Duration::from_secs(mean)).collect();
-    let world = World::calm(u32::try_from(means.len()).unwrap(), end);
-    let mut run =
-        Simulation::<Miner, NoClient>::new(Setup::new(seed, world, Cluster::new(configs)));
+    let world = EnvironmentSettings::calm(u32::try_from(means.len()).unwrap(), end);
+    let mut run = Simulation::<Miner, NoClient>::new(SimulationSetup::new(
+        seed,
+        world,
+        Cluster::new(configs),
+    ));
     run.run();
     assert_eq!(run.violation(), None);
     run.process(MachineId(0)).unwrap().height

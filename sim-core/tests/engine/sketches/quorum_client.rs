@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use sim_core::client::{Answer, Client, ClientContext, ClientSetup};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
 use sim_core::history::Outcome;
 use sim_core::id::{NodeSet, RequestId};
 use sim_core::world::RequestPacing;
-use sim_core::{Context, NodeId, Setup, Simulation};
+use sim_core::{Context, NodeId, Simulation, SimulationSetup};
 
 use crate::common::*;
 
@@ -42,10 +42,10 @@ impl Client<TestNode> for QuorumClient {
         cx: &mut ClientContext<TestNode, Self>,
         from: NodeId,
         request: RequestId,
-        answer: Answer<u64>,
+        answer: NodeResponse<u64>,
     ) {
         let f = (cx.setup().nodes as usize - 1) / 3;
-        let Answer::Reply(reply) = answer else { return };
+        let NodeResponse::Reply(reply) = answer else { return };
         if request.number != self.operations || self.answers.values().any(|nodes| nodes.len() > f) {
             return;
         }
@@ -80,7 +80,7 @@ fn outcomes(up: u32) -> Vec<Outcome<u64>> {
         world = with_permanent(world, 0, crash(seat));
     }
     let cluster = sim_core::protocol::Cluster::new(vec![doubles as Handler; 4]);
-    let mut setup = Setup::<TestNode, QuorumClient>::new(1, world, cluster);
+    let mut setup = SimulationSetup::<TestNode, QuorumClient>::new(1, world, cluster);
     setup.workload = Some(Rc::new(|id, _| u64::from(id.number)));
     let mut run = Simulation::new(setup);
     run.run();

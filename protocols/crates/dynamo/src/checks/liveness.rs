@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::prelude::*;
 
-use crate::{Dynamo, Record, ReplicaPlacement, Siblings};
+use crate::{DynamoNode, Record, ReplicaPlacement, Siblings};
 
 /// `replicated`: all running replicas of a key have the same copy, and no other node has a copy.
 ///
@@ -56,8 +56,8 @@ impl FullReplication {
     }
 }
 
-impl LivenessChecker<Dynamo> for FullReplication {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) {
+impl LivenessChecker<DynamoNode> for FullReplication {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) {
         let Some(state) = step.state else { return };
         let mut needs_full_check = false;
         if self.up.get(&step.node) != Some(&step.incarnation) {
@@ -142,8 +142,8 @@ impl NoDeadMembers {
     }
 }
 
-impl LivenessChecker<Dynamo> for NoDeadMembers {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) {
+impl LivenessChecker<DynamoNode> for NoDeadMembers {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) {
         let Some(state) = step.state else { return };
         let epoch = self.placement.as_ref().map_or(0, |latest| latest.epoch());
         let is_later = state.placement().epoch() > epoch;

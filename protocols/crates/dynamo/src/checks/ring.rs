@@ -1,17 +1,17 @@
 //! Invariants of the hash ring, which are checked only when a node switches to a new version (epoch) of the ring.
 
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::ObservationTable;
+use sim_protocol_parts::replica::LastObservedValues;
 
-use crate::{Dynamo, ReplicaPlacement};
+use crate::{DynamoNode, ReplicaPlacement};
 
 /// Tracks the most recently observed incarnation (restart count) and ring epoch of each node.
 #[derive(Clone, Default, Hash, Debug)]
-struct EpochTracker(ObservationTable<(u32, u64)>);
+struct EpochTracker(LastObservedValues<(u32, u64)>);
 
 impl EpochTracker {
     /// Returns the node's placement if the node has restarted or changed epoch since its previous step.
-    fn entered<'a>(&mut self, step: &Step<'a, Dynamo>) -> Option<&'a ReplicaPlacement> {
+    fn entered<'a>(&mut self, step: &Step<'a, DynamoNode>) -> Option<&'a ReplicaPlacement> {
         let placement = step.state?.placement();
         let now = (step.incarnation, placement.epoch());
         (self.0.note(step.node.index(), now) != now && now.1 > 0).then_some(&**placement)
@@ -26,8 +26,8 @@ pub struct RingAgreement {
     rings: BTreeMap<u64, u64>,
 }
 
-impl Invariant<Dynamo> for RingAgreement {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for RingAgreement {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let Some(placement) = self.epochs.entered(step) else { return Ok(()) };
         let (epoch, digest) = (placement.epoch(), placement.digest());
         match *self.rings.entry(epoch).or_insert(digest) == digest {
@@ -49,8 +49,8 @@ pub struct WeightedPlacement {
     counted: Option<(u64, u64)>,
 }
 
-impl Invariant<Dynamo> for WeightedPlacement {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for WeightedPlacement {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let Some(placement) = self.epochs.entered(step) else { return Ok(()) };
         let ring = Some((placement.epoch(), placement.digest()));
         if self.counted == ring {

@@ -2,15 +2,17 @@
 
 use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
-use sim_protocol_parts::replica::ObservationTable;
+use sim_protocol_parts::replica::LastObservedValues;
 
-use crate::{ConsistencyLevel, Dynamo, Record, ReplicaPlacement, Reply, Siblings, WriteMetadata};
+use crate::{
+    ConsistencyLevel, DynamoNode, Record, ReplicaPlacement, Reply, Siblings, WriteMetadata,
+};
 
 /// Returns whether `step` is the node's first step since it started or restarted. Also records the node's incarnation
 /// (restart count) for the next call.
 fn has_just_started(
-    incarnations: &mut ObservationTable<Option<u32>>,
-    step: &Step<'_, Dynamo>,
+    incarnations: &mut LastObservedValues<Option<u32>>,
+    step: &Step<'_, DynamoNode>,
 ) -> bool {
     incarnations.note(step.node.index(), Some(step.incarnation)) != Some(step.incarnation)
 }
@@ -23,7 +25,7 @@ fn has_just_started(
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
     disks: SortedMap<NodeId, DiskModel>,
-    incarnations: ObservationTable<Option<u32>>,
+    incarnations: LastObservedValues<Option<u32>>,
     /// For each client, the latest write to which a coordinator has assigned a version.
     assigned_versions: SortedMap<ClientId, (Key, WriteMetadata)>,
     /// The assignment of keys to replicas in the newest ring that any node knows. The checker needs it because a node
@@ -71,21 +73,21 @@ impl WriteDurability {
     /// `step`, and then the newest assignment known to any node.
     fn placements<'a>(
         &'a self,
-        step: &Step<'a, Dynamo>,
+        step: &Step<'a, DynamoNode>,
     ) -> impl Iterator<Item = &'a Rc<ReplicaPlacement>> {
-        step.state.map(Dynamo::placement).into_iter().chain(&self.latest)
+        step.state.map(DynamoNode::placement).into_iter().chain(&self.latest)
     }
 
     /// Returns whether every replica of `key` has the writes in `seen` on disk. Several versions of the ring may be in
     /// use, and it is enough for this to hold for one of them.
-    fn is_handed_over(&self, step: &Step<'_, Dynamo>, key: Key, seen: &DotSet) -> bool {
+    fn is_handed_over(&self, step: &Step<'_, DynamoNode>, key: Key, seen: &DotSet) -> bool {
         let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
         lists.any(|list| list.iter().all(|node| self.has_stored(*node, key, seen)))
     }
 }
 
-impl Invariant<Dynamo> for WriteDurability {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for WriteDurability {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let node = step.node;
         if let Some(state) = step.state {
             if has_just_started(&mut self.incarnations, step) {
@@ -152,8 +154,8 @@ pub struct MonotonicReplicaState {
     copies: BTreeMap<(NodeId, Key), (u32, Rc<Siblings>)>,
 }
 
-impl Invariant<Dynamo> for MonotonicReplicaState {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for MonotonicReplicaState {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let (node, incarnation) = (step.node, step.incarnation);
         for record in step.records() {
             match record {
@@ -183,7 +185,7 @@ impl Invariant<Dynamo> for MonotonicReplicaState {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostUpdates {
     keys: BTreeMap<Key, KeyHistory>,
-    incarnations: ObservationTable<Option<u32>>,
+    incarnations: LastObservedValues<Option<u32>>,
 }
 
 /// The write history of one key.
@@ -213,8 +215,8 @@ impl KeyHistory {
     }
 }
 
-impl Invariant<Dynamo> for NoLostUpdates {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for NoLostUpdates {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         if let Some(state) = step.state
             && has_just_started(&mut self.incarnations, step)
         {
@@ -252,8 +254,8 @@ pub struct UniqueWriteVersions {
     versions: BTreeMap<RequestId, Dot>,
 }
 
-impl Invariant<Dynamo> for UniqueWriteVersions {
-    fn observe(&mut self, step: &Step<'_, Dynamo>) -> Result<(), String> {
+impl Invariant<DynamoNode> for UniqueWriteVersions {
+    fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         for record in step.records() {
             let Record::Copy { key, write: Some(WriteMetadata { id, dot, .. }), .. } = record
             else {

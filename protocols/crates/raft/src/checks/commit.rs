@@ -5,19 +5,19 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use super::node::RaftNode;
 use crate::log::{Index, Log, Term};
-use crate::members::Members;
+use crate::members::MembershipConfig;
 
 /// The digest of each committed log prefix, taken from the first node that committed it. A digest is `None` if that
 /// node had already compacted the entry away.
 #[derive(Clone, Default, Hash, Debug)]
-struct CommittedLog {
+struct CommittedLogDigests {
     digests: Vec<Option<u64>>,
 }
 
-impl CommittedLog {
+impl CommittedLogDigests {
     fn last(&self) -> Index {
         Index(0).plus(self.digests.len())
     }
@@ -61,8 +61,8 @@ impl CommittedLog {
 /// See Raft §5.4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct StateMachineSafety {
-    committed: CommittedLog,
-    seen: Unhashed<ObservationTable<(Index, u64)>>,
+    committed: CommittedLogDigests,
+    seen: Unhashed<LastObservedValues<(Index, u64)>>,
 }
 
 impl<N: RaftNode> Invariant<N> for StateMachineSafety {
@@ -98,10 +98,10 @@ impl StateMachineSafety {
 /// leader of an old term after a newer leader has already committed entries.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderCompleteness {
-    committed: CommittedLog,
+    committed: CommittedLogDigests,
     /// The highest commit index reached in each term, and the first node that reached it.
     by_term: SortedMap<Term, (Index, NodeId)>,
-    seen: ObservationTable<(Index, Option<Term>)>,
+    seen: LastObservedValues<(Index, Option<Term>)>,
 }
 
 impl<N: RaftNode> Invariant<N> for LeaderCompleteness {
@@ -160,15 +160,15 @@ impl LeaderCompleteness {
 /// start over at term 0 with an empty disk.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotonicity {
-    seen: ObservationTable<MonotonicState>,
+    seen: LastObservedValues<TermAndCommitIndex>,
     /// The highest commit index of any node, and the members at that index.
     highest: Index,
-    members: Option<Members>,
+    members: Option<MembershipConfig>,
 }
 
 /// The values that must not decrease while a process is running.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-struct MonotonicState {
+struct TermAndCommitIndex {
     incarnation: u32,
     term: Term,
     commit: Index,
@@ -179,7 +179,7 @@ impl<N: RaftNode> Invariant<N> for CommitMonotonicity {
     fn observe(&mut self, step: &Step<'_, N>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term, commit) = (step.incarnation, state.term(), state.commit());
-        let now = MonotonicState { incarnation, term, commit };
+        let now = TermAndCommitIndex { incarnation, term, commit };
         match self.seen.get_mut(step.seat.index()) {
             Some(before)
                 if before.may_become(now)
@@ -193,7 +193,7 @@ impl<N: RaftNode> Invariant<N> for CommitMonotonicity {
     }
 }
 
-impl MonotonicState {
+impl TermAndCommitIndex {
     /// Returns whether `now` is a valid successor of this state: the node has not restarted, and neither its term nor
     /// its commit index has decreased.
     #[inline]
@@ -213,10 +213,11 @@ impl CommitMonotonicity {
             }
         }
         let before =
-            self.seen.note(step.seat.index(), MonotonicState { incarnation, term, commit });
+            self.seen.note(step.seat.index(), TermAndCommitIndex { incarnation, term, commit });
         let (node, last) = (step.node, state.log().last().index);
-        let is_outsider =
-            |members: &Members| !members.has_voter(node) && !members.learners().contains(node);
+        let is_outsider = |members: &MembershipConfig| {
+            !members.has_voter(node) && !members.learners().contains(node)
+        };
         let starts_again = before.incarnation != incarnation
             && term == Term::default()
             && self.members.as_ref().is_some_and(is_outsider);
@@ -235,9 +236,9 @@ impl CommitMonotonicity {
 /// `acknowledged_is_committed`: a client gets a reply only when its command is committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoReplyBeforeCommit {
-    committed: CommittedLog,
+    committed: CommittedLogDigests,
     requests: RequestSet,
-    seen: ObservationTable<(Index, Term)>,
+    seen: LastObservedValues<(Index, Term)>,
     /// Replies that could not be verified yet, because the leader crashed during the step in which it sent them. They
     /// are verified later: if the entry really was committed, every later leader must commit it before any entry from
     /// that leader's own term.

@@ -3,7 +3,7 @@
 use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use super::node::{ClaimedRole, RaftNode};
 use crate::log::Term;
 
@@ -61,7 +61,7 @@ fn leader_term<N: RaftNode>(effect: &Effect<N>) -> Option<Term> {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneVotePerTerm {
     votes: BTreeMap<(NodeId, Term), NodeId>,
-    latest: Unhashed<ObservationTable<(Term, Option<NodeId>)>>,
+    latest: Unhashed<LastObservedValues<(Term, Option<NodeId>)>>,
 }
 
 impl<N: RaftNode> Invariant<N> for OneVotePerTerm {

@@ -1,6 +1,6 @@
 //! Checks that lease reads are served only by the newest leader.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use crate::log::Term;
@@ -19,7 +19,7 @@ pub struct LeaseExclusivity {
     handed_over: Option<(Term, NodeId)>,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for LeaseExclusivity {
+impl<M: StateMachine> Invariant<Raft<M>> for LeaseExclusivity {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return Ok(()) };
         let node = step.node;
@@ -49,11 +49,11 @@ impl<M: Machine> Invariant<Raft<M>> for LeaseExclusivity {
     }
 }
 
-fn is_read<M: Machine>(effect: &Effect<Raft<M>>) -> bool {
+fn is_read<M: StateMachine>(effect: &Effect<Raft<M>>) -> bool {
     matches!(effect, Effect::Reached { point: "read_by_lease" })
 }
 
-fn is_timeout_now<M: Machine>(message: &Message<M>) -> bool {
+fn is_timeout_now<M: StateMachine>(message: &Message<M>) -> bool {
     matches!(message, Message::TimeoutNow { .. })
 }
 

@@ -1,14 +1,14 @@
 //! Raft's liveness properties. Implements `Replica` for the shared `stable_leader` and `same_log` checks, and defines
 //! `no_change_pending`.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogSummary, Replica};
 
 use crate::Raft;
 use crate::log::Term;
 
-impl<M: Machine> Replica for Raft<M> {
+impl<M: StateMachine> Replica for Raft<M> {
     type Reign = Term;
 
     #[inline]
@@ -50,7 +50,7 @@ pub(crate) struct NoPendingReconfiguration {
     since: Option<Time>,
 }
 
-impl<M: Machine> LivenessChecker<Raft<M>> for NoPendingReconfiguration {
+impl<M: StateMachine> LivenessChecker<Raft<M>> for NoPendingReconfiguration {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) {
         let Some(state) = step.state.filter(|state| state.is_leader()) else { return };
         if self.latest.is_some_and(|(term, _)| term > state.term) {

@@ -4,7 +4,7 @@ use sim_core::check::Unhashed;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use super::node::RaftNode;
 use crate::log::{EntryId, Index, Log, Term};
 
@@ -13,7 +13,7 @@ use crate::log::{EntryId, Index, Log, Term};
 /// See Raft §5.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaderAppendOnly {
-    led: ObservationTable<Option<LeaderLogSummary>>,
+    led: LastObservedValues<Option<LeaderLogSummary>>,
 }
 
 /// A summary of a leader's log after its most recent step.
@@ -68,7 +68,7 @@ impl LeaderAppendOnly {
 /// point.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LogMatching {
-    seen: Unhashed<ObservationTable<u64>>,
+    seen: Unhashed<LastObservedValues<u64>>,
     /// For each index, the term of the first entry that was seen there, and the digest of the log up to that entry.
     first: Vec<Option<(Term, u64)>>,
     /// The digests for entries that are not in `first`, because an entry with a different term was seen earlier at the

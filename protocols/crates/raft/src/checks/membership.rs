@@ -1,9 +1,9 @@
 //! Checks that membership changes happen one at a time.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use crate::Raft;
 use crate::log::{Index, Term};
 
@@ -18,23 +18,23 @@ use crate::log::{Index, Term};
 /// several of them, and the new leader may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct SerialMembershipChanges {
-    led: ObservationTable<Option<LeaderConfiguration>>,
+    led: LastObservedValues<Option<LeaderConfigIndex>>,
 }
 
 /// The log index of a leader's latest configuration entry, as of the last time the leader was observed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct LeaderConfiguration {
+struct LeaderConfigIndex {
     incarnation: u32,
     term: Term,
     latest: Index,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for SerialMembershipChanges {
+impl<M: StateMachine> Invariant<Raft<M>> for SerialMembershipChanges {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term) = (step.incarnation, state.term);
         let (latest, _) = state.configurations.latest();
-        let now = state.is_leader().then_some(LeaderConfiguration { incarnation, term, latest });
+        let now = state.is_leader().then_some(LeaderConfigIndex { incarnation, term, latest });
         let seat = step.seat.index();
         if self.led.is_last(seat, now) {
             return Ok(());
@@ -48,7 +48,7 @@ impl<M: Machine> Invariant<Raft<M>> for SerialMembershipChanges {
     }
 }
 
-impl LeaderConfiguration {
+impl LeaderConfigIndex {
     /// Returns whether `now` shows the same leader in the same term, but with a newer configuration in its log.
     fn was_followed_by(self, now: Self) -> bool {
         (self.term, self.incarnation) == (now.term, now.incarnation) && self.latest < now.latest
@@ -58,7 +58,11 @@ impl LeaderConfiguration {
 /// Checks that the leader was allowed to append its latest configuration. `before` is the log index of the previous
 /// configuration.
 #[cold]
-fn check_change<M: Machine>(node: NodeId, state: &Raft<M>, before: Index) -> Result<(), String> {
+fn check_change<M: StateMachine>(
+    node: NodeId,
+    state: &Raft<M>,
+    before: Index,
+) -> Result<(), String> {
     let (latest, _) = state.configurations.latest();
     if before > state.commit || state.configurations.after(state.commit) > 1 {
         return Err(format!(

@@ -23,10 +23,10 @@ pub(super) use self::liveness::NoPendingReconfiguration;
 pub use self::log::{LeaderAppendOnly, LogMatching};
 pub use self::membership::SerialMembershipChanges;
 pub use self::node::{ClaimedRole, RaftNode};
-pub use self::progress::NoStaleTermReplies;
+pub use self::progress::NoStaleAcksCounted;
 pub use self::snapshot::SnapshotConsistency;
 
-use sim_protocol_parts::replica::ObservationTable;
+use sim_protocol_parts::replica::LastObservedValues;
 
 #[cfg(test)]
 mod testing {

@@ -1,11 +1,11 @@
 //! The trait that the invariant checkers use to inspect a node. Implementing it allows other Raft implementations to be
 //! checked too.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
 use crate::log::{Index, Log, Term};
-use crate::members::Members;
+use crate::members::MembershipConfig;
 use crate::wire::Message;
 use crate::{Raft, Reply};
 
@@ -25,7 +25,7 @@ pub trait RaftNode: Protocol {
     /// Returns whether the node is the leader of its current term.
     fn is_leader(&self) -> bool;
     /// Returns the membership at the commit index, if the implementation exposes it.
-    fn committed_members(&self) -> Option<&Members> {
+    fn committed_members(&self) -> Option<&MembershipConfig> {
         None
     }
 
@@ -48,7 +48,7 @@ pub enum ClaimedRole {
     Voter,
 }
 
-impl<M: Machine> RaftNode for Raft<M> {
+impl<M: StateMachine> RaftNode for Raft<M> {
     type Command = M::Command;
 
     #[inline]
@@ -56,7 +56,7 @@ impl<M: Machine> RaftNode for Raft<M> {
         self.term
     }
 
-    fn committed_members(&self) -> Option<&Members> {
+    fn committed_members(&self) -> Option<&MembershipConfig> {
         Some(self.configurations.at(self.commit))
     }
 

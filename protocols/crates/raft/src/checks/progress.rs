@@ -1,10 +1,10 @@
 //! Checks a leader's match indexes against what its followers have acknowledged.
 
 use sim_core::check::Unhashed;
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use crate::log::{Index, Term};
 use crate::progress::FollowerProgress;
 use crate::wire::Message;
@@ -19,14 +19,14 @@ use crate::{Raft, Role};
 /// An incorrect match index only causes a committed entry to be lost if further faults occur. This invariant detects
 /// the incorrect index immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
-pub struct NoStaleTermReplies {
+pub struct NoStaleAcksCounted {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// The term and index of each node's most recent acknowledgement. Used to avoid updating `acknowledged` when an
     /// acknowledgement is repeated.
-    latest: Unhashed<ObservationTable<Option<(Term, Index)>>>,
+    latest: Unhashed<LastObservedValues<Option<(Term, Index)>>>,
 }
 
-impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
+impl<M: StateMachine> Invariant<Raft<M>> for NoStaleAcksCounted {
     #[inline]
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         // Record the acknowledgements sent in this step. Checkers only see a step once its disk flushes have completed,
@@ -55,7 +55,7 @@ impl<M: Machine> Invariant<Raft<M>> for NoStaleTermReplies {
     }
 }
 
-impl NoStaleTermReplies {
+impl NoStaleAcksCounted {
     #[cold]
     fn check(&self, leader: NodeId, term: Term, nodes: &[FollowerProgress]) -> Result<(), String> {
         for (follower, progress) in (0..).map(NodeId).zip(nodes) {

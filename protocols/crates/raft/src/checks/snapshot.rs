@@ -1,10 +1,10 @@
 //! Checks each snapshot against the log entries that it replaces.
 
-use sim_protocol_parts::machine::Machine;
+use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
-use super::ObservationTable;
+use super::LastObservedValues;
 use crate::log::{Entry, EntryPayload, Index, Log};
 use crate::{Raft, Snapshot};
 
@@ -16,15 +16,15 @@ use crate::{Raft, Snapshot};
 /// To compute the expected state, the checker replays the committed entries itself. For each node, it resumes from the
 /// state that it computed for that node's previous snapshot.
 #[derive(Clone, Hash, Debug, Described)]
-pub struct SnapshotConsistency<M: Machine> {
+pub struct SnapshotConsistency<M: StateMachine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
-    seen: ObservationTable<Option<ReplayedState<M>>>,
+    seen: LastObservedValues<Option<ReplayedState<M>>>,
 }
 
 /// The state obtained by applying the committed entries up to a certain index.
 #[derive(Clone, Hash, Debug)]
-struct ReplayedState<M: Machine> {
+struct ReplayedState<M: StateMachine> {
     commit: Index,
     upto: Index,
     /// The index of the last configuration entry applied.
@@ -33,13 +33,13 @@ struct ReplayedState<M: Machine> {
     sessions: Sessions<M::Output>,
 }
 
-impl<M: Machine> Default for SnapshotConsistency<M> {
+impl<M: StateMachine> Default for SnapshotConsistency<M> {
     fn default() -> Self {
-        Self { entries: Vec::new(), seen: ObservationTable::default() }
+        Self { entries: Vec::new(), seen: LastObservedValues::default() }
     }
 }
 
-impl<M: Machine> Invariant<Raft<M>> for SnapshotConsistency<M> {
+impl<M: StateMachine> Invariant<Raft<M>> for SnapshotConsistency<M> {
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         if state.config.snapshot_after.is_none() && state.snapshot.is_none() {
@@ -49,7 +49,7 @@ impl<M: Machine> Invariant<Raft<M>> for SnapshotConsistency<M> {
     }
 }
 
-impl<M: Machine> SnapshotConsistency<M> {
+impl<M: StateMachine> SnapshotConsistency<M> {
     #[inline(never)]
     fn check(&mut self, step: &Step<'_, Raft<M>>, state: &Raft<M>) -> Result<(), String> {
         let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
@@ -78,7 +78,7 @@ fn learn<C: Clone>(entries: &mut Vec<Entry<C>>, log: &Log<C>, commit: Index) {
     }
 }
 
-impl<M: Machine> ReplayedState<M> {
+impl<M: StateMachine> ReplayedState<M> {
     fn empty() -> Self {
         let (machine, sessions) = (M::default(), Sessions::default());
         let zero = Index(0);

@@ -4,14 +4,14 @@
 use std::time::{Duration, Instant};
 
 use sim_protocol_parts::prelude::*;
-use sim_shared_text::{Command, Config, Edit, Message, SharedText};
+use sim_shared_text::{Command, Config, Edit, Message, SharedTextNode};
 
 use super::trace::{EditingTrace, Patch};
 
 /// Replays `trace` and returns how long each node took. Returns an error if any node ends up with the wrong text.
 pub(crate) fn replay(trace: &EditingTrace) -> Result<[Duration; 3], String> {
     let cluster = Cluster::new(vec![Config::default(); 3]);
-    let mut nodes = [0, 1, 2].map(|me| SharedText::new(NodeId(me), &cluster));
+    let mut nodes = [0, 1, 2].map(|me| SharedTextNode::new(NodeId(me), &cluster));
     let mut cx = Context::bare(NodeId(0), 3);
     let mut messages = Vec::new();
     let mut number = 0;

@@ -16,7 +16,7 @@ use crate::rows::grow_to;
 pub trait DurableProtocol: Protocol {
     /// Adds to `state` every value that must survive a restart. The values must always be added in the same order. For
     /// a long log, it is enough to add its length and a digest.
-    fn must_survive(&self, state: &mut DurableState);
+    fn must_survive(&self, state: &mut DurableStateCollector);
 
     /// Returns whether it is safe to lose `record` in a crash. If so, messages may be sent before the record is synced.
     /// If the record does survive a crash, the state must still be restored correctly from it.
@@ -41,14 +41,14 @@ pub trait DurableProtocol: Protocol {
 
 /// Collects the parts of a state that must survive a restart.
 #[derive(Default, Debug)]
-pub struct DurableState {
+pub struct DurableStateCollector {
     hasher: CountingHasher,
     /// The name, hash and `Debug` output of each part of the state. These are only collected when a mismatch has been
     /// found and needs an error message.
     parts: Option<Vec<(&'static str, u64, String)>>,
 }
 
-impl DurableState {
+impl DurableStateCollector {
     /// Adds a value that must survive a restart. `name` identifies it in error messages.
     #[inline]
     pub fn part<T: Hash + fmt::Debug + ?Sized>(&mut self, name: &'static str, value: &T) {
@@ -258,7 +258,7 @@ impl<P: DurableProtocol> DiskModel<P> {
             // Do not count a torn final record as restored, because the next write will replace it.
             let is_torn = matches!(self.records.last(), Some(RecoveredEntry::Torn));
             shadow.records = self.records.len() - usize::from(is_torn);
-            shadow.hash = DurableState::hash(&shadow.process).0;
+            shadow.hash = DurableStateCollector::hash(&shadow.process).0;
         }
         shadow
     }
@@ -269,7 +269,7 @@ impl<P: DurableProtocol> DiskModel<P> {
             return Ok(());
         }
         let hash;
-        (hash, self.debt) = DurableState::hash(process);
+        (hash, self.debt) = DurableStateCollector::hash(process);
         if self.restored(node).hash == hash {
             return Ok(());
         }
@@ -279,7 +279,11 @@ impl<P: DurableProtocol> DiskModel<P> {
         if shadow.hash == hash {
             return Ok(());
         }
-        Err(difference(node, &DurableState::parts(process), &DurableState::parts(&shadow.process)))
+        Err(difference(
+            node,
+            &DurableStateCollector::parts(process),
+            &DurableStateCollector::parts(&shadow.process),
+        ))
     }
 }
 

@@ -4,12 +4,13 @@
 use sim_core::check::builtin::EARLY_WARNINGS;
 use sim_core::client::NoClient;
 use sim_core::protocol::{SyncOutcome, Tag};
-use sim_core::world::World;
-use sim_core::{Setup, Simulation};
+use sim_core::world::EnvironmentSettings;
+use sim_core::{Simulation, SimulationSetup};
 
 use super::*;
 use crate::prelude::*;
 
+/// A bug to inject into the test node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Bug {
     None,
@@ -93,7 +94,7 @@ impl Protocol for PollingNode {
 }
 
 impl DurableProtocol for PollingNode {
-    fn must_survive(&self, state: &mut DurableState) {
+    fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("round", &self.round);
     }
 
@@ -117,16 +118,17 @@ impl QuorumProtocol for PollingNode {
     }
 }
 
-impl RequiredTimers for PollingNode {
+impl TimerRequirements for PollingNode {
     fn needed_timers(&self, needs: &mut dyn FnMut(())) {
         needs(());
     }
 }
 
 fn violation(bug: Bug) -> Option<String> {
-    let mut world = World::calm(2, Time::ZERO + Duration::from_millis(100));
+    let mut world = EnvironmentSettings::calm(2, Time::ZERO + Duration::from_millis(100));
     world.network.link.latency = Duration::from_millis(7).into();
-    let mut setup = Setup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
+    let mut setup =
+        SimulationSetup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
     setup.invariants = vec![
         (StateDurability::<PollingNode>::NAME, Box::new(StateDurability::default())),
         (NoStaleQuorumReplies::<PollingNode>::NAME, Box::new(NoStaleQuorumReplies::default())),

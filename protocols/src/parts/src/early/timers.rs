@@ -7,7 +7,7 @@ use crate::prelude::*;
 use crate::rows::grow_to;
 
 /// A protocol that declares which timers it needs in order to make progress, so that [`NoMissingTimers`] can check them.
-pub trait RequiredTimers: Protocol {
+pub trait TimerRequirements: Protocol {
     /// Calls `needs` once for each timer that must be pending in the process's current state. For example, a follower
     /// needs its election timer, and a process that grants leases needs a timer for each lease.
     fn needed_timers(&self, needs: &mut dyn FnMut(Self::Timer));
@@ -17,12 +17,12 @@ pub trait RequiredTimers: Protocol {
 ///
 /// Without this check, a forgotten timer goes unnoticed if the handler for a later message happens to set that timer.
 #[derive(CustomDebug, Described)]
-pub struct NoMissingTimers<P: RequiredTimers> {
+pub struct NoMissingTimers<P: TimerRequirements> {
     /// The pending timers of each process.
     set: Vec<SortedSet<P::Timer>>,
 }
 
-impl<P: RequiredTimers> Invariant<P> for NoMissingTimers<P> {
+impl<P: TimerRequirements> Invariant<P> for NoMissingTimers<P> {
     fn observes_inputs(&self) -> bool {
         true
     }
@@ -59,19 +59,19 @@ impl<P: RequiredTimers> Invariant<P> for NoMissingTimers<P> {
     }
 }
 
-impl<P: RequiredTimers> Default for NoMissingTimers<P> {
+impl<P: TimerRequirements> Default for NoMissingTimers<P> {
     fn default() -> Self {
         Self { set: Vec::new() }
     }
 }
 
-impl<P: RequiredTimers> Clone for NoMissingTimers<P> {
+impl<P: TimerRequirements> Clone for NoMissingTimers<P> {
     fn clone(&self) -> Self {
         Self { set: self.set.clone() }
     }
 }
 
-impl<P: RequiredTimers> Hash for NoMissingTimers<P> {
+impl<P: TimerRequirements> Hash for NoMissingTimers<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.set.hash(state);
     }

@@ -6,14 +6,14 @@ use crate::rows::grow_to;
 /// Tracks the latest request that a leader has received from each client. The leader does not reply to any other
 /// request.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct AwaitedRequests {
+pub struct RequestsAwaitingReply {
     clients: Vec<u32>,
 }
 
-/// The former name of [`AwaitedRequests`], kept for backward compatibility.
-pub use self::AwaitedRequests as Awaited;
+/// The former name of [`RequestsAwaitingReply`], kept for backward compatibility.
+pub use self::RequestsAwaitingReply as Awaited;
 
-impl AwaitedRequests {
+impl RequestsAwaitingReply {
     /// Records that a client is waiting for this leader to reply to `id`.
     pub fn expect(&mut self, id: RequestId) {
         let latest = grow_to(&mut self.clients, id.client.index());
@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn a_client_waits_for_its_latest_request_alone() {
-        let mut awaited = AwaitedRequests::default();
+        let mut awaited = RequestsAwaitingReply::default();
         awaited.expect(request(1, 2));
         awaited.expect(request(1, 1));
         assert!(awaited.is_awaited(request(1, 2)));

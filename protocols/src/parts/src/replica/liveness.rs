@@ -1,13 +1,13 @@
 //! Liveness properties: once the faults end, there is a stable leader and the logs converge.
 
-use super::{LogSummary, ObservationTable, Replica};
+use super::{LastObservedValues, LogSummary, Replica};
 use crate::prelude::*;
 
 /// `stable_leader`: there is exactly one leader, no member knows of a newer one, and this remains true.
 #[derive(Clone, Hash, Debug)]
 pub struct StableLeader<R> {
     /// For each running node, the latest term or ballot it knows, and whether it is the leader.
-    nodes: ObservationTable<Option<(R, bool)>>,
+    nodes: LastObservedValues<Option<(R, bool)>>,
     membership: Membership<R>,
     leader: Option<(NodeId, R)>,
     since: Time,
@@ -15,7 +15,7 @@ pub struct StableLeader<R> {
 
 impl<R> Default for StableLeader<R> {
     fn default() -> Self {
-        let (nodes, membership) = (ObservationTable::default(), Membership::default());
+        let (nodes, membership) = (LastObservedValues::default(), Membership::default());
         Self { nodes, membership, leader: None, since: Time::ZERO }
     }
 }
@@ -93,7 +93,7 @@ impl<R: Copy + Ord> StableLeader<R> {
 /// equal, the property has held since the last time any log changed.
 #[derive(Clone, Hash, Debug)]
 pub struct LogConvergence<R> {
-    nodes: ObservationTable<Option<LogSummary>>,
+    nodes: LastObservedValues<Option<LogSummary>>,
     membership: Membership<R>,
     changed: Time,
 }
@@ -101,7 +101,7 @@ pub struct LogConvergence<R> {
 impl<R> Default for LogConvergence<R> {
     fn default() -> Self {
         Self {
-            nodes: ObservationTable::default(),
+            nodes: LastObservedValues::default(),
             membership: Membership::default(),
             changed: Time::ZERO,
         }
@@ -190,7 +190,7 @@ impl<R> Membership<R> {
     /// Iterates over the members that are running, each with its last observed value in `nodes`.
     fn of<'a, T>(
         &self,
-        nodes: &'a ObservationTable<Option<T>>,
+        nodes: &'a LastObservedValues<Option<T>>,
     ) -> impl Iterator<Item = (NodeId, &'a T)> {
         let rows = nodes.0.iter().zip((0..).map(NodeId));
         rows.filter_map(|(row, node)| Some((node, row.as_ref()?)))

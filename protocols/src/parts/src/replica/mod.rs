@@ -7,7 +7,7 @@ mod liveness;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-pub use self::awaited::{Awaited, AwaitedRequests};
+pub use self::awaited::{Awaited, RequestsAwaitingReply};
 pub use self::liveness::{LogConvergence, StableLeader};
 
 /// A log replica's state, as needed by the shared liveness checks.
@@ -52,15 +52,15 @@ pub struct LogSummary {
 /// Checkers run after every step, but most steps change nothing that they look at. A checker can call
 /// [`is_last`](Self::is_last) to return early in that case, and keep its full check in a separate function.
 #[derive(Clone, Hash, Debug)]
-pub struct ObservationTable<T>(pub Vec<T>);
+pub struct LastObservedValues<T>(pub Vec<T>);
 
-impl<T> Default for ObservationTable<T> {
+impl<T> Default for LastObservedValues<T> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<T: Copy + Default + PartialEq> ObservationTable<T> {
+impl<T: Copy + Default + PartialEq> LastObservedValues<T> {
     /// Returns whether the value `now` equals the value last recorded in `row`.
     #[inline]
     pub fn is_last(&self, row: usize, now: T) -> bool {
@@ -79,7 +79,7 @@ impl<T: Copy + Default + PartialEq> ObservationTable<T> {
     }
 }
 
-impl<T: Clone + Default> ObservationTable<T> {
+impl<T: Clone + Default> LastObservedValues<T> {
     /// Returns the last observation in `row`, inserting the default if there is none.
     pub fn row(&mut self, row: usize) -> &mut T {
         grow_to(&mut self.0, row)
@@ -89,8 +89,8 @@ impl<T: Clone + Default> ObservationTable<T> {
 /// The former name of [`LogSummary`], kept for backward compatibility.
 pub use self::LogSummary as Held;
 
-/// The former name of [`ObservationTable`], kept for backward compatibility.
-pub use self::ObservationTable as Seen;
+/// The former name of [`LastObservedValues`], kept for backward compatibility.
+pub use self::LastObservedValues as Seen;
 
 /// The former name of [`LogConvergence`], kept for backward compatibility.
 pub use self::LogConvergence as SameLog;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::files::Contents;
+use sim_core::files::SparseFileContents;
 
 use super::{Directory, FileSystem, InodeData, InodeId};
 use crate::{Errno, Result};
@@ -107,7 +107,7 @@ impl FileSystem {
         }
         let (body, permissions) = match builtin {
             BuiltinEntry::File(bytes) => {
-                let mut contents = Contents::default();
+                let mut contents = SparseFileContents::default();
                 contents.write(0, &bytes);
                 (InodeData::File(contents), 0o444)
             }

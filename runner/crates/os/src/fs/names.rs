@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::files::Contents;
+use sim_core::files::SparseFileContents;
 
 use super::paths::ResolvedPath;
 use super::{Directory, FileKind, FileSystem, InodeData, InodeId, OpenOptions};
@@ -20,7 +20,11 @@ impl FileSystem {
         match (resolved.ino, options.create) {
             (_, Some(_)) if resolved.wants_directory => return Err(Errno::IsDir.into()),
             (None, Some(permissions)) => {
-                return self.create(&resolved, InodeData::File(Contents::default()), permissions);
+                return self.create(
+                    &resolved,
+                    InodeData::File(SparseFileContents::default()),
+                    permissions,
+                );
             }
             (Some(_), _) if is_exclusive => return Err(Errno::Exist.into()),
             _ => {}

@@ -7,7 +7,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use sim_core::files::{Call, Contents, SECTOR};
+use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
 
 use super::{FileSystem, InodeId, index};
 use crate::Result;
@@ -30,9 +30,11 @@ pub trait SharedPages: Send + Sync {
 }
 
 /// Returns the offset and data of each allocated extent of a file.
-pub(super) fn extents(contents: &Contents) -> impl Iterator<Item = (usize, Vec<u8>)> + use<> {
+pub(super) fn extents(
+    contents: &SparseFileContents,
+) -> impl Iterator<Item = (usize, Vec<u8>)> + use<> {
     contents.calls("").into_iter().filter_map(|call| match call {
-        Call::Write { at, bytes, .. } => Some((at, bytes)),
+        FileOperation::Write { at, bytes, .. } => Some((at, bytes)),
         _ => None,
     })
 }

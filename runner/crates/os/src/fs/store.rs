@@ -15,7 +15,7 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::files::{Call, Contents};
+use sim_core::files::{FileOperation, SparseFileContents};
 
 use super::shared::{PAGE, extents};
 use super::{Directory, FileSystem, Inode, InodeData, InodeId};
@@ -50,7 +50,7 @@ impl FileSystem {
     pub(super) fn store_change(
         &mut self,
         ino: InodeId,
-        call: impl FnOnce(String) -> Call,
+        call: impl FnOnce(String) -> FileOperation,
     ) -> Result<()> {
         let Some(name) = self.inodes[&ino].stored_as.clone() else { return Ok(()) };
         self.inode_mut(ino).unsynced += self.emit(call(name))?;
@@ -62,14 +62,14 @@ impl FileSystem {
         let new = self.encode(ino);
         let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
             (None, Some(_)) => {
-                return self.store_change(ino, |file| Call::Write {
+                return self.store_change(ino, |file| FileOperation::Write {
                     file,
                     at: 0,
                     bytes: Vec::new(),
                 });
             }
-            (Some(from), Some(to)) if from != to => Call::Rename { from, to },
-            (Some(file), None) => Call::Remove { file },
+            (Some(from), Some(to)) if from != to => FileOperation::Rename { from, to },
+            (Some(file), None) => FileOperation::Remove { file },
             _ => return Ok(()),
         };
         self.disk_usage.unsynced_names += self.emit(call)?;
@@ -81,11 +81,11 @@ impl FileSystem {
         self.write_back(ino)?;
         let is_directory = self.directory(ino).is_ok();
         if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
-            self.emit(Call::Sync { file })?;
+            self.emit(FileOperation::Sync { file })?;
             self.disk_usage.unsynced -= std::mem::take(&mut self.inode_mut(ino).unsynced);
         }
         if is_directory || self.settings.sync_covers_names {
-            self.emit(Call::SyncDirectory)?;
+            self.emit(FileOperation::SyncDirectory)?;
             self.disk_usage.unsynced -= std::mem::take(&mut self.disk_usage.unsynced_names);
         }
         Ok(())
@@ -100,7 +100,7 @@ impl FileSystem {
         for inode in self.inodes.values_mut().filter(is_file) {
             if let Some(file) = inode.stored_as.clone() {
                 self.disk_usage.unsynced -= std::mem::take(&mut inode.unsynced);
-                self.journal.effects.push(Effect::Disk(Call::Sync { file }));
+                self.journal.effects.push(Effect::Disk(FileOperation::Sync { file }));
             }
         }
         self.sync(InodeId::ROOT)
@@ -109,11 +109,11 @@ impl FileSystem {
     /// Returns the disk calls that would recreate all stored files on an empty disk. Pages that contain only zeros are
     /// left as sparse holes, because servers preallocate their logs with zeros.
     #[must_use]
-    pub fn snapshot(&self) -> Vec<Call> {
+    pub fn snapshot(&self) -> Vec<FileOperation> {
         let mut calls = Vec::new();
         for inode in self.inodes.values() {
             let Some(name) = &inode.stored_as else { continue };
-            let mut sparse = Contents::default();
+            let mut sparse = SparseFileContents::default();
             if let InodeData::File(contents) = &inode.body {
                 sparse.set_len(contents.len());
                 for (at, bytes) in extents(contents) {
@@ -128,12 +128,14 @@ impl FileSystem {
     }
 
     /// Sends a call to the simulated disk, and returns the number of bytes that the call adds to the disk usage.
-    fn emit(&mut self, call: Call) -> Result<u64> {
+    fn emit(&mut self, call: FileOperation) -> Result<u64> {
         let size = match &call {
-            Call::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
-            Call::Truncate { file, .. } | Call::Remove { file } => Some(file.len()),
-            Call::Rename { from, to } => Some(from.len() + to.len()),
-            Call::Sync { .. } | Call::SyncDirectory => None,
+            FileOperation::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
+            FileOperation::Truncate { file, .. } | FileOperation::Remove { file } => {
+                Some(file.len())
+            }
+            FileOperation::Rename { from, to } => Some(from.len() + to.len()),
+            FileOperation::Sync { .. } | FileOperation::SyncDirectory => None,
         };
         let cost = size.map_or(0, |size| CHANGE_OVERHEAD + size as u64);
         self.disk_usage.unsynced += cost;
@@ -220,7 +222,7 @@ impl FileSystem {
     ///
     /// An arbitrary subset of the unsynced directory changes survives a crash, so two files can end up with the same
     /// path. In that case, only one file keeps the path, and the disk is repaired much as `fsck` would repair it.
-    pub fn mount(&mut self, disk: &[Call]) -> Result<()> {
+    pub fn mount(&mut self, disk: &[FileOperation]) -> Result<()> {
         let (markers, regular): (Vec<_>, Vec<_>) =
             files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
         let moves = markers.iter().filter_map(|(name, _)| name.split_once(SEPARATOR));
@@ -252,7 +254,8 @@ impl FileSystem {
             recovered.push(ino);
         }
         for file in orphans {
-            self.disk_usage.unsynced_names += self.emit(Call::Remove { file: file.into() })?;
+            self.disk_usage.unsynced_names +=
+                self.emit(FileOperation::Remove { file: file.into() })?;
         }
         // Remove unreachable files first, because another file may be about to take their name.
         recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
@@ -308,12 +311,16 @@ impl FileSystem {
 }
 
 /// Rebuilds the contents of each file by replaying the calls that were recovered from the disk.
-fn files(disk: &[Call]) -> BTreeMap<&str, Contents> {
-    let mut files: BTreeMap<&str, Contents> = BTreeMap::new();
+fn files(disk: &[FileOperation]) -> BTreeMap<&str, SparseFileContents> {
+    let mut files: BTreeMap<&str, SparseFileContents> = BTreeMap::new();
     for call in disk {
         match call {
-            Call::Write { file, at, bytes } => files.entry(file).or_default().write(*at, bytes),
-            Call::Truncate { file, length } => files.entry(file).or_default().set_len(*length),
+            FileOperation::Write { file, at, bytes } => {
+                files.entry(file).or_default().write(*at, bytes)
+            }
+            FileOperation::Truncate { file, length } => {
+                files.entry(file).or_default().set_len(*length)
+            }
             _ => unreachable!("the engine recovers files as writes and lengths"),
         }
     }

@@ -1,8 +1,8 @@
 //! Tests how files are stored on the disk and recovered after a restart. Behaviour that is visible to programs is
 //! tested separately, by the conformance tests in `sim-linux`, which compare it with a real kernel.
 
-use sim_core::files::Files;
-use sim_core::rng::Key;
+use sim_core::files::RecoveredFiles;
+use sim_core::rng::RngKey;
 
 use super::*;
 use crate::Effect;
@@ -10,8 +10,8 @@ use crate::Effect;
 const EXT4: FileSystemSettings =
     FileSystemSettings { sync_covers_names: true, stores_directories: true, is_limited: true };
 
-fn mounted(files: &Files, settings: FileSystemSettings) -> FileSystem {
-    let write = |(file, bytes): (&str, &[u8])| Call::Write {
+fn mounted(files: &RecoveredFiles, settings: FileSystemSettings) -> FileSystem {
+    let write = |(file, bytes): (&str, &[u8])| FileOperation::Write {
         file: file.into(),
         at: 0,
         bytes: bytes.into(),
@@ -31,7 +31,7 @@ fn rename(fs: &mut FileSystem, from: &str, to: &str) -> Result<()> {
     fs.rename((InodeId::ROOT, from), (InodeId::ROOT, to), true)
 }
 
-fn calls(fs: &mut FileSystem) -> Vec<Call> {
+fn calls(fs: &mut FileSystem) -> Vec<FileOperation> {
     let call = |effect| match effect {
         Effect::Disk(call) => call,
         other => panic!("{other:?} is not a call of the disk"),
@@ -64,7 +64,7 @@ fn the_setting_decides_whether_a_sync_covers_the_name() {
     let posix = FileSystemSettings { sync_covers_names: false, ..EXT4 };
     for (settings, expected) in [(EXT4, &["fsync a", "fsync directory"][..]), (posix, &["fsync a"])]
     {
-        let mut fs = mounted(&Files::default(), settings);
+        let mut fs = mounted(&RecoveredFiles::default(), settings);
         let file = put(&mut fs, "a", "1").unwrap();
         calls(&mut fs);
         fs.sync(file).unwrap();
@@ -76,7 +76,7 @@ fn the_setting_decides_whether_a_sync_covers_the_name() {
 
 #[test]
 fn links_and_renames_are_atomic_on_the_disk() {
-    let mut fs = mounted(&Files::default(), EXT4);
+    let mut fs = mounted(&RecoveredFiles::default(), EXT4);
     fs.create_directory(InodeId::ROOT, "d", 0o755).unwrap();
     let file = put(&mut fs, "d/a", "1").unwrap();
     put(&mut fs, "d/b", "2").unwrap();
@@ -91,7 +91,7 @@ fn links_and_renames_are_atomic_on_the_disk() {
 
 #[test]
 fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
-    let mut fs = mounted(&Files::default(), EXT4);
+    let mut fs = mounted(&RecoveredFiles::default(), EXT4);
     let old = put(&mut fs, "log", "old").unwrap();
     fs.retain(old);
     put(&mut fs, "log.new", "new").unwrap();
@@ -106,7 +106,7 @@ fn a_write_to_a_replaced_file_does_not_reach_its_successor() {
 
 #[test]
 fn a_hole_takes_no_space_before_or_after_a_restart() {
-    let mut fs = mounted(&Files::default(), EXT4);
+    let mut fs = mounted(&RecoveredFiles::default(), EXT4);
     let file = put(&mut fs, "a", "1").unwrap();
     fs.truncate(file, 1 << 30).unwrap();
     fs.write(file, 1 << 29, b"2").unwrap();
@@ -123,8 +123,8 @@ fn a_hole_takes_no_space_before_or_after_a_restart() {
 
 #[test]
 fn a_directory_that_a_crash_lost_is_stored_when_its_last_file_goes() {
-    let mut files = Files::default();
-    files.apply(&Call::Write { file: "d/a".into(), at: 0, bytes: Vec::new() });
+    let mut files = RecoveredFiles::default();
+    files.apply(&FileOperation::Write { file: "d/a".into(), at: 0, bytes: Vec::new() });
     let mut fs = mounted(&files, EXT4);
     assert_eq!(calls(&mut fs), []);
     fs.remove_file(InodeId::ROOT, "d/a").unwrap();
@@ -133,7 +133,7 @@ fn a_directory_that_a_crash_lost_is_stored_when_its_last_file_goes() {
 }
 
 /// Applies a random file system operation, ignoring ordinary errors.
-fn operate(fs: &mut FileSystem, key: Key) {
+fn operate(fs: &mut FileSystem, key: RngKey) {
     let mut draw = key.draw();
     let mut path = || {
         let depth = 1 + draw.below(5) / 3 + draw.below(5) / 4;
@@ -157,10 +157,10 @@ fn operate(fs: &mut FileSystem, key: Key) {
 #[test]
 fn a_restart_finds_the_tree_that_was_stored() {
     for seed in 0..200 {
-        let mut files = Files::default();
+        let mut files = RecoveredFiles::default();
         let mut fs = mounted(&files, EXT4);
         for round in 0..6 {
-            (0..30).for_each(|step| operate(&mut fs, Key::new(seed).about_both(round, step)));
+            (0..30).for_each(|step| operate(&mut fs, RngKey::new(seed).about_both(round, step)));
             calls(&mut fs).iter().for_each(|call| files.apply(call));
             let before = tree(&mut fs, InodeId::ROOT);
             fs = mounted(&files, EXT4);
@@ -173,9 +173,9 @@ fn a_restart_finds_the_tree_that_was_stored() {
 #[test]
 fn a_disk_that_lost_changes_is_repaired_once() {
     for seed in 0..500 {
-        let (mut files, mut losses) = (Files::default(), Key::new(seed).draw());
+        let (mut files, mut losses) = (RecoveredFiles::default(), RngKey::new(seed).draw());
         let mut fs = mounted(&files, EXT4);
-        (0..80).for_each(|step| operate(&mut fs, Key::new(seed).about(step)));
+        (0..80).for_each(|step| operate(&mut fs, RngKey::new(seed).about(step)));
         calls(&mut fs).iter().filter(|_| losses.below(4) > 0).for_each(|call| files.apply(call));
         let mut damaged = mounted(&files, EXT4);
         calls(&mut damaged).iter().for_each(|call| files.apply(call));

@@ -8,7 +8,7 @@ mod timers;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};
@@ -238,7 +238,7 @@ impl Connection {
     fn read_length(&self, arrived: usize) -> usize {
         let sequence = self.incoming.next - arrived as u64;
         let end = u64::from(self.number) << 16 | u64::from(self.route.local);
-        let mut draw = Key::new(end).about(sequence).draw();
+        let mut draw = RngKey::new(end).about(sequence).draw();
         if draw.below(SHORT_READ_ODDS) == 0 {
             1 + draw.below(arrived as u64) as usize
         } else {

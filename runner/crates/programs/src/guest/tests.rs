@@ -2,7 +2,7 @@
 
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::Duration;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 
 use super::*;
 use crate::program::Program;
@@ -198,10 +198,10 @@ fn a_program_waits_for_its_disk() {
         assert_eq!(end, None);
         let (file, new, text) = ("hello".to_owned(), Vec::new(), b"hello\n".to_vec());
         let calls = [
-            Effect::Disk(Call::Write { file: file.clone(), at: 0, bytes: new }),
-            Effect::Disk(Call::Write { file: file.clone(), at: 0, bytes: text }),
-            Effect::Disk(Call::Sync { file }),
-            Effect::Disk(Call::SyncDirectory),
+            Effect::Disk(FileOperation::Write { file: file.clone(), at: 0, bytes: new }),
+            Effect::Disk(FileOperation::Write { file: file.clone(), at: 0, bytes: text }),
+            Effect::Disk(FileOperation::Sync { file }),
+            Effect::Disk(FileOperation::SyncDirectory),
             Effect::Barrier(SyncTicket(1)),
         ];
         assert_eq!(guest.take_effects(), calls);
@@ -223,8 +223,10 @@ fn a_synchronous_write_returns_when_it_is_durable() {
              (drop {WRITES}) (call $exit {WRITES})"
         );
         let durable = |at, ticket| {
-            let write = Call::Write { file: "hello".into(), at, bytes: b"hello\n".to_vec() };
-            let calls = [write, Call::Sync { file: "hello".into() }, Call::SyncDirectory];
+            let write =
+                FileOperation::Write { file: "hello".into(), at, bytes: b"hello\n".to_vec() };
+            let calls =
+                [write, FileOperation::Sync { file: "hello".into() }, FileOperation::SyncDirectory];
             calls
                 .map(Effect::Disk)
                 .into_iter()

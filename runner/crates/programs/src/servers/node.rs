@@ -8,10 +8,10 @@ use std::fmt;
 use std::sync::Arc;
 
 use sim_core::check::fail_node;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::subject::{Finding, Review};
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::SyncTicket;
 use sim_os::net::Packet;
@@ -41,7 +41,7 @@ impl ConfigError {
 }
 
 /// Validates a scenario by installing its cluster, and reports an error if the installation fails.
-pub(super) fn review(review: &mut Review<'_, Config>) {
+pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
     let installation = Installation::of(review.cluster());
     if let Ok(installation) = &installation {
         for node in (0..review.cluster().size()).map(NodeId) {
@@ -49,19 +49,19 @@ pub(super) fn review(review: &mut Review<'_, Config>) {
             let script = plan.setup.as_ref().map(|command| &command.arguments);
             review.remark(
                 node,
-                Finding::SetOnce { key: "setup", hash: hash::content(&script) },
+                ConfigDiagnosticKind::SetOnce { key: "setup", hash: hash::content(&script) },
                 "`setup` only runs during the installation; migrate the data in the new `command`",
             );
             review.remark(
                 node,
-                Finding::SetOnce { key: "files", hash: hash::content(&plan.files) },
+                ConfigDiagnosticKind::SetOnce { key: "files", hash: hash::content(&plan.files) },
                 "files on the disk are only written during the installation; use an absolute path \
                  outside /data, such as /etc/server.conf",
             );
         }
     }
     if let Err(ConfigError { node, key, what, fix }) = installation.and_then(|it| it.check()) {
-        review.remark(node, Finding::Unusable { key, fix }, &what);
+        review.remark(node, ConfigDiagnosticKind::Unusable { key, fix }, &what);
     }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn review(review: &mut Review<'_, Config>) {
 pub(crate) struct Server {
     plan: Arc<LaunchPlan>,
     /// The disk contents that the machine boots from. Booting consumes them and leaves this field empty.
-    disk: Vec<Call>,
+    disk: Vec<FileOperation>,
     host: Option<Host>,
     role: &'static str,
     /// The time for which the timer is set.
@@ -84,8 +84,8 @@ impl Protocol for Server {
     type Timer = Wake;
     type Request = Request;
     type Reply = Request;
-    type Record = Call;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    type Record = FileOperation;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         Self {
@@ -99,11 +99,11 @@ impl Protocol for Server {
         }
     }
 
-    fn initial_disk(me: NodeId, cluster: &Cluster<Config>) -> Vec<Call> {
+    fn initial_disk(me: NodeId, cluster: &Cluster<Config>) -> Vec<FileOperation> {
         Installation::of(cluster).and_then(|it| it.disk(me)).unwrap_or_else(|it| it.end_run())
     }
 
-    fn restore(&mut self, found: RecoveredRecords<Call>) {
+    fn restore(&mut self, found: RecoveredRecords<FileOperation>) {
         self.disk = found.records().collect();
     }
 

@@ -1,7 +1,7 @@
 //! A stub that replaces `node.rs` on platforms that cannot run Linux programs.
 
 use sim_core::protocol::Never;
-use sim_core::subject::{Finding, Review};
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol};
 
 use super::Config;
@@ -35,8 +35,8 @@ impl Protocol for Server {
     }
 }
 
-pub(super) fn review(review: &mut Review<'_, Config>) {
+pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
     let fix = "run `sim` in an x86-64 virtual machine, or in CI".into();
-    let finding = Finding::Unusable { key: "command", fix };
+    let finding = ConfigDiagnosticKind::Unusable { key: "command", fix };
     review.remark(NodeId(0), finding, "`sim` can only run real servers on x86-64 Linux");
 }

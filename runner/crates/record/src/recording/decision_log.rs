@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use sim_core::decide::{Decider, Left, TrafficHeader, TrafficKind};
+use sim_core::decide::{DecisionHook, Left, PacketHeader, PacketKind};
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::process::host::TASK_DELAY;
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, Duration};
@@ -67,7 +67,7 @@ struct DecisionOutcome<T> {
 /// Identifies one independent sequence of decisions, such as the delays of one message type on one link.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum DecisionStreamId {
-    Message(TrafficHeader),
+    Message(PacketHeader),
     Timer(MachineId, String),
     Sync(MachineId),
     Choice(MachineId),
@@ -204,11 +204,11 @@ impl DecisionLog {
             Endpoint::Client(client) => client.to_string(),
         };
         match lane {
-            DecisionStreamId::Message(TrafficHeader { from, to, what }) => {
+            DecisionStreamId::Message(PacketHeader { from, to, what }) => {
                 let what = match what {
-                    TrafficKind::Message(kind) => names::message(self.messages, *kind),
-                    TrafficKind::Request => "request",
-                    TrafficKind::Reply => "reply",
+                    PacketKind::Message(kind) => names::message(self.messages, *kind),
+                    PacketKind::Request => "request",
+                    PacketKind::Reply => "reply",
                 };
                 ("messages", format!("{} -> {} {what}", end(*from), end(*to)))
             }
@@ -225,8 +225,8 @@ impl DecisionLog {
     }
 }
 
-impl Decider for DecisionLog {
-    fn fate(&mut self, sent: &TrafficHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
+impl DecisionHook for DecisionLog {
+    fn fate(&mut self, sent: &PacketHeader, drawn: DeliveryOutcome) -> DeliveryOutcome {
         let is =
             self.decide_as(&DecisionStreamId::Message(*sent), drawn, |nth, is| match (is, drawn) {
                 // Produce no schedule entry in these cases, because a schedule cannot deliver a message over a cut link
@@ -272,7 +272,7 @@ impl Decider for DecisionLog {
         self.decide(&DecisionStreamId::Entropy(seat), drawn).is
     }
 
-    fn trap(&mut self, trap: usize, drawn: Key) -> Key {
+    fn trap(&mut self, trap: usize, drawn: RngKey) -> RngKey {
         self.decide(&DecisionStreamId::Trap(trap), drawn).is
     }
 
@@ -290,7 +290,7 @@ impl Decider for DecisionLog {
         self.decide(&DecisionStreamId::Gap(client), drawn).is
     }
 
-    fn stream(&mut self, client: ClientId, drawn: Key) -> Key {
+    fn stream(&mut self, client: ClientId, drawn: RngKey) -> RngKey {
         self.decide(&DecisionStreamId::Stream(client), drawn).is
     }
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use serde::{Deserialize, Serialize};
-use sim_core::client::Answer;
+use sim_core::client::NodeResponse;
 use sim_core::context::Destination;
 use sim_core::events::{Effect, Event as EngineEvent, Input, Message, NonDeliveryReason, Observer};
 use sim_core::history::Outcome as OperationOutcome;
@@ -243,8 +243,8 @@ impl Observer for EventLogRecorder {
             }
             EngineEvent::Answered { client, from, answer, .. } => {
                 let answer = match answer {
-                    Answer::Reply(_) => "reply",
-                    Answer::Redirect(_) => "redirect",
+                    NodeResponse::Reply(_) => "reply",
+                    NodeResponse::Redirect(_) => "redirect",
                 };
                 self.cause(&format!("{client} <= {} {answer}", self.names.node(*from)));
             }

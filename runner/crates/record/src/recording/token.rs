@@ -1,7 +1,7 @@
 //! Encodes individual decisions as tokens without whitespace.
 
 use sim_core::decide::Left;
-use sim_core::rng::Key;
+use sim_core::rng::RngKey;
 use sim_core::{DeliveryOutcome, Duration};
 
 /// A decision that can be encoded as a single token.
@@ -84,7 +84,7 @@ impl TokenCodec for Left {
 }
 
 /// Encoded in hexadecimal.
-impl TokenCodec for Key {
+impl TokenCodec for RngKey {
     fn print(&self) -> String {
         format!("{:x}", self.word())
     }
@@ -150,7 +150,7 @@ mod tests {
         for left in [Left { kept: 0, torn: true }, Left { kept: 12, torn: false }] {
             assert_eq!(Left::parse(&left.print()), Some(left));
         }
-        assert_eq!(Key::parse(&Key::new(u64::MAX).print()), Some(Key::new(u64::MAX)));
+        assert_eq!(RngKey::parse(&RngKey::new(u64::MAX).print()), Some(RngKey::new(u64::MAX)));
     }
 
     #[test]

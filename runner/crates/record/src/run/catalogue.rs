@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use serde_json::Value;
-use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, Tracer};
-use sim_core::subject::{Flaw, Point};
+use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
+use sim_core::subject::{CoveragePoint, Flaw};
 use sim_histories::{Model, Specification};
 
 use crate::run::prepared::PreparedScenario;
@@ -132,11 +132,11 @@ pub trait CatalogueEntry: Send + Sync {
     /// The name, kind (`always` or `eventually`) and description of each property.
     fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)>;
     /// The protocol's coverage points.
-    fn points(&self) -> &'static [Point];
+    fn points(&self) -> &'static [CoveragePoint];
     /// The name and description of each measurable quantity.
     fn quantities(&self) -> Vec<[&'static str; 2]>;
     /// The protocol's `buggify` sites: places in its code where the simulator can force a legal but unlikely path.
-    fn sites(&self) -> &'static [Point];
+    fn sites(&self) -> &'static [CoveragePoint];
     /// The name and description of each way in which a Byzantine node can forge a message.
     fn forgeries(&self) -> Vec<[&'static str; 2]>;
     /// The name and description of each adversarial scheduler.
@@ -144,13 +144,13 @@ pub trait CatalogueEntry: Send + Sync {
     /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
     /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
-    fn unjudged(&self) -> &'static [Point] {
+    fn unjudged(&self) -> &'static [CoveragePoint] {
         &[]
     }
     /// The names of the client operations.
     fn operations(&self) -> &'static [&'static str];
     /// A checker for traces from other implementations, if the protocol has one.
-    fn tracer(&self) -> Option<Box<dyn Tracer>> {
+    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
         None
     }
     /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
@@ -206,7 +206,7 @@ impl CatalogueEntry for RegisteredProtocol {
             .collect()
     }
 
-    fn points(&self) -> &'static [Point] {
+    fn points(&self) -> &'static [CoveragePoint] {
         self.facts.points
     }
 
@@ -214,7 +214,7 @@ impl CatalogueEntry for RegisteredProtocol {
         self.facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
     }
 
-    fn sites(&self) -> &'static [Point] {
+    fn sites(&self) -> &'static [CoveragePoint] {
         self.facts.sites
     }
 
@@ -230,7 +230,7 @@ impl CatalogueEntry for RegisteredProtocol {
         self.facts.flaws
     }
 
-    fn unjudged(&self) -> &'static [Point] {
+    fn unjudged(&self) -> &'static [CoveragePoint] {
         self.facts.unjudged
     }
 
@@ -238,7 +238,7 @@ impl CatalogueEntry for RegisteredProtocol {
         self.facts.operations
     }
 
-    fn tracer(&self) -> Option<Box<dyn Tracer>> {
+    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
         Some(self.facts.tracer?())
     }
 

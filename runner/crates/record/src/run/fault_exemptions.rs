@@ -1,12 +1,12 @@
 //! Exempts certain nodes from random faults, such as the nodes that provide built-in services to the programs under
 //! test.
 
-use sim_core::fault::{Fault, FaultKind, Targets};
+use sim_core::fault::{Fault, FaultKind, FaultTargets};
 use sim_core::id::MachineId;
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
-pub(super) fn spare(world: &mut World, planned: &[Fault], spared: &[MachineId]) {
+pub(super) fn spare(world: &mut EnvironmentSettings, planned: &[Fault], spared: &[MachineId]) {
     let mut planned = planned.iter().peekable();
     world.faults.retain_mut(|fault| {
         planned.next_if(|planned| *planned == fault).is_some()
@@ -25,10 +25,10 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
         groups.retain(|group| !group.is_empty());
     }
     match kind.targets() {
-        Targets::Sides(sides) => sides.len() > 1,
-        Targets::Link { from, to } => !from.is_empty() && !to.is_empty(),
-        Targets::Nodes(seats) => seats.iter().any(|seat| !spared.contains(seat)),
-        Targets::Site(_) | Targets::All => true,
+        FaultTargets::Sides(sides) => sides.len() > 1,
+        FaultTargets::Link { from, to } => !from.is_empty() && !to.is_empty(),
+        FaultTargets::Nodes(seats) => seats.iter().any(|seat| !spared.contains(seat)),
+        FaultTargets::Site(_) | FaultTargets::All => true,
     }
 }
 
@@ -51,7 +51,7 @@ mod tests {
             until: None,
             kind: FaultKind::Partition { groups },
         };
-        let mut world = World::calm(4, Time::ZERO);
+        let mut world = EnvironmentSettings::calm(4, Time::ZERO);
         world.faults = vec![crash(&[3]), crash(&[0, 3]), crash(&[3]), partition(halves.to_vec())];
         spare(&mut world, &[crash(&[3])], &[MachineId(3)]);
         let [one, mut other] = halves;

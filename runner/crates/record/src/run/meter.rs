@@ -1,6 +1,6 @@
 //! Reads measured quantities from a finished run.
 
-use sim_core::engine::{ProtocolMetadata, QuantityMetadata, QuantityValue, Simulator};
+use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
 
 use crate::measure::MeasuredValue;
 use crate::outcome::OperationStats;
@@ -24,7 +24,7 @@ pub(crate) enum QuantityReader {
     RoundTrips,
     Answered,
     Staleness,
-    Own(QuantityMetadata),
+    Own(MetricMetadata),
 }
 
 impl QuantityReader {
@@ -57,8 +57,8 @@ impl QuantityReader {
             Self::Answered => MeasuredValue::Ratio(latencies.len() as u64, known.asked.count()),
             Self::Staleness => MeasuredValue::Lengths(staleness(run)),
             Self::Own(quantity) => match run.quantity(quantity.name) {
-                Some(QuantityValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),
-                Some(QuantityValue::Lengths(lengths)) => MeasuredValue::Lengths(lengths),
+                Some(MetricValue::Share(part, whole)) => MeasuredValue::Ratio(part, whole),
+                Some(MetricValue::Lengths(lengths)) => MeasuredValue::Lengths(lengths),
                 None => unreachable!("a protocol can measure every quantity that it declares"),
             },
         }

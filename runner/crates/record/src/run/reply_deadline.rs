@@ -1,7 +1,7 @@
 //! Checks `answered_within`: every request must be answered in time, regardless of faults.
 
 use sim_core::check::HistoryVerdict;
-use sim_core::engine::{Operation, Simulator};
+use sim_core::engine::{OperationView, Simulator};
 use sim_core::history::Outcome;
 use sim_core::time::{Duration, Time};
 
@@ -37,8 +37,12 @@ pub(super) fn check(
     overdue.map(HistoryVerdict::Violated).or_else(|| has_checked.then_some(HistoryVerdict::Holds))
 }
 
-fn deadline_violation(operation: &Operation<'_>, within: Duration, end: Time) -> Option<String> {
-    let Operation { id, asked, arrived, ended, outcome, .. } = operation;
+fn deadline_violation(
+    operation: &OperationView<'_>,
+    within: Duration,
+    end: Time,
+) -> Option<String> {
+    let OperationView { id, asked, arrived, ended, outcome, .. } = operation;
     let took = ended.map_or(end, |ended| ended.time).since(*arrived);
     let is_given_up = ended.is_some() && !matches!(outcome, Outcome::Ok(_));
     if took <= within && !is_given_up {

@@ -11,14 +11,14 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::check::builtin;
 use sim_core::engine::{
-    Plan, PropertyKind, ProtocolMetadata, RequiredProperty, Simulator, TaskId, TaskSource,
+    PropertyKind, ProtocolMetadata, RequiredProperty, RunPlan, Simulator, TaskId, TaskSource,
     ValueStore,
 };
 use sim_core::events::Observer;
 use sim_core::id::{NodeId, RequestId};
 use sim_core::process::host::Caveat;
-use sim_core::schedule::{Schedule, ScheduledDecision};
-use sim_core::world::{RequestPacing, World};
+use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::world::{EnvironmentSettings, RequestPacing};
 use tracing::Level;
 
 use super::caveats::{WarningsBySeed, warning_topic};
@@ -71,7 +71,7 @@ impl RunnableScenario {
     }
 
     /// Generates the environment and fault schedule for a seed.
-    pub(crate) fn world_of(&self, seed: u64) -> World {
+    pub(crate) fn world_of(&self, seed: u64) -> EnvironmentSettings {
         let mut world = self.scenario.world_of(seed);
         if !self.scenario.spared.is_empty() {
             spare(&mut world, &self.outline().world.faults, &self.scenario.spared);
@@ -124,13 +124,13 @@ impl RunnableScenario {
         lasting.clone()
     }
 
-    /// Builds the `Plan` for the given seed, which contains everything that the engine needs to execute the run.
-    pub(crate) fn plan(&self, seed: u64) -> Plan {
+    /// Builds the `RunPlan` for the given seed, which contains everything that the engine needs to execute the run.
+    pub(crate) fn plan(&self, seed: u64) -> RunPlan {
         let expect = &self.outline().expect;
         let world = self.world_of(seed);
         let configs = self.scenario.configs_of(seed);
         let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
-        let mut plan = Plan::new(seed, world, cluster);
+        let mut plan = RunPlan::new(seed, world, cluster);
         plan.upgrades = configs.upgrades().to_vec();
         plan.script.clone_from(&self.scenario.script);
         if !self.listed.is_empty() {
@@ -154,7 +154,7 @@ impl RunnableScenario {
     }
 
     /// Like `plan`, but also applies the reseeding and the end time in `variation`.
-    pub(crate) fn plan_variation(&self, seed: u64, variation: &RunVariation) -> Plan {
+    pub(crate) fn plan_variation(&self, seed: u64, variation: &RunVariation) -> RunPlan {
         let mut plan = self.plan(seed);
         plan.reseeds.clone_from(&variation.reseeds);
         plan.world.end = variation.until.map_or(plan.world.end, |until| until.min(plan.world.end));
@@ -163,7 +163,7 @@ impl RunnableScenario {
 
     /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
     /// `schedule` and the times of its scripted requests.
-    pub(crate) fn schedule(&self) -> Option<Rc<RefCell<Schedule>>> {
+    pub(crate) fn schedule(&self) -> Option<Rc<RefCell<DecisionSchedule>>> {
         self.schedule_with(&[])
     }
 
@@ -171,7 +171,7 @@ impl RunnableScenario {
     pub(crate) fn schedule_with(
         &self,
         more: &[ScheduledDecision],
-    ) -> Option<Rc<RefCell<Schedule>>> {
+    ) -> Option<Rc<RefCell<DecisionSchedule>>> {
         let asks = self.scenario.asks.iter();
         let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
         let schedule = outline::schedule_with(self.outline(), &times, more)?;
@@ -351,7 +351,7 @@ impl RunnableScenario {
     /// Runs a plan with an observer attached, skipping the history checks.
     pub(crate) fn run_unchecked(
         &self,
-        plan: Plan,
+        plan: RunPlan,
         observer: Box<dyn Observer>,
     ) -> Box<dyn Simulator + '_> {
         let mut simulation = self.simulator();

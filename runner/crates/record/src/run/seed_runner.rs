@@ -6,12 +6,12 @@ use std::rc::Rc;
 
 use sim_core::check::{HistoryVerdict, Violation, builtin};
 use sim_core::decide::SharedDecider;
-use sim_core::engine::{Plan, Simulator};
+use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::MachineId;
 use sim_core::process::host::Caveat;
-use sim_core::schedule::Schedule;
+use sim_core::schedule::DecisionSchedule;
 
 use super::runnable::RunnableScenario;
 use super::{caveats, reply_deadline};
@@ -32,7 +32,7 @@ pub(crate) struct SeedRunner<'a> {
     runs: &'a RunnableScenario,
     simulation: Box<dyn Simulator + 'a>,
     /// The schedule of the current run.
-    schedule: Option<Rc<RefCell<Schedule>>>,
+    schedule: Option<Rc<RefCell<DecisionSchedule>>>,
     /// The source location of the run's panic, if any.
     place: Option<String>,
     /// The properties that are checked against the history.
@@ -163,8 +163,8 @@ impl<'a> SeedRunner<'a> {
     /// either of which may override it.
     fn begin_plan(
         &mut self,
-        mut plan: Plan,
-        schedule: Option<Rc<RefCell<Schedule>>>,
+        mut plan: RunPlan,
+        schedule: Option<Rc<RefCell<DecisionSchedule>>>,
         decider: Option<SharedDecider>,
     ) -> &mut dyn Simulator {
         plan.decider = chained(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
@@ -381,7 +381,7 @@ mod tests {
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
     use sim_core::subject::{OperationsOf, Property, Subject};
-    use sim_protocols::raft::RaftKv;
+    use sim_protocols::raft::RaftSubject;
     use sim_scenario::{ParsedScenario, Source};
 
     const SCENARIO: &str = "\
@@ -402,11 +402,11 @@ mod tests {
     struct RaftWithPanickingChecker;
 
     impl Subject for RaftWithPanickingChecker {
-        type Protocol = <RaftKv as Subject>::Protocol;
-        type Client = <RaftKv as Subject>::Client;
-        const NAME: &'static str = RaftKv::NAME;
-        const PROMISE: &'static str = RaftKv::PROMISE;
-        const OPERATIONS: OperationsOf<Self> = RaftKv::OPERATIONS;
+        type Protocol = <RaftSubject as Subject>::Protocol;
+        type Client = <RaftSubject as Subject>::Client;
+        const NAME: &'static str = RaftSubject::NAME;
+        const PROMISE: &'static str = RaftSubject::PROMISE;
+        const OPERATIONS: OperationsOf<Self> = RaftSubject::OPERATIONS;
         const PROPERTIES: &'static [Property<Self>] =
             &[Property::of_the_history("linearizable", "panics once", || {
                 Box::new(PanickingChecker)
@@ -445,7 +445,7 @@ mod tests {
         let clients = SCENARIO.find("clients:").unwrap()..SCENARIO.find("expect:").unwrap();
         let mut scenario = SCENARIO.to_owned();
         scenario.replace_range(clients, "");
-        let runs = runs::<RaftKv>(&scenario);
+        let runs = runs::<RaftSubject>(&scenario);
         let outcome = SeedRunner::new(&runs).run(0);
         assert!(matches!(outcome.verdict, Verdict::Passed), "{outcome:?}");
         assert_eq!(outcome.judged, [""; 0]);

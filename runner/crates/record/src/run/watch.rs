@@ -10,7 +10,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
-use sim_core::process::host::{Caveat, Host};
+use sim_core::process::host::{Caveat, HostEnvironment};
 use sim_core::process::on_own_thread;
 use sim_core::{Duration, Time};
 use tracing::dispatcher;
@@ -87,8 +87,13 @@ pub(crate) fn run_until(
         let notes = dispatcher::get_default(Clone::clone);
         let (seed, note) = (panics::seed(), crate::log_capture::writer());
         on_own_thread(&mut || {
-            let host =
-                Host { seed, note, delays_tasks: true, captures_output: true, ..Host::default() };
+            let host = HostEnvironment {
+                seed,
+                note,
+                delays_tasks: true,
+                captures_output: true,
+                ..HostEnvironment::default()
+            };
             caveats = dispatcher::with_default(&notes, || {
                 host.run(&mut || place = run_batches(simulation, watch.as_ref(), &pace, &is_enough))
             });

@@ -15,15 +15,15 @@ use std::fmt::Debug;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use sim_core::events::{Payload, Process};
-use sim_core::subject::Highlights;
+use sim_core::events::{Payload, ProcessView};
+use sim_core::subject::StateSummaryWriter;
 
 use super::StateFieldChange;
 use crate::named_environment::NamedEnvironment;
 use crate::state::on_one_line;
 
 /// A function, supplied by the protocol, that reports which fields and log entries of a node's state to display.
-pub(super) type DisplayedStateFn = fn(&dyn Any, &mut dyn Highlights);
+pub(super) type DisplayedStateFn = fn(&dyn Any, &mut dyn StateSummaryWriter);
 
 /// The displayed fields and log entries of one process, as of its most recent step.
 #[derive(Default)]
@@ -39,7 +39,7 @@ impl DisplayedState {
     pub(super) fn update(
         &mut self,
         highlight: DisplayedStateFn,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
         environment: &NamedEnvironment,
     ) -> Vec<StateFieldChange> {
         let mut update = StateChangeCollector::of(self, environment);
@@ -88,7 +88,7 @@ impl<'a> StateChangeCollector<'a> {
     }
 }
 
-impl Highlights for StateChangeCollector<'_> {
+impl StateSummaryWriter for StateChangeCollector<'_> {
     fn field(&mut self, name: &str, value: &dyn Debug) {
         let printed = self.environment.names.format(format_args!("{value:#?}"));
         self.set(&format!("@field {name}"), &on_one_line(&printed));

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use sim_core::engine::Simulator;
-use sim_core::fault::{Fault, FaultCategory, FaultKind, Targets};
+use sim_core::fault::{Fault, FaultCategory, FaultKind, FaultTargets};
 use sim_core::history::Outcome;
 use sim_core::{Duration, Time};
 
@@ -88,7 +88,7 @@ pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
             seats.contains(&earlier.seats()[0])
         }
         (_, FaultKind::Heal) => {
-            matches!(earlier.targets(), Targets::Sides(_) | Targets::Link { .. })
+            matches!(earlier.targets(), FaultTargets::Sides(_) | FaultTargets::Link { .. })
         }
         _ => false,
     }
@@ -239,7 +239,7 @@ impl IntervalTotals {
 #[cfg(test)]
 mod tests {
     use sim_core::MachineId;
-    use sim_core::rng::Key;
+    use sim_core::rng::RngKey;
 
     use super::*;
 
@@ -249,7 +249,7 @@ mod tests {
 
     /// Generates a random run that lasts up to 17 minutes and contains a crash and some requests.
     fn run(seed: u64) -> RunTimeSeries {
-        let mut draw = Key::new(seed).draw();
+        let mut draw = RngKey::new(seed).draw();
         let scale = draw.below(21);
         let end = draw.below(1 << scale);
         let request = |_| {

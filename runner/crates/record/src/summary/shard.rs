@@ -11,7 +11,7 @@ use std::sync::{Mutex, PoisonError};
 use anyhow::Context as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sim_core::check;
-use sim_core::counters::Counters;
+use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
 use sim_core::time::Time;
 
@@ -29,7 +29,7 @@ pub struct ShardSummary {
     ran: u64,
     simulated_ns: u128,
     #[serde(with = "SerdeCounters")]
-    totals: Counters,
+    totals: RunCounters,
     reached: BTreeMap<InternedName, HitCounts>,
     judged: BTreeMap<InternedName, u64>,
     coverage: Option<StoredCoverage>,
@@ -62,10 +62,10 @@ pub struct OrderedRunData {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct InternedName(&'static str);
 
-/// A copy of the definition of [`Counters`]. Serde needs it in order to serialize `Counters`, which is defined in
+/// A copy of the definition of [`RunCounters`]. Serde needs it in order to serialize `RunCounters`, which is defined in
 /// another crate.
 #[derive(Serialize, Deserialize)]
-#[serde(remote = "Counters")]
+#[serde(remote = "RunCounters")]
 struct SerdeCounters {
     events: u64,
     steps: u64,
@@ -341,7 +341,7 @@ impl<'de> Deserialize<'de> for InternedName {
     }
 }
 
-/// Serializes the coverage points in [`Counters`].
+/// Serializes the coverage points in [`RunCounters`].
 mod points {
     use super::{Deserialize, Deserializer, InternedName, Serialize, Serializer};
 
@@ -363,7 +363,7 @@ mod points {
 #[cfg(test)]
 mod tests {
     use sim_core::Duration;
-    use sim_core::rng::{Key, KeyedRng};
+    use sim_core::rng::{KeyedRng, RngKey};
 
     use super::*;
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
@@ -378,7 +378,7 @@ mod tests {
 
     /// Generates a random outcome that exercises every field.
     fn outcome(seed: u64) -> Outcome {
-        let mut draw = Key::new(seed).draw();
+        let mut draw = RngKey::new(seed).draw();
         let property = ["agreement", "linearizable"][draw.below(2) as usize];
         let role = ["leader", "follower"][draw.below(2) as usize];
         let (verdict, signature) = match draw.below(4) {
@@ -401,11 +401,11 @@ mod tests {
         let seen = HitCounts { times: draw.below(9), seeds: 1 };
         coverage.handled.insert((role, String::from("Vote")), seen);
         coverage.turns.insert((role, "candidate", String::from("Election")), seen);
-        let mut counters = Counters {
+        let mut counters = RunCounters {
             events: draw.below(1_000),
             kinds: (0..draw.below(4)).collect(),
             sprung: (0..draw.below(3)).collect(),
-            ..Counters::default()
+            ..RunCounters::default()
         };
         counters.faults[draw.below(5) as usize] = 7;
         for _ in 0..draw.below(3) {
@@ -482,7 +482,7 @@ mod tests {
     #[test]
     fn any_parts_add_up_to_the_whole() {
         for case in 0..50 {
-            let mut draw = Key::new(case).draw();
+            let mut draw = RngKey::new(case).draw();
             let seeds = 1_000 * case..1_000 * case + draw.below(200);
             let whole = sweep(seeds.clone());
             let mut added = Summary::new(expectations(), seeds.clone(), 5);

@@ -1,9 +1,9 @@
 //! The header of a text trace, which lists the nodes, clients and randomly chosen settings.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::fault::{Fault, FaultKind};
-use sim_core::trap::{TrapAction, Trigger};
-use sim_core::world::{RequestPacing, World};
+use sim_core::trap::{Trigger, TriggeredAction};
+use sim_core::world::{EnvironmentSettings, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
 
 use crate::descriptions;
@@ -57,7 +57,7 @@ impl TraceHeader {
 pub(crate) fn build_header(
     seed: u64,
     environment: &NamedEnvironment,
-    base: &World,
+    base: &EnvironmentSettings,
     (constants, operations): (&str, &[&str]),
 ) -> TraceHeader {
     let world = &environment.world;
@@ -75,8 +75,8 @@ pub(crate) fn build_header(
     opening
 }
 
-fn differs(world: &World, base: &World) -> bool {
-    let clocks = |world: &World| (world.clocks.skew, world.clocks.drift_ppm);
+fn differs(world: &EnvironmentSettings, base: &EnvironmentSettings) -> bool {
+    let clocks = |world: &EnvironmentSettings| (world.clocks.skew, world.clocks.drift_ppm);
     world.nodes != base.nodes
         || world.network.link != base.network.link
         || world.disk != base.disk
@@ -133,7 +133,7 @@ fn faults(environment: &NamedEnvironment) -> Vec<(Time, String)> {
     faults
 }
 
-fn clients(world: &World, asked: Option<&str>) -> Option<String> {
+fn clients(world: &EnvironmentSettings, asked: Option<&str>) -> Option<String> {
     let RequestPacing::Closed { think } = world.clients.pace else { return None };
     let keys = world.clients.keys;
     (world.clients.count > 0).then(|| {
@@ -151,7 +151,7 @@ fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
             _ => return None,
         };
         let blow = match &trap.blow {
-            TrapAction::Fault(kind) => {
+            TriggeredAction::Fault(kind) => {
                 format!(
                     "{} after {}",
                     descriptions::fault_begins(environment, kind),
@@ -160,7 +160,7 @@ fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
             }
             _ => "crash it during that step".into(),
         };
-        let share = (trap.chance != Chance::ALWAYS)
+        let share = (trap.chance != Probability::ALWAYS)
             .then(|| format!(", with probability {}", share(trap.chance)));
         Some(format!("  trap    when a node {moment}: {blow}{}", share.unwrap_or_default()))
     })
@@ -180,17 +180,17 @@ fn describe_liveness_scope(environment: &NamedEnvironment) -> Option<String> {
     })
 }
 
-fn disks(world: &World) -> String {
+fn disks(world: &EnvironmentSettings) -> String {
     let disk = &world.disk;
     let torn =
         (!disk.torn_write.is_never()).then(|| format!(", torn writes {}", share(disk.torn_write)));
-    let kept = (disk.lose_unsynced != Chance::ALWAYS)
+    let kept = (disk.lose_unsynced != Probability::ALWAYS)
         .then(|| format!(", unsynced writes lost {}", share(disk.lose_unsynced)));
     let fsync = durations::delay(disk.fsync);
     format!("fsync {fsync}{}{}", kept.unwrap_or_default(), torn.unwrap_or_default())
 }
 
-fn clocks(world: &World) -> Option<String> {
+fn clocks(world: &EnvironmentSettings) -> Option<String> {
     let (_, skew) = world.clocks.skew;
     let (_, drift) = world.clocks.drift_ppm;
     let skew = (skew != Duration::ZERO).then(|| format!("skew up to {}", durations::length(skew)));

@@ -10,27 +10,27 @@ fn everything() -> TextTraceOptions {
 }
 
 /// An environment with a temporary partition, followed by a crash and restart of node B.
-fn with_faults() -> World {
+fn with_faults() -> EnvironmentSettings {
     let groups = vec![seats(&[0, 1]), seats(&[2])];
     let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
     let faults =
         vec![fault(20, Some(60), FaultKind::Partition { groups }), fault(71, Some(90), crash)];
-    World { faults, ..world() }
+    EnvironmentSettings { faults, ..world() }
 }
 
 /// Returns an environment that drops messages from A to B and duplicates messages from A to C.
-fn lossy() -> World {
+fn lossy() -> EnvironmentSettings {
     let link = |loss, duplicate| LinkSettings {
-        latency: Delay::Fixed(Duration::from_micros(1_500)),
-        loss: Chance::from_percent(loss),
-        duplicate: Chance::from_percent(duplicate),
-        reorder: Chance::NEVER,
+        latency: DelayDistribution::Fixed(Duration::from_micros(1_500)),
+        loss: Probability::from_percent(loss),
+        duplicate: Probability::from_percent(duplicate),
+        reorder: Probability::NEVER,
     };
     let fault = |to, link| {
         let kind = FaultKind::Link { from: seats(&[0]), to: seats(&[to]), link };
         fault(1, Some(50), kind)
     };
-    World { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
+    EnvironmentSettings { faults: vec![fault(1, link(100, 0)), fault(2, link(0, 100))], ..world() }
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn undelivered_messages_are_shown_at_their_delivery_time() {
     let cut = FaultKind::Cut { from: seats(&[0]), to: seats(&[2]) };
     let faults = vec![fault(4, Some(20), clog), fault(7, Some(20), cut)];
     let output = run(
-        World { faults, ..world() },
+        EnvironmentSettings { faults, ..world() },
         vec![scripted_request(5, 0, Request::Put(1))],
         everything(),
     );
@@ -71,7 +71,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
     let faults = vec![fault(2, Some(20), crash), fault(30, Some(40), refuses)];
     let script =
         vec![scripted_request(5, 0, Request::Put(1)), scripted_request(31, 0, Request::Put(2))];
-    let output = run(World { faults, ..world() }, script, everything());
+    let output = run(EnvironmentSettings { faults, ..world() }, script, everything());
     let lines = [
         "───── 2.000ms  crash B during its next step ───",
         "                      crash     after ",
@@ -90,7 +90,7 @@ fn crashes_show_applied_effects_and_restarts_show_recovered_records() {
 #[test]
 fn an_operation_without_an_answer_is_unknown() {
     let faults = vec![fault(1, None, FaultKind::Leave { seats: vec![MachineId(0)] })];
-    let mut world = World { faults, ..world() };
+    let mut world = EnvironmentSettings { faults, ..world() };
     world.clients.timeout = Duration::from_millis(40);
     world.clients.retry = Duration::from_millis(15);
     let output = run(world, vec![scripted_request(5, 0, Request::Get)], everything());
@@ -171,8 +171,9 @@ fn a_long_failing_run_shows_its_last_events_and_faults() {
 #[test]
 fn early_lost_writes_are_shown() {
     let crash = FaultKind::Crash { seats: vec![MachineId(1)], mid_step: false };
-    let mut world = World { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
-    world.disk.fsync = Delay::Fixed(Duration::from_millis(2));
+    let mut world =
+        EnvironmentSettings { faults: vec![fault(7, Some(9), crash)], end: ms(300), ..world() };
+    world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(2));
     let mut script: Vec<_> =
         (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
     script.push(scripted_request(90, 0, Request::Put(13)));
@@ -252,7 +253,8 @@ fn columns_never_move() {
                     scripted_request(68, 2, Request::Put(14)),
                 ];
                 let options = TextTraceOptions { width, states: StateFilter::All, ..everything() };
-                let output = run_as(&names, World { end, ..with_faults() }, script, options);
+                let output =
+                    run_as(&names, EnvironmentSettings { end, ..with_faults() }, script, options);
                 let columns = columns(&output);
                 let text_trace = output.split("\n\n").nth(2).expect("the trace has a body");
                 for line in text_trace.lines().filter(|line| !line.starts_with("──")) {
@@ -370,7 +372,7 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
 fn a_swarm_begins_with_what_its_seed_drew() {
     let mut drawn = with_faults();
     drawn.nodes = 5;
-    drawn.disk.fsync = Delay::Fixed(Duration::from_nanos(2_345_678));
+    drawn.disk.fsync = DelayDistribution::Fixed(Duration::from_nanos(2_345_678));
     let output = render(&Names::letters(3), drawn, &world(), Vec::new(), everything(), None);
     let expected = "\
 seed 7: nodes A, B, C, D, E; duration 100ms

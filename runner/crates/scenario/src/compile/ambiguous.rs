@@ -3,11 +3,11 @@
 
 use std::ops::Range;
 
-use sim_core::engine::{ConfigId, Plan, ValueStore};
+use sim_core::engine::{ConfigId, RunPlan, ValueStore};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::Time;
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 
 use super::diagnostics::Diagnostics;
 use super::topology::Topology;
@@ -107,7 +107,11 @@ pub(super) fn warn(
 fn alone_in(role: &str, terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Option<NodeId> {
     let nodes = cluster.size();
     let mut start = terms.simulator();
-    start.begin(Plan::new(0, World::calm(nodes, Time::from_nanos(1)), cluster.clone()));
+    start.begin(RunPlan::new(
+        0,
+        EnvironmentSettings::calm(nodes, Time::from_nanos(1)),
+        cluster.clone(),
+    ));
     start.run();
     let mut holders = (0..nodes).filter(|node| start.role(MachineId(*node)) == Some(role));
     let first = holders.next();

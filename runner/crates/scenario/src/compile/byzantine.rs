@@ -7,7 +7,7 @@ use std::ops::Range;
 use sim_core::adversary::ByzantineBehaviour;
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::id::MachineId;
-use sim_core::swarm::ByzantineNodes;
+use sim_core::swarm::ByzantineSettings;
 use sim_core::time::Duration;
 
 use super::diagnostics::{Diagnostics, given, section};
@@ -83,7 +83,7 @@ pub(super) fn random_byzantine_nodes(
     document: &ScenarioDocument,
     forgeries: &[&'static str],
     tolerated: &[(u32, usize)],
-) -> Option<ByzantineNodes> {
+) -> Option<ByzantineSettings> {
     let faults = section(&section(&document.swarm)?.faults)?;
     let at = faults.corrupt.as_ref()?;
     let spec = at.value.as_ref()?;
@@ -126,7 +126,7 @@ pub(super) fn random_byzantine_nodes(
             return None;
         }
     };
-    Some(ByzantineNodes { at_most, at_least, how, late: late.unwrap_or_default() })
+    Some(ByzantineSettings { at_most, at_least, how, late: late.unwrap_or_default() })
 }
 
 fn known(forgeries: &[&'static str]) -> String {

@@ -1,6 +1,6 @@
 //! Compiles the `expect` section, which lists properties and coverage points.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::check::builtin;
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
@@ -179,7 +179,7 @@ fn often(
     let mut often = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
         let least = match at.value {
-            Some(PercentOrWeight::Percent(share)) if share > Chance::NEVER => {
+            Some(PercentOrWeight::Percent(share)) if share > Probability::NEVER => {
                 MinimumRuns::Share(share)
             }
             Some(PercentOrWeight::Weight(runs)) if runs > 0 => MinimumRuns::Runs(runs),

@@ -1,6 +1,6 @@
 //! Compiles a scenario's `explore` section, which sets the limits for an exhaustive search.
 
-use sim_core::explore::Budget;
+use sim_core::explore::StateSpaceBounds;
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
@@ -28,7 +28,7 @@ pub(super) fn explore(
     let copies = times(diagnostics, &spec.copies);
     let timers = timers(diagnostics, vocabulary, spec);
     Some(ExplorationLimits {
-        budget: Budget { crashes, copies, timers },
+        budget: StateSpaceBounds { crashes, copies, timers },
         depth: given(&spec.depth),
     })
 }
@@ -67,14 +67,14 @@ fn times(diagnostics: &mut Diagnostics<'_>, given: &OptionalField<u8>) -> u8 {
 
 fn bounded_count(diagnostics: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
     let times = at.value.unwrap_or(0);
-    if times > Budget::MOST {
+    if times > StateSpaceBounds::MOST {
         let help = write("2").because(format!(
             "the limit is {}, and a small number is usually enough",
-            Budget::MOST
+            StateSpaceBounds::MOST
         ));
         diagnostics.error(&at.span, "this value is too large for an exhaustive search", help);
     }
-    times.min(Budget::MOST)
+    times.min(StateSpaceBounds::MOST)
 }
 
 fn timers(
@@ -92,9 +92,11 @@ fn timers(
         }
         timers.push((text.to_owned(), bounded_count(diagnostics, at)));
     }
-    if let (Some(at), true) = (&spec.timers, timers.len() > Budget::MOST_TIMERS) {
-        let help =
-            format!("list at most {}; timers that are not listed never fire", Budget::MOST_TIMERS);
+    if let (Some(at), true) = (&spec.timers, timers.len() > StateSpaceBounds::MOST_TIMERS) {
+        let help = format!(
+            "list at most {}; timers that are not listed never fire",
+            StateSpaceBounds::MOST_TIMERS
+        );
         diagnostics.error(&at.span, "too many timers", help);
         timers.clear();
     }

@@ -1,11 +1,11 @@
 //! Converts an entry of a scenario's `faults` list into faults for the simulation engine. The methods in this module
 //! are called by the builder functions in `KINDS`, the table of fault types.
 
-use sim_core::adversary::{Attack, ByzantineBehaviour};
-use sim_core::chance::Delay;
+use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
+use sim_core::chance::DelayDistribution;
 use sim_core::fault::{DiskFault, FaultKind};
 use sim_core::id::{ClientId, MachineId, NodeId};
-use sim_core::trap::{self, TrapAction};
+use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
@@ -41,10 +41,10 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     /// Builds the actions for a fault entry that is triggered by a protocol event rather than starting at a fixed time.
-    pub(super) fn actions(&mut self) -> Vec<TrapAction> {
+    pub(super) fn actions(&mut self) -> Vec<TriggeredAction> {
         match self.named.kind.build {
             FaultBuilder::Tamper(build) => {
-                build(self).map(TrapAction::Tamper).into_iter().collect()
+                build(self).map(TriggeredAction::Tamper).into_iter().collect()
             }
             _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
         }
@@ -52,9 +52,9 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
     /// the node crashes partway through the step that fired the trigger.
-    fn triggered_action(&mut self, fault: FaultKind) -> TrapAction {
+    fn triggered_action(&mut self, fault: FaultKind) -> TriggeredAction {
         let FaultKind::Crash { seats, mid_step: true } = &fault else {
-            return TrapAction::Fault(fault);
+            return TriggeredAction::Fault(fault);
         };
         if seats[..] != [trap::IT] {
             let what = "with `mid_step`, only the node that triggers the fault can be crashed";
@@ -64,7 +64,7 @@ impl FaultEntryCompiler<'_, '_> {
             let what = "`after` cannot be combined with `mid_step`";
             self.diagnostics.error(&after, what, remove("after").or(remove("mid_step")));
         }
-        TrapAction::CutStep
+        TriggeredAction::CutStep
     }
 
     /// Records an error at the entry's operand, such as the `A` in `crash: A`.
@@ -124,7 +124,7 @@ impl FaultEntryCompiler<'_, '_> {
         given(truth) == Some(true)
     }
 
-    pub(super) fn length(&mut self) -> Option<Delay> {
+    pub(super) fn length(&mut self) -> Option<DelayDistribution> {
         let OperandValue::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
         traps::bounded_delay(self.diagnostics, length)
     }
@@ -280,7 +280,7 @@ impl FaultEntryCompiler<'_, '_> {
     pub(super) fn slow_disk(&mut self) -> Option<DiskFault> {
         self.needs("fsync", &self.keys.fsync, set("fsync", "50ms..200ms"));
         let at = self.keys.fsync.as_ref()?;
-        let fsync = at.value.filter(|fsync| *fsync != Delay::NONE);
+        let fsync = at.value.filter(|fsync| *fsync != DelayDistribution::NONE);
         if fsync.is_none() {
             self.diagnostics.error(&at.span, "`fsync` must be greater than 0", write("50ms"));
         }
@@ -311,7 +311,7 @@ impl FaultEntryCompiler<'_, '_> {
                 remove("towards").because("this behaviour affects all nodes in the same way"),
             );
         }
-        Some(FaultKind::Corrupt { seats: seats?, lie: Attack { how, towards } })
+        Some(FaultKind::Corrupt { seats: seats?, lie: ByzantineAttack { how, towards } })
     }
 }
 

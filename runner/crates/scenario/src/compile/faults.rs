@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::id::NodeId;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::Trap;
+use sim_core::trap::TriggeredFault;
 use sim_core::world::NetworkSettings;
 use sim_yaml::Node;
 
@@ -27,7 +27,7 @@ use sim_text::suggest;
 #[derive(Default)]
 pub(super) struct FaultPlan {
     pub(super) faults: Vec<SpannedFault>,
-    pub(super) traps: Vec<Trap>,
+    pub(super) traps: Vec<TriggeredFault>,
     /// For each triggered fault in `traps`, the scenario entry that defined it.
     pub(super) entries: Vec<TriggeredFaultSource>,
     /// The configuration changes made by `upgrade` faults. Each such fault stores an index into this list.
@@ -104,7 +104,7 @@ pub(super) fn faults(
                 (FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys })
                     .actions()
             {
-                plan.traps.extend(trap.clone().map(|trap| Trap { blow, ..trap }));
+                plan.traps.extend(trap.clone().map(|trap| TriggeredFault { blow, ..trap }));
                 plan.entries.push(triggered("when"));
             }
             continue;
@@ -216,7 +216,8 @@ fn check_is_timed(
         diagnostics.error(&named.span, what, help);
     }
     if let Some(span) = span(&keys.lasting) {
-        let length = given(&keys.lasting).map_or(Duration::from_secs(1), Delay::longest);
+        let length =
+            given(&keys.lasting).map_or(Duration::from_secs(1), DelayDistribution::longest);
         let end = given(&keys.at).and_then(|at| at.as_nanos().checked_add(length.as_nanos()));
         let end = end.map_or(length, Duration::from_nanos);
         let help = set("until", end.to_string()).and(remove("lasting"));

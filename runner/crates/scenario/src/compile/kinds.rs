@@ -6,7 +6,7 @@
 
 use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
-use sim_core::trap::{IT, REST, Tampering};
+use sim_core::trap::{IT, MessageTampering, REST};
 
 use self::FaultBuilder::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
@@ -133,17 +133,17 @@ pub(crate) static KINDS: &[FaultDefinition] = &[
     FaultDefinition::new(
         FaultCategory::Drop,
         Truth,
-        Tamper(|entry| entry.is_true().then_some(Tampering::Drop)),
+        Tamper(|entry| entry.is_true().then_some(MessageTampering::Drop)),
     ),
     FaultDefinition::new(
         FaultCategory::Delay,
         Length,
-        Tamper(|entry| entry.length().map(Tampering::Delay)),
+        Tamper(|entry| entry.length().map(MessageTampering::Delay)),
     ),
     FaultDefinition::new(
         FaultCategory::Copy,
         Length,
-        Tamper(|entry| entry.length().map(Tampering::Copy)),
+        Tamper(|entry| entry.length().map(MessageTampering::Copy)),
     ),
 ];
 
@@ -220,7 +220,7 @@ pub(super) enum FaultBuilder {
     One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
     /// Builds an action that drops, delays or duplicates the message that triggers the fault.
-    Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<Tampering>),
+    Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<MessageTampering>),
 }
 
 impl FaultDefinition {

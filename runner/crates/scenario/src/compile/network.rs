@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use sim_core::time::Duration;
 use sim_core::world::{
-    ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, Regions,
+    ClockSettings, DiskSettings, Endpoint, LinkSettings, NetworkSettings, RegionTopology,
 };
 
 use super::diagnostics::{Diagnostics, given, section};
@@ -129,9 +129,13 @@ pub(super) const fn sets_nothing(link: &LinkSpec) -> bool {
         && link.reorder.is_none()
 }
 
-fn regions(diagnostics: &mut Diagnostics<'_>, topology: &Topology, spec: &NetworkSpec) -> Regions {
+fn regions(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    spec: &NetworkSpec,
+) -> RegionTopology {
     let mut names: Vec<&str> = Vec::new();
-    let mut regions = Regions::default();
+    let mut regions = RegionTopology::default();
     for (node, region, _) in &topology.regions {
         let position = names.iter().position(|known| known == region).unwrap_or_else(|| {
             names.push(region);

@@ -7,10 +7,10 @@
 use std::ops::Range;
 
 use sim_core::check::builtin;
-use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, Targets};
+use sim_core::fault::{AvailabilityChange, Fault, FaultCategory, FaultTargets};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::Time;
-use sim_core::world::{Endpoint, World};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 
 use super::diagnostics::{Diagnostics, section};
 use super::roles::InitialRoles;
@@ -29,7 +29,7 @@ pub(super) fn quorum(
     vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
     names: &Names,
-    world: &World,
+    world: &EnvironmentSettings,
     expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
 ) {
@@ -81,7 +81,7 @@ pub(super) fn quorum(
 }
 
 /// Whether `needed` nodes are up and connected at some time after the last planned fault.
-pub(super) fn remains(world: &World, needed: usize) -> bool {
+pub(super) fn remains(world: &EnvironmentSettings, needed: usize) -> bool {
     QuorumCheck { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
@@ -90,7 +90,7 @@ pub(super) fn remains(world: &World, needed: usize) -> bool {
 fn may_change_members(
     vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
-    world: &World,
+    world: &EnvironmentSettings,
 ) -> bool {
     let orders = vocabulary.operations.get(vocabulary.usual_operations..).unwrap_or_default();
     let is_order = |text: &str| orders.contains(&text.split(' ').next().unwrap_or_default());
@@ -122,7 +122,7 @@ fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
 
 /// Determines whether the planned faults leave `needed` nodes up and connected.
 struct QuorumCheck<'a> {
-    world: &'a World,
+    world: &'a EnvironmentSettings,
     needed: usize,
 }
 
@@ -161,7 +161,7 @@ impl QuorumCheck<'_> {
 /// Which nodes are up, and which links are blocked (with the index of the fault that blocks them).
 struct Connectivity<'a> {
     up: Vec<bool>,
-    apart: Vec<(usize, Targets<'a>)>,
+    apart: Vec<(usize, FaultTargets<'a>)>,
 }
 
 impl<'a> Connectivity<'a> {
@@ -171,7 +171,7 @@ impl<'a> Connectivity<'a> {
             (FaultCategory::Heal, _) => self.apart.clear(),
             // A degraded link still counts as connected.
             (FaultCategory::Link, _) => {}
-            (_, links @ (Targets::Sides(_) | Targets::Link { .. })) => {
+            (_, links @ (FaultTargets::Sides(_) | FaultTargets::Link { .. })) => {
                 self.apart.retain(|(known, _)| *known != number);
                 self.apart.extend(begins.then_some((number, links)));
             }
@@ -229,11 +229,11 @@ impl<'a> Connectivity<'a> {
     fn passes(&self, from: MachineId, to: MachineId) -> bool {
         let (from, to) = (Endpoint::Seat(from), Endpoint::Seat(to));
         !self.apart.iter().any(|(_, links)| match links {
-            Targets::Sides(sides) => {
+            FaultTargets::Sides(sides) => {
                 let side = |end| sides.iter().position(|side| side.contains(end));
                 side(&from).zip(side(&to)).is_some_and(|(one, other)| one != other)
             }
-            Targets::Link { from: senders, to: receivers } => {
+            FaultTargets::Link { from: senders, to: receivers } => {
                 senders.contains(&from) && receivers.contains(&to)
             }
             _ => false,

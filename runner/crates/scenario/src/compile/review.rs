@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::engine::{ConfigId, ValueStore};
 use sim_core::id::NodeId;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{ConfigDiagnostic, Finding};
+use sim_core::subject::{ConfigDiagnostic, ConfigDiagnosticKind};
 use sim_text::words::many;
 use sim_yaml::Node;
 
@@ -58,7 +58,7 @@ pub(super) fn review(
                 if let Some(config) = written.filter(|_| remark.node == upgrade.node) {
                     reporter.check_set_once(config, &remark, &original);
                 }
-                if let Finding::Replaced { key, used } = &remark.finding
+                if let ConfigDiagnosticKind::Replaced { key, used } = &remark.finding
                     && remark.node == upgrade.node
                     && let Some(value) = written.and_then(|config| config.get(key))
                 {
@@ -94,12 +94,12 @@ impl<'a> ConfigFindingReporter<'a, '_> {
         let own = |key| entry?.get("config")?.get(key);
         let inherited = |key| inherited.into_iter().find_map(|config| config?.get(key));
         match finding {
-            Finding::Replaced { key, used } => {
+            ConfigDiagnosticKind::Replaced { key, used } => {
                 if let Some(value) = own(key).or_else(|| inherited(key)) {
                     self.replaced(value, (key, used), reason, size);
                 }
             }
-            Finding::Ignored { key } => {
+            ConfigDiagnosticKind::Ignored { key } => {
                 // Only warn about a cluster-wide value if every node ignores it.
                 let by_all = || {
                     all.iter().filter(|other| other.finding == *finding).count() == size as usize
@@ -114,15 +114,15 @@ impl<'a> ConfigFindingReporter<'a, '_> {
                     self.diagnostics.warn(&value.span, what, remove(key).because(reason));
                 }
             }
-            Finding::Differs { key } => {
+            ConfigDiagnosticKind::Differs { key } => {
                 if let Some(value) = own(key).filter(|value| self.is_new(value)) {
                     let what = format!("`{key}` is not the same on all nodes");
                     let help = set_at(["config", key], value.text().unwrap_or("…"));
                     self.diagnostics.warn(&value.span, what, help.because(reason));
                 }
             }
-            Finding::SetOnce { .. } => {}
-            Finding::NoRegion => {
+            ConfigDiagnosticKind::SetOnce { .. } => {}
+            ConfigDiagnosticKind::NoRegion => {
                 if let (Some(entry), Some((_, region, _))) =
                     (entry.filter(|value| self.is_new(value)), self.topology.regions.first())
                 {
@@ -130,7 +130,7 @@ impl<'a> ConfigFindingReporter<'a, '_> {
                     self.diagnostics.warn(&entry.span, what, set("region", region).because(reason));
                 }
             }
-            Finding::TooFewNodes { least } => {
+            ConfigDiagnosticKind::TooFewNodes { least } => {
                 let nodes = self.tree.get("nodes").unwrap_or(self.tree);
                 if self.is_new(nodes) {
                     let what = format!("this protocol needs at least {least} nodes");
@@ -138,7 +138,7 @@ impl<'a> ConfigFindingReporter<'a, '_> {
                     self.diagnostics.error(&nodes.span, what, help);
                 }
             }
-            Finding::Unusable { key, fix } => {
+            ConfigDiagnosticKind::Unusable { key, fix } => {
                 let value =
                     own(key).or_else(|| inherited(key)).or_else(|| self.tree.get("protocol"));
                 if let Some(value) = value.filter(|value| self.is_new(value)) {
@@ -174,9 +174,9 @@ impl<'a> ConfigFindingReporter<'a, '_> {
         remark: &ConfigDiagnostic,
         original: &[ConfigDiagnostic],
     ) {
-        let Finding::SetOnce { key, hash } = remark.finding else { return };
+        let ConfigDiagnosticKind::SetOnce { key, hash } = remark.finding else { return };
         let is_changed = original.iter().filter(|old| old.node == remark.node).any(|old| {
-            matches!(old.finding, Finding::SetOnce { key: k, hash: h } if k == key && h != hash)
+            matches!(old.finding, ConfigDiagnosticKind::SetOnce { key: k, hash: h } if k == key && h != hash)
         });
         // If the key does not appear in the upgrade's config, attach the error to the config as a whole. This happens
         // when the setting is changed indirectly, for example through a template variable.

@@ -2,11 +2,11 @@
 //! example, the first node in `cache` is the database. If a scenario specifies a `role` for a node, the node is moved
 //! to a position that has that role.
 
-use sim_core::engine::{ConfigId, Plan, ValueStore};
+use sim_core::engine::{ConfigId, RunPlan, ValueStore};
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
 use sim_core::time::{Duration, Time};
-use sim_core::world::World;
+use sim_core::world::EnvironmentSettings;
 use sim_yaml::{Node, Value};
 
 use super::config::{ConfigReader, list};
@@ -22,10 +22,10 @@ pub struct InitialRoles(Vec<Option<&'static str>>);
 impl InitialRoles {
     /// Starts the cluster's nodes and queries their roles.
     pub fn of(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
-        let mut world = World::calm(cluster.size(), Time::from_nanos(1));
+        let mut world = EnvironmentSettings::calm(cluster.size(), Time::from_nanos(1));
         world.network.link.latency = Duration::from_secs(1).into();
         let mut start = terms.simulator();
-        start.begin(Plan::new(0, world, cluster.clone()));
+        start.begin(RunPlan::new(0, world, cluster.clone()));
         start.run();
         Self((0..cluster.size()).map(|node| start.role(MachineId(node))).collect())
     }

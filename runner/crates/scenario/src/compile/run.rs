@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use sim_core::time::{Duration, Time};
-use sim_core::world::Limits;
+use sim_core::world::RunLimits;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::de::Spanned;
@@ -114,8 +114,8 @@ pub(super) fn seeded_ties(diagnostics: &mut Diagnostics<'_>, document: &Scenario
     text == "seeded"
 }
 
-pub(super) fn limits(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> Limits {
-    let mut limits = Limits::default();
+pub(super) fn limits(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> RunLimits {
+    let mut limits = RunLimits::default();
     let Some(spec) = section(&document.limits) else { return limits };
     limits.events = given(&spec.events).unwrap_or(limits.events);
     limits.events_at_one_instant =

@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
-use sim_core::decide::{Left, MidStepCrash, TrafficHeader, TrafficKind};
+use sim_core::decide::{Left, MidStepCrash, PacketHeader, PacketKind};
 use sim_core::id::MachineId;
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepName};
+use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use sim_core::world::Endpoint;
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
@@ -142,10 +142,10 @@ fn message(
     let (from, to, (kind, nth)) = (from?, to?, numbered?);
     let what = match (from, to) {
         (Endpoint::Seat(_), Endpoint::Seat(_)) => {
-            TrafficKind::Message(message_kind(diagnostics, vocabulary, &kind)?)
+            PacketKind::Message(message_kind(diagnostics, vocabulary, &kind)?)
         }
-        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => TrafficKind::Request,
-        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => TrafficKind::Reply,
+        (Endpoint::Client(_), Endpoint::Seat(_)) if kind.text == "request" => PacketKind::Request,
+        (Endpoint::Seat(_), Endpoint::Client(_)) if kind.text == "reply" => PacketKind::Reply,
         (Endpoint::Client(_), Endpoint::Client(_)) => {
             let help = suggest_message(topology, vocabulary);
             return diagnostics.reject(
@@ -171,7 +171,7 @@ fn message(
             );
         }
     };
-    if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, TrafficKind::Message(_))) {
+    if let Some(copy) = span(&spec.copy).filter(|_| !matches!(what, PacketKind::Message(_))) {
         let what = "requests and replies cannot be duplicated";
         let help = set("delay", "5ms").or(set("drop", "true")).and(remove("copy"));
         diagnostics.error(
@@ -180,7 +180,7 @@ fn message(
             help.because("clients use connections, which never duplicate messages"),
         );
     }
-    Some(ScheduledDecision::Message { sent: TrafficHeader { from, to, what }, nth, fate: fate? })
+    Some(ScheduledDecision::Message { sent: PacketHeader { from, to, what }, nth, fate: fate? })
 }
 
 fn fate(
@@ -322,7 +322,7 @@ fn step(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     at: &Spanned<CrashPointSpec>,
-) -> Option<(StepName, u64)> {
+) -> Option<(StepKind, u64)> {
     let spec = at.value.as_ref()?;
     let Some(step) = &spec.step else {
         let step = vocabulary.messages.first().copied().unwrap_or("start");
@@ -346,17 +346,17 @@ pub(super) fn step_name(
     vocabulary: &ProtocolVocabulary,
     name: &Token<'_>,
     others: &[&str],
-) -> Option<StepName> {
+) -> Option<StepKind> {
     let message = vocabulary.messages.iter().position(|known| *known == name.text);
     let message = message.and_then(|kind| u8::try_from(kind).ok());
     let timer = name.text.strip_prefix("timer ").unwrap_or(name.text);
     match (name.text, message) {
-        (_, Some(kind)) => Some(StepName::Message(MessageKindId(kind))),
-        ("start", _) => Some(StepName::Start),
-        ("request", _) => Some(StepName::Request),
-        ("disk", _) => Some(StepName::Disk),
+        (_, Some(kind)) => Some(StepKind::Message(MessageKindId(kind))),
+        ("start", _) => Some(StepKind::Start),
+        ("request", _) => Some(StepKind::Request),
+        ("disk", _) => Some(StepKind::Disk),
         _ if vocabulary.timers.is_empty() || vocabulary.timers.contains(&head(timer)) => {
-            Some(StepName::Timer(timer.into()))
+            Some(StepKind::Timer(timer.into()))
         }
         (unknown, _) => {
             let others_too = ["start", "request", "disk"];

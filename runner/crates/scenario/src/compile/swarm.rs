@@ -1,9 +1,10 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::swarm::{
-    ByzantineNodes, DataLoss, DiskFaultSettings, LinkStallSettings, NodeLimit, OutageSettings,
-    OutageTarget, PartitionSettings, PartitionShape, PrioritySettings, Span, Swarm,
+    AffectedNodeLimit, ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
+    MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape, Span,
+    SwarmSettings,
 };
 use sim_core::time::{Duration, Time};
 use sim_core::units::InclusiveRange;
@@ -23,9 +24,9 @@ use crate::swarm_all::{ALL, EXTENDS};
 pub(super) fn swarm(
     diagnostics: &mut Diagnostics<'_>,
     (tree, document): (&Node, &ScenarioDocument),
-    corrupt: Option<ByzantineNodes>,
+    corrupt: Option<ByzantineSettings>,
     chaos: Option<Time>,
-) -> Option<Swarm> {
+) -> Option<SwarmSettings> {
     let at = document.swarm.as_ref()?;
     let spec = at.value.as_ref()?;
     let keep_each = keep_each(diagnostics, at, spec);
@@ -39,7 +40,7 @@ pub(super) fn swarm(
     let clock = section(&spec.clock);
     let chaos = chaos.unwrap_or(Time::ZERO);
     let sizes = section(&spec.node_count).map_or(&[][..], |counts| &counts.0);
-    let swarm = Swarm {
+    let swarm = SwarmSettings {
         keep_each,
         node_count: sizes.iter().filter_map(|count| count.value).collect(),
         latency: network.and_then(|network| span(&network.latency)),
@@ -65,8 +66,8 @@ pub(super) fn swarm(
         keys: section(&spec.clients).map_or_else(Vec::new, |clients| keys(diagnostics, clients)),
         some_operations: section(&spec.clients).is_some_and(|clients| mix(diagnostics, clients)),
         sites: Vec::new(),
-        remains: given(&spec.majority_remains).unwrap_or(Chance::NEVER),
-        excess: given(&spec.beyond_budget).unwrap_or(Chance::NEVER),
+        remains: given(&spec.majority_remains).unwrap_or(Probability::NEVER),
+        excess: given(&spec.beyond_budget).unwrap_or(Probability::NEVER),
         chaos,
     };
     if draws_nothing(spec, tree) {
@@ -90,7 +91,7 @@ fn keep_each(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<SwarmSpec>,
     spec: &SwarmSpec,
-) -> Chance {
+) -> Probability {
     match &spec.keep_each {
         None => {
             let help = set("keep_each", "50%").because(
@@ -99,12 +100,12 @@ fn keep_each(
             );
             diagnostics.error(&at.span, "`swarm` is missing the required key `keep_each`", help);
         }
-        Some(keep) if keep.value.is_some_and(Chance::is_never) => {
+        Some(keep) if keep.value.is_some_and(Probability::is_never) => {
             diagnostics.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
         }
         Some(_) => {}
     }
-    given(&spec.keep_each).unwrap_or(Chance::ALWAYS)
+    given(&spec.keep_each).unwrap_or(Probability::ALWAYS)
 }
 
 fn draws_nothing(spec: &SwarmSpec, tree: &Node) -> bool {
@@ -198,8 +199,8 @@ fn crashes(
     let unknown = |text: &str| format!("unknown crash target `{text}`");
     let aims =
         choices(diagnostics, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
-    let mid_step = given(&spec.mid_step).unwrap_or(Chance::NEVER);
-    let for_ever = given(&spec.for_ever).unwrap_or(Chance::NEVER);
+    let mid_step = given(&spec.mid_step).unwrap_or(Probability::NEVER);
+    let for_ever = given(&spec.for_ever).unwrap_or(Probability::NEVER);
     Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
 }
 
@@ -238,11 +239,11 @@ fn data_loss(
     what: &str,
     field: &OptionalField<RandomDataLossSpec>,
     chaos: Time,
-) -> Option<DataLoss> {
+) -> Option<DataLossSettings> {
     let (at, spec) = (field.as_ref()?, section(field)?);
     let every = interval(diagnostics, what, at, &spec.every, chaos);
     let at_most = at_most(diagnostics, at, &spec.at_most);
-    Some(DataLoss { every: every?, at_most: at_most? })
+    Some(DataLossSettings { every: every?, at_most: at_most? })
 }
 
 fn clogs(
@@ -253,7 +254,7 @@ fn clogs(
     let at = faults.clog.as_ref()?;
     let spec = at.value.as_ref()?;
     let (every, lasting) = timing(diagnostics, "clog", at, (&spec.every, &spec.lasting), chaos)?;
-    let swizzle = given(&spec.swizzle).unwrap_or(Chance::NEVER);
+    let swizzle = given(&spec.swizzle).unwrap_or(Probability::NEVER);
     Some(LinkStallSettings { every, lasting, swizzle })
 }
 
@@ -261,7 +262,7 @@ fn priorities(
     diagnostics: &mut Diagnostics<'_>,
     spec: &SwarmSpec,
     priorities: &MessagePrioritiesSpec,
-) -> Option<PrioritySettings> {
+) -> Option<MessagePrioritySettings> {
     let at = spec.priorities.as_ref()?;
     let MessagePrioritiesSpec { latency, changes } = priorities;
     if latency.is_none() {
@@ -281,7 +282,7 @@ fn priorities(
         diagnostics.error(&changes.span, "`changes` is too large", help);
         return None;
     }
-    Some(PrioritySettings { latency: span(latency)?, changes: changes.value? })
+    Some(MessagePrioritySettings { latency: span(latency)?, changes: changes.value? })
 }
 
 const MAX_CHANGES: u32 = 1_000;
@@ -340,7 +341,7 @@ fn outages<T>(
     let (timing, at_most) =
         (timing(diagnostics, what, at, times, chaos), at_most(diagnostics, at, most));
     let (every, lasting) = timing?;
-    let (aims, mid_step, for_ever) = (Vec::new(), Chance::NEVER, Chance::NEVER);
+    let (aims, mid_step, for_ever) = (Vec::new(), Probability::NEVER, Probability::NEVER);
     Some(OutageSettings { every, lasting, at_most: at_most?, mid_step, aims, for_ever })
 }
 
@@ -348,7 +349,7 @@ fn at_most<T>(
     diagnostics: &mut Diagnostics<'_>,
     at: &Spanned<T>,
     field: &OptionalField<String>,
-) -> Option<NodeLimit> {
+) -> Option<AffectedNodeLimit> {
     let Some(given) = field else {
         let help = set("at_most", "minority").or(set("at_most", "any"));
         diagnostics.error(
@@ -359,7 +360,7 @@ fn at_most<T>(
         return None;
     };
     let unknown = |text: &str| format!("`{text}` is not a valid value here");
-    named(diagnostics, given, &NodeLimit::ALL, "The choices are", unknown)
+    named(diagnostics, given, &AffectedNodeLimit::ALL, "The choices are", unknown)
 }
 
 type FaultTiming<'a> =

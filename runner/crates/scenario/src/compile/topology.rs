@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap;
-use sim_core::world::{ClockError, Endpoint};
+use sim_core::world::{ClockDeviation, Endpoint};
 
 use super::diagnostics::{Diagnostics, Token, given, section, span};
 use crate::de::Spanned;
@@ -40,7 +40,7 @@ pub(super) struct Topology {
     pub(super) spared: Vec<MachineId>,
     /// The region of each node that has one.
     pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
-    pub(super) clocks: BTreeMap<MachineId, ClockError>,
+    pub(super) clocks: BTreeMap<MachineId, ClockDeviation>,
     /// The placeholders, such as `it` and `rest`, that may replace node names in the fault being compiled.
     placeholders: Option<NodePlaceholders>,
     /// The roles that the protocol defines.
@@ -189,7 +189,7 @@ impl Topology {
             self.spared.push(MachineId(node.0));
         }
         if let Some(clock) = section(&full.clock) {
-            let error = ClockError {
+            let error = ClockDeviation {
                 offset_nanos: given(&clock.skew).map_or(0, |skew| skew.0),
                 drift_ppm: given(&clock.drift).map_or(0, |drift| drift.0),
             };

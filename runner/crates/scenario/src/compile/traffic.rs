@@ -1,8 +1,8 @@
 //! Compiles the traffic settings: bandwidth, ordering, loss bursts, resets and processing time.
 
-use sim_core::chance::Chance;
+use sim_core::chance::Probability;
 use sim_core::fault::FaultKind;
-use sim_core::world::{TrafficLimits, World};
+use sim_core::world::{EnvironmentSettings, TrafficLimits};
 
 use super::diagnostics::{Diagnostics, given, section, span};
 use crate::schema::ScenarioDocument;
@@ -11,7 +11,7 @@ use crate::suggestion::{remove, set, write};
 pub(super) fn traffic(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    world: &World,
+    world: &EnvironmentSettings,
 ) -> TrafficLimits {
     let mut traffic = TrafficLimits::default();
     let Some(spec) = section(&document.network) else { return traffic };
@@ -41,9 +41,9 @@ pub(super) fn traffic(
 }
 
 /// Whether any link can drop messages at random.
-fn may_lose(document: &ScenarioDocument, world: &World) -> bool {
+fn may_lose(document: &ScenarioDocument, world: &EnvironmentSettings) -> bool {
     let network = &world.network;
-    let loses = |loss: Chance| loss > Chance::NEVER;
+    let loses = |loss: Probability| loss > Probability::NEVER;
     let by_fault = world.faults.iter().any(|fault| match &fault.kind {
         FaultKind::Link { link, .. } => loses(link.loss),
         _ => false,

@@ -1,12 +1,12 @@
 //! Compiles triggered faults (traps), which fire in response to a protocol event rather than at a fixed time.
 
-use sim_core::chance::{Chance, Delay};
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::fault::FaultKind;
 use sim_core::protocol::MessageKindId;
-use sim_core::schedule::StepName;
+use sim_core::schedule::StepKind;
 use sim_core::swarm::TriggeredFaultSettings;
 use sim_core::time::{Duration, Time};
-use sim_core::trap::{MOST_TIMES, Trap, TrapAction, Trigger};
+use sim_core::trap::{MOST_TIMES, Trigger, TriggeredAction, TriggeredFault};
 
 use super::diagnostics::{
     COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, Token, given, section,
@@ -29,7 +29,7 @@ pub(super) fn trap(
     named: &FaultClause,
     (fault, keys): (&Spanned<FaultSpec>, &FaultOptions),
     end: Time,
-) -> Option<Trap> {
+) -> Option<TriggeredFault> {
     if let Some(span) = span(&keys.regardless) {
         let help = remove("regardless")
             .because("a fault with `when` is always allowed to overlap other faults");
@@ -64,11 +64,22 @@ pub(super) fn trap(
     let rest = diagnostics.length(&when.every).unwrap_or(Duration::ZERO);
     let (after, lasting) =
         (bounded_delay(diagnostics, &when.after), bounded_delay(diagnostics, &keys.lasting));
-    let after = after.unwrap_or(Delay::NONE);
+    let after = after.unwrap_or(DelayDistribution::NONE);
     warn_if_cut_short(diagnostics, when, (from, until), after, (&keys.lasting, lasting));
     // A placeholder that the caller replaces.
-    let blow = TrapAction::CutStep;
-    Some(Trap { when: trigger?, nth, from, until, chance, times, rest, after, lasting, blow })
+    let blow = TriggeredAction::CutStep;
+    Some(TriggeredFault {
+        when: trigger?,
+        nth,
+        from,
+        until,
+        chance,
+        times,
+        rest,
+        after,
+        lasting,
+        blow,
+    })
 }
 
 /// The maximum number of triggered faults per run. It is limited because each trigger is tested after every step.
@@ -167,14 +178,14 @@ pub(super) fn for_role(
     role: &'static str,
     kind: FaultKind,
     (at, until): (Time, Option<Time>),
-) -> Trap {
+) -> TriggeredFault {
     // A triggered fault starts one nanosecond after its trigger, and ends one nanosecond before the trigger expires.
     // Compensate for both, so that the fault ends exactly at `until`.
     const MOMENT: Duration = Duration::from_nanos(1);
     let end = until.unwrap_or(at + Duration::from_secs(1)) + MOMENT;
     let lasting = until.map(|until| until.since(at + MOMENT).into());
-    let trap = Trap::set(Trigger::Role(role), TrapAction::Fault(kind), end);
-    Trap { nth: Some(0), from: at, times: 1, lasting, ..trap }
+    let trap = TriggeredFault::set(Trigger::Role(role), TriggeredAction::Fault(kind), end);
+    TriggeredFault { nth: Some(0), from: at, times: 1, lasting, ..trap }
 }
 
 /// Builds a suggested fix that shows how to trigger a fault on a message.
@@ -240,7 +251,7 @@ fn trigger(
         "message" => message_kind(diagnostics, vocabulary, &word).map(Trigger::Message),
         _ if text == "persisted" => Some(Trigger::Persisted),
         _ => match schedule::step_name(diagnostics, vocabulary, &word, &["persisted"])? {
-            StepName::Timer(name) => Some(Trigger::Step(StepName::Timer(name))),
+            StepKind::Timer(name) => Some(Trigger::Step(StepKind::Timer(name))),
             step => Some(Trigger::Step(step)),
         },
     }
@@ -293,12 +304,12 @@ fn nth(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> Option<u64> {
     at.value
 }
 
-fn chance(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> Chance {
-    let Some(at) = &when.chance else { return Chance::ALWAYS };
-    if at.value.is_some_and(Chance::is_never) {
+fn chance(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> Probability {
+    let Some(at) = &when.chance else { return Probability::ALWAYS };
+    if at.value.is_some_and(Probability::is_never) {
         diagnostics.error(&at.span, "`chance` must be greater than 0%", write("80%"));
     }
-    at.value.unwrap_or(Chance::ALWAYS)
+    at.value.unwrap_or(Probability::ALWAYS)
 }
 
 fn times(diagnostics: &mut Diagnostics<'_>, when: &TriggerSpec) -> u32 {
@@ -346,8 +357,8 @@ fn warn_if_cut_short(
     diagnostics: &mut Diagnostics<'_>,
     when: &TriggerSpec,
     (from, until): (Time, Time),
-    after: Delay,
-    (field, lasting): (&OptionalField<Delay>, Option<Delay>),
+    after: DelayDistribution,
+    (field, lasting): (&OptionalField<DelayDistribution>, Option<DelayDistribution>),
 ) {
     let (Some(at), Some(lasting), Some(_)) = (field, lasting, &when.until) else { return };
     let ends = from + after.shortest() + lasting.shortest();
@@ -362,8 +373,8 @@ fn warn_if_cut_short(
 
 pub(super) fn bounded_delay(
     diagnostics: &mut Diagnostics<'_>,
-    field: &OptionalField<Delay>,
-) -> Option<Delay> {
+    field: &OptionalField<DelayDistribution>,
+) -> Option<DelayDistribution> {
     let delay = given(field)?;
     if let Some(at) = field.as_ref().filter(|_| delay.longest() > MAX_DURATION) {
         diagnostics.error(&at.span, "this duration is too long", limit(MAX_DURATION_TEXT));

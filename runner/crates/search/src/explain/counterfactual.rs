@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::decide::{TrafficHeader, TrafficKind};
-use sim_core::rng::Key;
+use sim_core::decide::{PacketHeader, PacketKind};
+use sim_core::rng::RngKey;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
-use sim_core::sim::Reseed;
+use sim_core::sim::SeedChange;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
@@ -144,7 +144,7 @@ fn sample_alternatives<'a>(
     let at = decisions[0].time;
     let mut drawn: Vec<ScheduledDecision> = Vec::new();
     for number in (0..REDRAWS).take_while(|_| !workers.deadline.is_over()) {
-        let reseeds = vec![Reseed { at, seed: Key::new(workers.seed).about(number).word() }];
+        let reseeds = vec![SeedChange { at, seed: RngKey::new(workers.seed).about(number).word() }];
         let until = Some(at.saturating_add(Duration::from_nanos(1)));
         let variation = RunVariation { reseeds, until, ..RunVariation::default() };
         let made = workers.scenario.decisions(workers.seed, &variation).into_iter();
@@ -198,9 +198,9 @@ fn is_same_decision(one: &ScheduledDecision, other: &ScheduledDecision) -> bool 
 const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
     matches!(
         chosen,
-        ScheduledDecision::Message { sent: TrafficHeader { what: TrafficKind::Reply, .. }, .. }
+        ScheduledDecision::Message { sent: PacketHeader { what: PacketKind::Reply, .. }, .. }
             | ScheduledDecision::Message {
-                sent: TrafficHeader { what: TrafficKind::Request, .. },
+                sent: PacketHeader { what: PacketKind::Request, .. },
                 fate: ScheduledDelivery::Lost,
                 ..
             }

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_core::rng::Key;
-use sim_core::sim::Reseed;
+use sim_core::rng::RngKey;
+use sim_core::sim::SeedChange;
 use sim_core::{Duration, Time};
 
 use super::workers::{RunResult, VariationRunner};
@@ -103,12 +103,12 @@ fn measure(
     shares: &mut BTreeMap<usize, u64>,
 ) -> Option<()> {
     // Use the same seeds at every point, so that the runs differ only in when they are reseeded.
-    let seeds = (0..RUNS_PER_POINT).map(|number| Key::new(workers.seed).about(number).word());
+    let seeds = (0..RUNS_PER_POINT).map(|number| RngKey::new(workers.seed).about(number).word());
     let seeds: Vec<u64> = seeds.collect();
     let from = |at: Time| {
         let until = Some(until);
         seeds.iter().map(move |&seed| {
-            let reseeds = vec![Reseed { at, seed }];
+            let reseeds = vec![SeedChange { at, seed }];
             RunVariation { reseeds, until, ..RunVariation::default() }
         })
     };

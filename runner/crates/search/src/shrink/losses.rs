@@ -1,7 +1,7 @@
 //! Replaces a schedule's individual message drops with an equivalent partition or cut link. A single fault is easier to
 //! understand than a list of drops, and it keeps working if the protocol's messages change.
 
-use sim_core::decide::TrafficHeader;
+use sim_core::decide::PacketHeader;
 use sim_core::id::Endpoint;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::{Duration, Time};
@@ -68,7 +68,7 @@ fn losses(search: &Shrinker<'_>, draft: &CandidateScenario) -> Vec<LostMessage> 
     let decisions = scenario.decisions(draft.seed, &RunVariation::default());
     let losses = decisions.iter().filter_map(|decision| {
         let ScheduledDecision::Message {
-            sent: TrafficHeader { from, to, .. },
+            sent: PacketHeader { from, to, .. },
             fate: ScheduledDelivery::Lost,
             ..
         } = decision.chosen

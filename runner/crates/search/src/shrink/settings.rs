@@ -1,7 +1,7 @@
 //! Shrinking passes that remove unnecessary settings from a scenario, and replace random ranges with constant values.
 
 use sim_core::Duration;
-use sim_core::chance::Delay;
+use sim_core::chance::DelayDistribution;
 use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, PathSegment, YamlPath, entry, length};
@@ -208,12 +208,13 @@ fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
 }
 
 /// Returns every randomly distributed duration, with its path.
-pub(super) fn ranges(draft: &CandidateScenario) -> Vec<(YamlPath, Delay)> {
+pub(super) fn ranges(draft: &CandidateScenario) -> Vec<(YamlPath, DelayDistribution)> {
     let mut found = Vec::new();
     for key in ["network", "disk", "config", "nodes", "faults"] {
         draft.walk(key, &mut |path, node| {
             let delay = delay(node);
-            if let Some(delay) = delay.filter(|delay| !matches!(delay, Delay::Fixed(_))) {
+            if let Some(delay) = delay.filter(|delay| !matches!(delay, DelayDistribution::Fixed(_)))
+            {
                 found.push((path.clone(), delay));
             }
             // Do not descend into the parameters of a distribution.
@@ -224,15 +225,15 @@ pub(super) fn ranges(draft: &CandidateScenario) -> Vec<(YamlPath, Delay)> {
 }
 
 /// Parses a value as a delay distribution.
-fn delay(node: &Node) -> Option<Delay> {
+fn delay(node: &Node) -> Option<DelayDistribution> {
     if let Some(text) = node.text() {
         return text.parse().ok();
     }
     let part = |key: &str| length(node.get(key));
     let max = part("max").unwrap_or(Duration::MAX);
     match (part("mean"), part("median"), part("p99")) {
-        (Some(mean), None, None) => Some(Delay::Exponential { mean, max }),
-        (None, Some(median), Some(p99)) => Some(Delay::LogNormal { median, p99, max }),
+        (Some(mean), None, None) => Some(DelayDistribution::Exponential { mean, max }),
+        (None, Some(median), Some(p99)) => Some(DelayDistribution::LogNormal { median, p99, max }),
         _ => None,
     }
 }
@@ -245,15 +246,15 @@ pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
 }
 
 /// Returns the fixed durations to try in place of a random delay, starting with the shortest.
-pub(super) fn lengths(delay: Delay) -> Vec<Duration> {
+pub(super) fn lengths(delay: DelayDistribution) -> Vec<Duration> {
     match delay {
-        Delay::Fixed(length) => vec![length],
-        Delay::Uniform { from, to } => {
+        DelayDistribution::Fixed(length) => vec![length],
+        DelayDistribution::Uniform { from, to } => {
             let middle = Duration::from_nanos(from.as_nanos().midpoint(to.as_nanos()));
             vec![from, to, middle]
         }
-        Delay::Exponential { mean, .. } => vec![mean],
-        Delay::LogNormal { median, p99, .. } => vec![median, p99],
+        DelayDistribution::Exponential { mean, .. } => vec![mean],
+        DelayDistribution::LogNormal { median, p99, .. } => vec![median, p99],
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 
 use anyhow::Context as _;
-use sim_core::subject::Point;
+use sim_core::subject::CoveragePoint;
 
 use super::{FlawSearchOptions, path_of};
 use crate::threads::in_parallel;
@@ -21,7 +21,7 @@ use sim_scenario::Source;
 pub struct ReplySwapTarget {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
-    unjudged: &'static [Point],
+    unjudged: &'static [CoveragePoint],
     scenario: Box<dyn PreparedScenario>,
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde::Serialize;
-use sim_core::fault::{Fault, FaultKind, Targets};
+use sim_core::fault::{Fault, FaultKind, FaultTargets};
 use sim_core::world::Endpoint;
 
 use sim_record::run_trace::{EventId, EventKind, RunTrace};
@@ -43,7 +43,7 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultBand> {
             text: text.clone(),
             groups: groups(run, fault),
             direction: match fault.kind.targets() {
-                Targets::Link { from, to } => Some([from, to].map(|ends| places(run, ends))),
+                FaultTargets::Link { from, to } => Some([from, to].map(|ends| places(run, ends))),
                 _ => None,
             },
             from: id.0,
@@ -96,13 +96,13 @@ fn first(
 
 fn groups(run: &RunTrace, fault: &Fault) -> Vec<Vec<usize>> {
     let groups: Vec<Vec<Endpoint>> = match fault.kind.targets() {
-        Targets::Sides(sides) => sides.to_vec(),
-        Targets::Link { from, to } => {
+        FaultTargets::Sides(sides) => sides.to_vec(),
+        FaultTargets::Link { from, to } => {
             let both: BTreeSet<Endpoint> = from.iter().chain(to).copied().collect();
             vec![both.into_iter().collect()]
         }
-        Targets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
-        Targets::Site(_) | Targets::All => Vec::new(),
+        FaultTargets::Nodes(seats) => vec![seats.iter().copied().map(Endpoint::Seat).collect()],
+        FaultTargets::Site(_) | FaultTargets::All => Vec::new(),
     };
     groups.iter().map(|group| places(run, group)).collect()
 }

@@ -13,10 +13,10 @@ use sim_core::NodeId;
 use sim_core::Time;
 use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{Operations, OperationsOf, Property, Subject};
+use sim_core::subject::{OperationTable, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
@@ -120,9 +120,9 @@ impl Program for SimulatedCluster {
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
     type State = View;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         sim_tokio::run(node.clone(), &[], serve(node)).await;
@@ -142,7 +142,7 @@ impl Subject for SimulatedCluster {
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> =
-        Operations { names: &["put", "delete"], ..kv::OPERATIONS };
+        OperationTable { names: &["put", "delete"], ..kv::OPERATIONS };
     const PROPERTIES: &'static [Property<Self>] =
         &[Property::eventually::<Convergence>("converged", Self::PROMISE)];
 }

@@ -8,10 +8,10 @@ use std::time::Duration;
 use serde::Deserialize;
 use sim_core::NodeId;
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{Operations, OperationsOf, Property, Subject};
+use sim_core::subject::{OperationTable, OperationsOf, Property, Subject};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
@@ -78,9 +78,9 @@ impl Program for SimulatedStore {
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
     type State = ();
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         sim_tokio::run(node.clone(), &["writer"], serve(node)).await;
@@ -99,7 +99,8 @@ impl Subject for SimulatedStore {
     const PROMISE: &'static str = "a durable write is never lost";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
-    const OPERATIONS: OperationsOf<Self> = Operations { names: &["put", "get"], ..kv::OPERATIONS };
+    const OPERATIONS: OperationsOf<Self> =
+        OperationTable { names: &["put", "get"], ..kv::OPERATIONS };
     const PROPERTIES: &'static [Property<Self>] = &[kv::linearizability(Kv::linearizable)];
 }
 

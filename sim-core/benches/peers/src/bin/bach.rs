@@ -16,6 +16,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
+/// Counts of delivered messages, fired timers and timer resets, shared by all nodes.
 #[derive(Default)]
 struct SharedCounts {
     delivered: AtomicU64,

@@ -19,6 +19,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use tokio::sync::Notify;
 
+/// Counts of delivered messages, fired timers and timer resets, shared by all nodes.
 #[derive(Default)]
 struct SharedCounts {
     delivered: AtomicU64,

@@ -4,8 +4,10 @@ use std::process::ExitCode;
 
 use sim_core::fault::{Fault, FaultKind};
 use sim_core::protocol::Never;
-use sim_core::world::{Endpoint, World};
-use sim_core::{Cluster, Context, Duration, MachineId, NodeId, Protocol, Setup, Simulation, Time};
+use sim_core::world::{Endpoint, EnvironmentSettings};
+use sim_core::{
+    Cluster, Context, Duration, MachineId, NodeId, Protocol, Simulation, SimulationSetup, Time,
+};
 use spec::Message;
 use spec::register::{self, LENGTH, MAX_LATENCY, MIN_LATENCY, NODES, Outbox, PERIOD, Replica};
 
@@ -50,7 +52,7 @@ impl Protocol for Node {
 }
 
 fn simulate(seed: u64) {
-    let mut world = World::calm(NODES as u32, Time::from_nanos(LENGTH));
+    let mut world = EnvironmentSettings::calm(NODES as u32, Time::from_nanos(LENGTH));
     world.network.link.latency =
         (Duration::from_nanos(MIN_LATENCY)..=Duration::from_nanos(MAX_LATENCY)).into();
     let endpoint = |node: usize| Endpoint::Seat(MachineId(node as u32));
@@ -69,7 +71,7 @@ fn simulate(seed: u64) {
         }));
     }
     let mut simulation =
-        Simulation::<Node>::new(Setup::new(seed, world, Cluster::new(vec![(); NODES])));
+        Simulation::<Node>::new(SimulationSetup::new(seed, world, Cluster::new(vec![(); NODES])));
     simulation.run();
     assert_eq!(simulation.violation(), None);
 }

@@ -25,6 +25,7 @@ fn to_network_message(m: spec::Message) -> NetworkMessage {
 
 const NS: f64 = 1e-9;
 
+/// Counts of delivered messages, fired timers and timer resets, shared by all nodes.
 #[derive(Default)]
 struct SharedCounts {
     delivered: Cell<u64>,

@@ -16,6 +16,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 use turmoil::net::UdpSocket;
 
+/// Counts of delivered messages, fired timers and timer resets, shared by all nodes.
 #[derive(Default)]
 struct SharedCounts {
     delivered: Cell<u64>,

@@ -2,8 +2,8 @@
 //! by an event.
 
 use super::filter::TriggerFilter;
-use super::{RunState, TrapState};
-use crate::environment::trap::{Trap, TrapAction, Trigger};
+use super::{RunState, TriggeredFaultState};
+use crate::environment::trap::{Trigger, TriggeredAction, TriggeredFault};
 use crate::values::time::Time;
 
 /// A summary of the event-triggered faults (traps) that can fire at the current time.
@@ -26,9 +26,9 @@ pub(in crate::run::sim) struct ArmedTraps {
     pub(in crate::run::sim) expires: Time,
 }
 
-impl TrapState {
+impl TriggeredFaultState {
     /// Whether the trap can never fire again.
-    pub(super) fn is_finished(&self, trap: &Trap, now: Time) -> bool {
+    pub(super) fn is_finished(&self, trap: &TriggeredFault, now: Time) -> bool {
         now >= trap.until
             || self.sprung >= trap.times
             || trap.nth.is_some_and(|nth| self.seen >= nth.max(1))
@@ -52,12 +52,12 @@ impl RunState {
             }
             armed.expires = armed.expires.min(trap.until);
             match trap.blow {
-                TrapAction::Fault(_) => armed.faults.insert(&trap.when),
-                TrapAction::Tamper(_) => armed.tampering.insert(&trap.when),
-                TrapAction::CutStep => armed.mid_step.push(number),
+                TriggeredAction::Fault(_) => armed.faults.insert(&trap.when),
+                TriggeredAction::Tamper(_) => armed.tampering.insert(&trap.when),
+                TriggeredAction::CutStep => armed.mid_step.push(number),
             }
             match (&trap.blow, &trap.when) {
-                (TrapAction::CutStep, _) | (_, Trigger::Step(_)) => armed.watch_steps = true,
+                (TriggeredAction::CutStep, _) | (_, Trigger::Step(_)) => armed.watch_steps = true,
                 (_, Trigger::Message(_)) => armed.watch_messages = true,
                 _ => {}
             }

@@ -6,7 +6,7 @@
 use super::TriggerEvent;
 use crate::contract::decide::StepCause;
 use crate::contract::protocol::MessageKindId;
-use crate::environment::schedule::StepName;
+use crate::environment::schedule::StepKind;
 use crate::environment::trap::Trigger;
 
 /// An approximate set of triggers. Similar triggers share a bit, so there are false positives but no false negatives.
@@ -38,11 +38,11 @@ impl TriggerFilter {
             Trigger::Reached(_) => REACHED,
             Trigger::Persisted => PERSISTED,
             Trigger::Message(kind) => message(*kind),
-            Trigger::Step(StepName::Start) => START_STEP,
-            Trigger::Step(StepName::Timer(_)) => TIMER_STEP,
-            Trigger::Step(StepName::Request) => REQUEST_STEP,
-            Trigger::Step(StepName::Disk) => DISK_STEP,
-            Trigger::Step(StepName::Message(kind)) => message_step(*kind),
+            Trigger::Step(StepKind::Start) => START_STEP,
+            Trigger::Step(StepKind::Timer(_)) => TIMER_STEP,
+            Trigger::Step(StepKind::Request) => REQUEST_STEP,
+            Trigger::Step(StepKind::Disk) => DISK_STEP,
+            Trigger::Step(StepKind::Message(kind)) => message_step(*kind),
         };
     }
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Termination};
 use sim_os::net::Packet;
@@ -42,7 +42,7 @@ pub(super) enum HostInput {
 /// An output of the host, such as a packet, a disk write or a log line, which the caller passes on to the simulation.
 pub(super) enum HostOutput {
     Send(NodeId, Packet),
-    Write(Call),
+    Write(FileOperation),
     Sync(SyncTicket),
     Reply(RequestId, Request),
     ServerLog(String),
@@ -84,7 +84,7 @@ pub(super) struct Host {
 impl Host {
     pub(super) fn boot(
         plan: Arc<LaunchPlan>,
-        disk: &[Call],
+        disk: &[FileOperation],
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
         let guest = Guest::boot(plan.image.clone(), plan.machine.clone(), disk, random);
@@ -149,7 +149,7 @@ impl Host {
     }
 
     /// Returns a snapshot of the disk, as if all files had been synced.
-    pub(super) fn disk(&mut self) -> Vec<Call> {
+    pub(super) fn disk(&mut self) -> Vec<FileOperation> {
         self.guest.machine().fs().snapshot()
     }
 

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use serde_json::json;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_text::inputs;
@@ -49,7 +49,7 @@ pub(super) struct Installation {
 }
 
 struct InstalledDisks {
-    disks: Vec<Vec<Call>>,
+    disks: Vec<Vec<FileOperation>>,
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
 }
@@ -92,7 +92,7 @@ impl Installation {
     }
 
     /// Returns the disk contents that `node` has at the start of every run.
-    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<Call>, ConfigError> {
+    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<FileOperation>, ConfigError> {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
         Ok(installed.disks[node.index()].clone())
@@ -127,7 +127,7 @@ impl Installer {
         Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None })
     }
 
-    fn install(mut self) -> Result<Vec<Vec<Call>>, ConfigError> {
+    fn install(mut self) -> Result<Vec<Vec<FileOperation>>, ConfigError> {
         let nodes = 0..self.hosts.len();
         nodes.clone().for_each(|node| self.send(node, Duration::ZERO, HostInput::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;

@@ -7,7 +7,7 @@ use minijinja::value::merge_maps;
 use minijinja::{Environment, UndefinedBehavior, Value, context};
 use regex_lite::Regex;
 use sim_core::NodeId;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::subject::Subject as _;
 use sim_linux::{Command, Executable, GuestOptions, HostImage};
 use sim_os::net::address;
@@ -24,7 +24,7 @@ pub(super) struct LaunchPlan {
     pub(super) image: HostImage,
     pub(super) machine: GuestOptions,
     /// The files that are on the disk before the set-up script runs.
-    pub(super) files: Vec<Call>,
+    pub(super) files: Vec<FileOperation>,
     pub(super) setup: Option<Command>,
     pub(super) server: Option<Command>,
     pub(super) client: Option<Command>,
@@ -206,7 +206,7 @@ impl<'a> LaunchPlanBuilder<'a> {
 
     /// Renders the configured files. Returns the contents of the read-only files, keyed by path, and the calls that
     /// create the writable files on the node's disk.
-    fn files(&self) -> Result<(BTreeMap<String, String>, Vec<Call>), ConfigError> {
+    fn files(&self) -> Result<(BTreeMap<String, String>, Vec<FileOperation>), ConfigError> {
         let (mut fixed, mut stored) = (BTreeMap::new(), Vec::new());
         for (path, template) in &self.config.files {
             let is_name = |name: &str| !["", ".", ".."].contains(&name) && !name.contains('\0');
@@ -223,7 +223,7 @@ impl<'a> LaunchPlanBuilder<'a> {
             let text = self.render("files", template)?;
             match path.strip_prefix("/data/").unwrap_or(path) {
                 absolute if absolute.starts_with('/') => drop(fixed.insert(absolute.into(), text)),
-                relative => stored.push(Call::Write {
+                relative => stored.push(FileOperation::Write {
                     file: format!("data/{relative}"),
                     at: 0,
                     bytes: text.into(),

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::fault::FaultCategory;
 use sim_core::id::ClientId;
-use sim_core::schedule::{Schedule, ScheduledDecision};
-use sim_core::swarm::Swarm;
+use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::swarm::SwarmSettings;
 
 use crate::measure::MeasuredQuantity;
 use crate::summary::Expectations;
@@ -21,11 +21,11 @@ pub(super) fn schedule_with(
     outline: &ScenarioSettings,
     asked: &[Vec<Time>],
     more: &[ScheduledDecision],
-) -> Option<Rc<RefCell<Schedule>>> {
+) -> Option<Rc<RefCell<DecisionSchedule>>> {
     let chosen = outline.schedule.iter().map(|decision| decision.chosen.clone());
     let gaps = (0..).map(ClientId).zip(asked).flat_map(|(client, times)| gaps(client, times));
     let chosen: Vec<ScheduledDecision> = chosen.chain(gaps).chain(more.iter().cloned()).collect();
-    (!chosen.is_empty()).then(|| Rc::new(RefCell::new(Schedule::new(&chosen))))
+    (!chosen.is_empty()).then(|| Rc::new(RefCell::new(DecisionSchedule::new(&chosen))))
 }
 
 /// Collects everything that a sweep's summary needs to know about the scenario's expectations and its protocol.
@@ -56,7 +56,7 @@ pub(super) fn expectations(
 
 fn families(outline: &ScenarioSettings) -> Vec<FaultCategory> {
     let planned = outline.world.faults.iter().map(|fault| fault.kind.family());
-    let drawn = outline.swarm.iter().flat_map(Swarm::families);
+    let drawn = outline.swarm.iter().flat_map(SwarmSettings::families);
     let traps = outline.world.traps.iter().map(|trap| trap.blow.family());
     planned.chain(drawn).chain(traps).collect()
 }

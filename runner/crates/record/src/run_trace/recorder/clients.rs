@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use sim_core::client::Answer;
+use sim_core::client::NodeResponse;
 use sim_core::history::Outcome;
 use sim_core::id::{ClientId, NodeId};
 use sim_core::world::Endpoint;
@@ -90,7 +90,7 @@ impl RunRecorder {
         time: Time,
         from: NodeId,
         id: RequestId,
-        answer: &Answer<&dyn Debug>,
+        answer: &NodeResponse<&dyn Debug>,
     ) {
         let me = Endpoint::Client(id.client);
         let (text, line_style) = descriptions::answer(&self.environment, answer);
@@ -102,8 +102,8 @@ impl RunRecorder {
         )
         .about(id);
         let kind = match answer {
-            Answer::Reply(_) => "reply",
-            Answer::Redirect(_) => "redirect",
+            NodeResponse::Reply(_) => "reply",
+            NodeResponse::Redirect(_) => "redirect",
         };
         // Consider every process with the sender's identity, because a Byzantine node can run as two processes.
         let seats = (0..self.environment.world.seats()).map(MachineId);

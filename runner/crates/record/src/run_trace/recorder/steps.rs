@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use sim_core::events::{Effect as EngineEffect, Input, Process};
+use sim_core::events::{Effect as EngineEffect, Input, ProcessView};
 use sim_core::protocol::SyncOutcome;
 use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
@@ -26,7 +26,7 @@ impl RunRecorder {
         time: Time,
         seat: MachineId,
         input: &Input<'_>,
-        process: &Process<'_>,
+        process: &ProcessView<'_>,
     ) {
         let me = Endpoint::Seat(seat);
         if matches!(input, Input::Start { .. }) {
@@ -131,7 +131,7 @@ impl RunRecorder {
         self.write_cause(time, me, TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain));
     }
 
-    pub(super) fn stepped(&mut self, seat: MachineId, process: &Process<'_>) {
+    pub(super) fn stepped(&mut self, seat: MachineId, process: &ProcessView<'_>) {
         self.trace_buffer.replace_flush_line(seat, "synced with no delay");
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.environment.state(process));

@@ -3,15 +3,17 @@
 pub(super) use std::cell::RefCell;
 pub(super) use std::rc::Rc;
 
-pub(super) use sim_core::chance::{Chance, Delay};
+pub(super) use sim_core::chance::{DelayDistribution, Probability};
 pub(super) use sim_core::check::{Invariant, Step};
 pub(super) use sim_core::client::{ScriptedTask, SingleReplyClient};
 pub(super) use sim_core::events::{Event, Follower, ObserverAdapter};
 pub(super) use sim_core::fault::{Ailment, Fault, FaultKind};
 pub(super) use sim_core::id::NodeId;
 pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
-pub(super) use sim_core::world::{Endpoint, LinkSettings, World};
-pub(super) use sim_core::{Context, Duration, MachineId, RequestId, Setup, Simulation, Time};
+pub(super) use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
+pub(super) use sim_core::{
+    Context, Duration, MachineId, RequestId, Simulation, SimulationSetup, Time,
+};
 
 use super::super::{TextTrace, build_header};
 pub(super) use crate::descriptions::headline;
@@ -144,10 +146,10 @@ pub(super) fn ms(millis: u64) -> Time {
 }
 
 /// Returns an environment with three nodes and fixed latencies, in which a run lasts 100 ms.
-pub(super) fn world() -> World {
-    let mut world = World::calm(3, ms(100));
-    world.network.link.latency = Delay::Fixed(Duration::from_millis(2));
-    world.disk.fsync = Delay::Fixed(Duration::from_millis(1));
+pub(super) fn world() -> EnvironmentSettings {
+    let mut world = EnvironmentSettings::calm(3, ms(100));
+    world.network.link.latency = DelayDistribution::Fixed(Duration::from_millis(2));
+    world.disk.fsync = DelayDistribution::Fixed(Duration::from_millis(1));
     world
 }
 
@@ -165,7 +167,7 @@ pub(super) fn scripted_request(at: u64, through: u32, task: Request) -> Scripted
 
 /// Runs the script and returns the text trace.
 pub(super) fn run(
-    world: World,
+    world: EnvironmentSettings,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
@@ -174,7 +176,7 @@ pub(super) fn run(
 
 pub(super) fn run_as(
     names: &Names,
-    world: World,
+    world: EnvironmentSettings,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
@@ -185,8 +187,8 @@ pub(super) fn run_as(
 /// found by a history checker.
 pub(super) fn render(
     names: &Names,
-    world: World,
-    base: &World,
+    world: EnvironmentSettings,
+    base: &EnvironmentSettings,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
     judge: Option<&str>,
@@ -197,7 +199,8 @@ pub(super) fn render(
         RunRecorder::for_text_trace(NamedEnvironment::drawn(names, world.clone()), &options);
     let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
+    let mut setup =
+        SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     setup.invariants = vec![("no_thirteen", Box::new(ForbiddenValueInvariant))];
     let mut simulation = Simulation::new(setup);
@@ -237,7 +240,10 @@ pub(super) fn render(
 }
 
 /// Runs the script and returns one line per event.
-pub(super) fn headlines(world: World, script: Vec<ScriptedTask<Request, u64>>) -> Vec<String> {
+pub(super) fn headlines(
+    world: EnvironmentSettings,
+    script: Vec<ScriptedTask<Request, u64>>,
+) -> Vec<String> {
     #[derive(Default)]
     struct EventLineCollector(Rc<RefCell<Vec<String>>>);
 
@@ -250,7 +256,8 @@ pub(super) fn headlines(world: World, script: Vec<ScriptedTask<Request, u64>>) -
     let lines = EventLineCollector::default();
     let kept = Rc::clone(&lines.0);
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
-    let mut setup = Setup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
+    let mut setup =
+        SimulationSetup::<PrimaryBackupRegister, RegisterClient>::new(7, world, cluster);
     setup.script = script;
     let mut simulation = Simulation::new(setup);
     simulation.follow(Box::new(ObserverAdapter(lines)));

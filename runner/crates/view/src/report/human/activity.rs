@@ -1,7 +1,7 @@
 //! The section of the terminal report that counts the faults, messages and requests in all runs.
 
 use sim_core::check::builtin;
-use sim_core::counters::Counters;
+use sim_core::counters::RunCounters;
 
 use super::{INDENT, paragraph};
 use crate::report::fault_counts::faults;
@@ -53,7 +53,7 @@ pub(super) fn exercised(summary: &Summary) -> Vec<String> {
 ///
 /// `sent` and `delivered` count only messages between nodes, and `delivered` includes duplicates. The other counters
 /// also include client requests and replies, so they cannot be shown as a breakdown of `sent`.
-fn traffic(totals: &Counters, kinds: &[(&str, u64)]) -> Vec<String> {
+fn traffic(totals: &RunCounters, kinds: &[(&str, u64)]) -> Vec<String> {
     let mut lines = Vec::new();
     if totals.sent > 0 {
         let (sent, delivered) = (grouped(totals.sent), grouped(totals.delivered));
@@ -139,8 +139,13 @@ mod tests {
     #[test]
     fn message_counts_add_up_to_a_stated_total() {
         // The 430 messages dropped at crashed nodes are mostly client requests, which `sent` does not count.
-        let totals =
-            Counters { sent: 430, delivered: 20, cut: 5, to_the_down: 430, ..Counters::default() };
+        let totals = RunCounters {
+            sent: 430,
+            delivered: 20,
+            cut: 5,
+            to_the_down: 430,
+            ..RunCounters::default()
+        };
         let expected = [
             "messages    430 sent between nodes: 20 delivered, 410 not delivered",
             "  by type   400 Ping, 30 Pong",
@@ -148,7 +153,8 @@ mod tests {
             "            430 at crashed nodes",
         ];
         assert_eq!(traffic(&totals, &[("Ping", 400), ("Pong", 30)]), expected);
-        let totals = Counters { sent: 10, delivered: 12, duplicated: 3, ..Counters::default() };
+        let totals =
+            RunCounters { sent: 10, delivered: 12, duplicated: 3, ..RunCounters::default() };
         let expected = [
             "messages    10 sent between nodes (12 deliveries, counting duplicates)",
             "duplicated  3 messages (client traffic included)",

@@ -23,10 +23,10 @@ use serde::Deserialize;
 use service::{Bank, Flaw, Ledger};
 use sim_core::check::{Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{self, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{self, CoveragePoint, OperationTable, OperationsOf, Property, Subject};
 use sim_core::{NodeId, RequestId, Time};
 use sim_runner::Catalogue;
 use sim_tokio::Packet;
@@ -58,11 +58,11 @@ impl Program for SimulatedPaymentService {
     type Message = Packet;
     type Request = PaymentRequest;
     type Reply = Paid;
-    type Record = Call;
+    type Record = FileOperation;
     /// On the bank, the payments that have been credited. On a teller, the payments that have been confirmed to
     /// clients.
     type State = Ledger;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -233,13 +233,13 @@ impl Subject for SimulatedPaymentService {
     const PROMISE: &'static str = "each confirmed payment is credited exactly once";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["pay"],
         draw: |_, _, _, _| PaymentRequest,
         parse: |text, _| if text == "pay" { Ok(PaymentRequest) } else { Err("write `pay`".into()) },
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = &[];
+    const POINTS: &'static [CoveragePoint] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::always::<NoDuplicateCredits>("credited_once", "no payment is credited twice"),
         Property::eventually::<NoLostPayments>(

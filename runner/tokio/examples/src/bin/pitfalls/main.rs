@@ -12,7 +12,7 @@ use std::process::ExitCode;
 use serde::Deserialize;
 use sim_core::NodeId;
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
 use sim_core::subject::{OperationsOf, Property, Subject};
@@ -40,9 +40,9 @@ impl Program for SimulatedStore {
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
     type State = ();
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {

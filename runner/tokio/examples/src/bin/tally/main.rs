@@ -15,10 +15,12 @@ use service::{AddRequest, AuditLog, Entry};
 use sim_core::NodeId;
 use sim_core::check::linearizable::{self, Model};
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{self, Flaws, Operations, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{
+    self, CoveragePoint, Flaws, OperationTable, OperationsOf, Property, Subject,
+};
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
 
@@ -62,9 +64,9 @@ impl Program for SimulatedCounterService {
     type Message = Packet;
     type Request = CounterRequest;
     type Reply = u64;
-    type Record = Call;
+    type Record = FileOperation;
     type State = AuditLog;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -160,7 +162,7 @@ impl Subject for SimulatedCounterService {
     const PROMISE: &'static str = "the counters never lose an addition";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
-    const OPERATIONS: OperationsOf<Self> = Operations {
+    const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: &["add", "get"],
         draw: |operation, _, _, draw| {
             let counter = ["x", "y", "z"][draw.below(3) as usize].into();
@@ -171,9 +173,9 @@ impl Subject for SimulatedCounterService {
             }
         },
         parse: |text, _| parse(text),
-        ..Operations::NONE
+        ..OperationTable::NONE
     };
-    const POINTS: &'static [Point] = &[];
+    const POINTS: &'static [CoveragePoint] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[Property::of_the_history(
         "linearizable",
         "every operation appears to take effect at a single instant between its request and its \

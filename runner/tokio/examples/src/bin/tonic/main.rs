@@ -17,10 +17,10 @@ use serde::Deserialize;
 use service::{Flaw, Log, Replica, Store, proto};
 use sim_core::check::{LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
-use sim_core::files::Call;
+use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{self, OperationsOf, Point, Property, Subject};
+use sim_core::subject::{self, CoveragePoint, OperationsOf, Property, Subject};
 use sim_core::{NodeId, RequestId, Time};
 use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
@@ -47,9 +47,9 @@ impl Program for ReplicatedStore {
     type Message = Packet;
     type Request = Command;
     type Reply = Output;
-    type Record = Call;
+    type Record = FileOperation;
     type State = SharedLog;
-    const DISK: StorageFormat<Call> = StorageFormat::FILES;
+    const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     async fn run(node: Node<Self>) {
         let program = async {
@@ -153,7 +153,7 @@ impl Subject for ReplicatedStore {
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Sleep"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const POINTS: &'static [Point] = &[];
+    const POINTS: &'static [CoveragePoint] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[
         Property::of_the_history(
             "linearizable",

@@ -11,7 +11,7 @@ use redis::{AsyncTypedCommands, Client};
 use serde::Deserialize;
 use sim_core::NodeId;
 use sim_core::process::Node;
-use sim_core::subject::{self, Flaws, Operations};
+use sim_core::subject::{self, Flaws, OperationTable};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_tokio::clients;
 use sim_tokio_published::{SimulatedStore, Store};
@@ -35,8 +35,8 @@ impl Store for RedisStore {
     type Flaw = Flaw;
     const NAME: &'static str = "mini_redis";
     /// These are the only key-value commands that mini-redis supports.
-    const OPERATIONS: Operations<Command, Command, Output> =
-        Operations { names: &["put", "get"], ..kv::OPERATIONS };
+    const OPERATIONS: OperationTable<Command, Command, Output> =
+        OperationTable { names: &["put", "get"], ..kv::OPERATIONS };
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     async fn run(node: Node<SimulatedStore<Self>>) {

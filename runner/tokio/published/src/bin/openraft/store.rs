@@ -15,7 +15,7 @@ use openraft::{
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use sim_protocol_parts::kv::{Command, Key, Kv, Output, parse_command};
-use sim_protocol_parts::machine::Machine as _;
+use sim_protocol_parts::machine::StateMachine as _;
 use tokio::fs::{self, File, OpenOptions};
 use tokio::io::AsyncWriteExt;
 use tokio::sync::Mutex;
