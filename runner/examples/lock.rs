@@ -165,9 +165,9 @@ impl Invariant<LockNode> for MutualExclusion {
 }
 
 /// Describes the protocol to `sim`, including every name that a scenario can use.
-struct LockService;
+struct LockSubject;
 
-impl Subject for LockService {
+impl Subject for LockSubject {
     type Protocol = LockNode;
     type Client = NoClient;
 
@@ -183,5 +183,5 @@ impl Subject for LockService {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<LockService>())
+    sim_runner::main(Catalogue::standard().with::<LockSubject>())
 }

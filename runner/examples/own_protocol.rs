@@ -25,7 +25,7 @@ use sim_core::{Context, Duration, NodeId, Protocol};
 use sim_runner::Catalogue;
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<TokenRing>())
+    sim_runner::main(Catalogue::standard().with::<TokenRingSubject>())
 }
 
 /// The state of a node.
@@ -158,9 +158,9 @@ impl Invariant<Node> for MutualExclusion {
 }
 
 /// Describes the protocol to `sim`, including every name that a scenario can use.
-struct TokenRing;
+struct TokenRingSubject;
 
-impl Subject for TokenRing {
+impl Subject for TokenRingSubject {
     type Protocol = Node;
     type Client = NoClient;
 

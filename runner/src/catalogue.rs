@@ -3,14 +3,14 @@
 use std::ops::Deref;
 
 use sim_core::engine::Engine;
-use sim_runner_lib::scenario::{ScenarioErrors, Source};
+use sim_runner_lib::scenario::{ScenarioErrors, ScenarioSource};
 use sim_runner_lib::{self as library, Specification};
 
 #[doc(inline)]
 pub use sim_runner_lib::catalogue::{
     Asked, Begun, CatalogueEntry, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep,
-    Notes, Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject, SpeltOut,
-    StepStart, Worker, WorkerOptions,
+    Notes, Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject,
+    SimulationWorker, SpeltOut, StepStart, Worker, WorkerOptions,
 };
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
@@ -71,7 +71,10 @@ impl Catalogue {
     /// # Errors
     ///
     /// If the scenario is invalid, returns all of its errors, each with its position in the source.
-    pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    pub fn prepare(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         self.0.prepare(source)
     }
 }

@@ -4,7 +4,7 @@
 use std::panic::catch_unwind;
 
 use sim_core::subject::Subject;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 
 use self::recorded::assert_recorded;
 use crate::foca::FocaSubject;
@@ -25,7 +25,7 @@ fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
     let words: Vec<&str> = set.iter().map(String::as_str).collect();
     sim_runner::assert_passes(&crate::catalogue(), &path, &words);
     if flaw.is_none() {
-        let source = Source::read(&path).and_then(|source| source.with_overrides(&set));
+        let source = ScenarioSource::read(&path).and_then(|source| source.with_overrides(&set));
         let prepared = source.and_then(|source| crate::catalogue().prepare(&source));
         let prepared = prepared.expect("the scenario is valid");
         let mut worker = prepared.worker();

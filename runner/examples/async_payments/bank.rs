@@ -44,6 +44,7 @@ pub(crate) struct Accepted;
 /// The payments that a bank has recorded, in order.
 pub(crate) type Ledger = Vec<RequestId>;
 
+/// The async program that each bank node runs.
 pub(crate) struct BankProgram;
 
 /// A bank node, which runs [`BankProgram`]. A crash drops the running future, and a restart calls `run` again.

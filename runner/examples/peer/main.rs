@@ -20,10 +20,11 @@ use std::process::ExitCode;
 use sim_runner::Catalogue;
 
 use subject::WorkloadSubject;
-use workloads::{Heartbeat, PingPong, Storm};
+use workloads::{HeartbeatNode, MessageStormNode, PingPongNode};
 
 fn main() -> ExitCode {
-    let workloads =
-        Catalogue::empty().with::<WorkloadSubject<PingPong>>().with::<WorkloadSubject<Storm>>();
-    run::main(&workloads.with::<WorkloadSubject<Heartbeat>>())
+    let workloads = Catalogue::empty()
+        .with::<WorkloadSubject<PingPongNode>>()
+        .with::<WorkloadSubject<MessageStormNode>>();
+    run::main(&workloads.with::<WorkloadSubject<HeartbeatNode>>())
 }

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 
 use cpu_time::ProcessTime;
 use sim_runner::Catalogue;
-use sim_runner::outcome::{Outcome, Verdict};
-use sim_runner::scenario::Source;
+use sim_runner::outcome::{RunOutcome, Verdict};
+use sim_runner::scenario::ScenarioSource;
 
-use crate::subject::NodeCounts;
+use crate::subject::NodeCounters;
 
 #[expect(clippy::print_stdout, clippy::print_stderr, reason = "printing one line is its purpose")]
 pub(crate) fn main(catalogue: &Catalogue) -> ExitCode {
@@ -47,11 +47,11 @@ enum Workload {
 
 /// Event counts and simulated time, summed over all runs.
 #[derive(Default)]
-struct Counts {
+struct BenchmarkTotals {
     delivered: u64,
     fired: u64,
     simulated_ns: u64,
-    seen: NodeCounts,
+    seen: NodeCounters,
 }
 
 impl Workload {
@@ -93,20 +93,20 @@ impl Workload {
     }
 
     /// Runs the workload as a sweep does: the scenario is parsed once, and one worker reuses its buffers for all seeds.
-    fn run(self, catalogue: &Catalogue, n: u64, seed: u64) -> Counts {
-        let source = Source::new("peer.yaml", self.scenario(n));
+    fn run(self, catalogue: &Catalogue, n: u64, seed: u64) -> BenchmarkTotals {
+        let source = ScenarioSource::new("peer.yaml", self.scenario(n));
         let prepared = match catalogue.prepare(&source) {
             Ok(prepared) => prepared,
             Err(errors) => panic!("{errors}"),
         };
         let runs = if matches!(self, Self::W4) { n } else { 1 };
         let mut worker = prepared.worker();
-        let mut counts = Counts::default();
+        let mut counts = BenchmarkTotals::default();
         for run in 0..runs {
             counts.add(&worker.run(seed.wrapping_add(run)));
         }
         drop(worker);
-        counts.seen = NodeCounts::take();
+        counts.seen = NodeCounters::take();
         if matches!(self, Self::W1) {
             counts.simulated_ns = counts.seen.last.as_nanos();
         }
@@ -114,8 +114,8 @@ impl Workload {
     }
 }
 
-impl Counts {
-    fn add(&mut self, outcome: &Outcome) {
+impl BenchmarkTotals {
+    fn add(&mut self, outcome: &RunOutcome) {
         assert!(matches!(outcome.verdict, Verdict::Passed), "{outcome:?}");
         self.delivered += outcome.counters.delivered;
         self.fired += outcome.counters.timers;
@@ -137,7 +137,7 @@ fn json_line(
     workload: Workload,
     n: u64,
     seed: u64,
-    counts: &Counts,
+    counts: &BenchmarkTotals,
     wall: Duration,
     cpu: Duration,
 ) -> String {

@@ -38,7 +38,7 @@ pub(crate) struct Config {
 
 /// Statistics that the nodes collect themselves, because the simulator does not track them.
 #[derive(Clone, Copy, Default, Debug)]
-pub(crate) struct NodeCounts {
+pub(crate) struct NodeCounters {
     /// The number of times that a timer was reset before it fired.
     pub(crate) resets: u64,
     /// When the last message arrived.
@@ -46,10 +46,10 @@ pub(crate) struct NodeCounts {
 }
 
 thread_local! {
-    static SEEN: Cell<NodeCounts> = const { Cell::new(NodeCounts { resets: 0, last: Time::ZERO }) };
+    static SEEN: Cell<NodeCounters> = const { Cell::new(NodeCounters { resets: 0, last: Time::ZERO }) };
 }
 
-impl NodeCounts {
+impl NodeCounters {
     /// Returns the combined statistics of all nodes that have been dropped since the last call, and resets the totals.
     pub(crate) fn take() -> Self {
         SEEN.take()
@@ -58,12 +58,12 @@ impl NodeCounts {
 
 /// One node's statistics. They are added to the thread-local totals when this value is dropped.
 #[derive(Default, Debug)]
-pub(crate) struct Tally(pub(crate) NodeCounts);
+pub(crate) struct NodeCountersGuard(pub(crate) NodeCounters);
 
-impl Drop for Tally {
+impl Drop for NodeCountersGuard {
     fn drop(&mut self) {
         let (sum, own) = (SEEN.get(), self.0);
-        SEEN.set(NodeCounts { resets: sum.resets + own.resets, last: sum.last.max(own.last) });
+        SEEN.set(NodeCounters { resets: sum.resets + own.resets, last: sum.last.max(own.last) });
     }
 }
 

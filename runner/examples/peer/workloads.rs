@@ -4,16 +4,16 @@ use sim_core::chance::DelayDistribution;
 use sim_core::protocol::{Cluster, MessageKindId, Never};
 use sim_core::{Context, Duration, NodeId, Protocol};
 
-use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, NodeCountersGuard, PING, REPLY};
 
 /// A node for benchmark workload W1. It sends every message that it receives back to the sender.
 #[derive(Debug)]
-pub(crate) struct PingPong {
+pub(crate) struct PingPongNode {
     last: u64,
-    seen: Tally,
+    seen: NodeCountersGuard,
 }
 
-impl Protocol for PingPong {
+impl Protocol for PingPongNode {
     type Config = Config;
     type Message = Message;
     type Timer = Never;
@@ -22,7 +22,7 @@ impl Protocol for PingPong {
     type Record = Never;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
-        Self { last: cluster.config(me).messages - 1, seen: Tally::default() }
+        Self { last: cluster.config(me).messages - 1, seen: NodeCountersGuard::default() }
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
@@ -45,14 +45,15 @@ impl Protocol for PingPong {
 
 /// A node for benchmark workload W2. Every 10 ms, it sends a message to ten randomly chosen peers.
 #[derive(Debug)]
-pub(crate) struct Storm {
+pub(crate) struct MessageStormNode {
     seq: u64,
 }
 
+/// The periodic timer of a [`MessageStormNode`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) struct Tick;
 
-impl Protocol for Storm {
+impl Protocol for MessageStormNode {
     type Config = Config;
     type Message = Message;
     type Timer = Tick;
@@ -90,11 +91,11 @@ impl Protocol for Storm {
 /// A node for benchmark workloads W3 and W4. The leader sends a heartbeat every 50 ms. Each follower replies to the
 /// heartbeat and resets its election timer.
 #[derive(Debug)]
-pub(crate) struct Heartbeat {
+pub(crate) struct HeartbeatNode {
     seq: u64,
     replies: u64,
     is_pending: bool,
-    seen: Tally,
+    seen: NodeCountersGuard,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -103,7 +104,7 @@ pub(crate) enum Timer {
     Election,
 }
 
-impl Protocol for Heartbeat {
+impl Protocol for HeartbeatNode {
     type Config = Config;
     type Message = Message;
     type Timer = Timer;
@@ -112,7 +113,7 @@ impl Protocol for Heartbeat {
     type Record = Never;
 
     fn new(_: NodeId, _: &Cluster<Config>) -> Self {
-        Self { seq: 0, replies: 0, is_pending: false, seen: Tally::default() }
+        Self { seq: 0, replies: 0, is_pending: false, seen: NodeCountersGuard::default() }
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
@@ -150,7 +151,7 @@ impl Protocol for Heartbeat {
     }
 }
 
-impl Heartbeat {
+impl HeartbeatNode {
     fn reset_election_timer(&mut self, cx: &mut Context<Self>) {
         self.seen.0.resets += u64::from(self.is_pending);
         self.is_pending = true;
@@ -159,14 +160,14 @@ impl Heartbeat {
     }
 }
 
-impl NamedProtocol for PingPong {
+impl NamedProtocol for PingPongNode {
     const NAME: &'static str = "ping_pong";
 }
 
-impl NamedProtocol for Storm {
+impl NamedProtocol for MessageStormNode {
     const NAME: &'static str = "storm";
 }
 
-impl NamedProtocol for Heartbeat {
+impl NamedProtocol for HeartbeatNode {
     const NAME: &'static str = "heartbeat";
 }

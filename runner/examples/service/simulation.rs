@@ -29,9 +29,9 @@ const HOSTS: [&str; 2] = ["service", "client"];
 const CLIENT: NodeId = NodeId(1);
 
 /// The program that every node runs.
-struct SimulatedService;
+struct ServiceSubject;
 
-impl Program for SimulatedService {
+impl Program for ServiceSubject {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -72,7 +72,7 @@ struct Config {
     flaw: Option<Flaw>,
 }
 
-impl Subject for SimulatedService {
+impl Subject for ServiceSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -89,7 +89,7 @@ impl Subject for SimulatedService {
 
 /// The services that this program can run.
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<SimulatedService>()
+    Catalogue::empty().with::<ServiceSubject>()
 }
 
 fn main() -> ExitCode {

@@ -12,7 +12,7 @@ use sim_runner::Catalogue;
 use sim_runner::proving::survives;
 
 static CATALOGUE: LazyLock<Catalogue> =
-    LazyLock::new(|| Catalogue::standard().with::<register::StubRegister>());
+    LazyLock::new(|| Catalogue::standard().with::<register::StubRegisterSubject>());
 
 fuzz_target!(|bytes: &[u8]| {
     if let Err(why) = survives(&CATALOGUE, bytes) {

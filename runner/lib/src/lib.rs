@@ -47,16 +47,16 @@ pub use self::{commands::assertion::assert_passes, program::main};
 /// Compiles a YAML scenario file into a runnable form, or reports all the errors in the file.
 pub mod scenario {
     pub use sim_scenario::{
-        Ask, ConfigVariations, Configs, Decision, Expect, ExpectedProperties, ExplorationLimits,
-        Explore, Knobs, MinimumRuns, NodeConfigs, Outline, Scenario, ScenarioErrors,
-        ScenarioSettings, ScheduleItem, ScriptedClientRequest, SeedRange, Seeds, Source, load,
-        protocol_of,
+        Ask, ConfigVariations, Configs, CoverageThreshold, Decision, Expect, ExpectedProperties,
+        ExplorationLimits, Explore, Knobs, NodeConfigs, Outline, Scenario, ScenarioErrors,
+        ScenarioSettings, ScenarioSource, ScheduleItem, ScriptedClientRequest, SeedRange, Seeds,
+        Source, load, protocol_of,
     };
     #[doc(hidden)]
     pub use sim_scenario::{BuiltInScenarios, corrected, messages};
 
-    /// The former name of [`MinimumRuns`], kept for backward compatibility.
-    pub use MinimumRuns as Least;
+    /// The former name of [`CoverageThreshold`], kept for backward compatibility.
+    pub use CoverageThreshold as Least;
 }
 
 /// The protocols that can be run by name.
@@ -69,7 +69,9 @@ pub mod catalogue {
     };
     pub use sim_record::recording::{ReplayResult, Retraced};
     pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry, Entry};
-    pub use sim_record::run::prepared::{Notes, Prepared, PreparedScenario, Worker, WorkerOptions};
+    pub use sim_record::run::prepared::{
+        Notes, Prepared, PreparedScenario, SimulationWorker, Worker, WorkerOptions,
+    };
 }
 
 /// The recorded decisions and events of a saved failure.
@@ -100,8 +102,8 @@ pub mod story {
 pub mod summary {
     pub use sim_record::coverage::{HitCounts, Reached};
     pub use sim_record::summary::{
-        Expectations, FailingSeeds, Failure, FailureGroup, Failures, Summary, Undecided,
-        UndecidedSeeds, Way,
+        Expectations, FailingSeeds, Failure, FailureGroup, Failures, Summary, SweepSummary,
+        Undecided, UndecidedSeeds, Way,
     };
     pub use sim_record::sweep_verdict::SweepVerdict;
 }

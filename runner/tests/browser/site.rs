@@ -8,7 +8,7 @@ use std::thread::{self, sleep};
 use std::time::Duration;
 
 use sim_runner::Catalogue;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 use tiny_http::{Header, Response, Server};
 
 use super::chromium::Chromium;
@@ -75,15 +75,15 @@ impl Drop for SiteFixture {
 }
 
 /// Runs a scenario with the given seed natively, rather than in the browser, and returns the run's fingerprint.
-fn native(source: &Source, seed: u64) -> u64 {
+fn native(source: &ScenarioSource, seed: u64) -> u64 {
     let scenario =
         Catalogue::standard().prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
     scenario.worker().run(seed).fingerprint
 }
 
-fn built_in(name: &str) -> Source {
+fn built_in(name: &str) -> ScenarioSource {
     let found = sim_scenarios::ALL.iter().find(|(known, _)| *known == name);
-    Source::new(name, found.unwrap_or_else(|| panic!("there is no scenario {name}")).1)
+    ScenarioSource::new(name, found.unwrap_or_else(|| panic!("there is no scenario {name}")).1)
 }
 
 #[test]
@@ -148,7 +148,10 @@ fn a_changed_run_is_a_link_and_can_be_saved() {
     for _ in (0..1_000).take_while(|_| !file.exists()) {
         sleep(Duration::from_millis(10));
     }
-    assert_eq!(native(&Source::read(&file).expect("the download has finished"), 3), changed);
+    assert_eq!(
+        native(&ScenarioSource::read(&file).expect("the download has finished"), 3),
+        changed
+    );
 
     site.browser.back();
     assert_eq!(site.run(), Ok(unchanged));

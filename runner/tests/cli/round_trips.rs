@@ -7,7 +7,7 @@ use super::sandbox::Sandbox;
 
 /// The expected result of exporting a run and checking the export.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum ExportResult {
+enum ExpectedExportResult {
     /// `sim check` reaches the same verdict as the run.
     Same,
     /// The export is written with a warning, and `sim check` gives no verdict.
@@ -16,16 +16,16 @@ enum ExportResult {
     Refused,
 }
 
-use ExportResult::{Refused, Same, Unchecked};
+use ExpectedExportResult::{Refused, Same, Unchecked};
 
 const FORMATS: [&str; 3] = ["jepsen", "history", "elle"];
 
 /// A built-in scenario, and the expected result for each of the `FORMATS`.
-type ExportCase = (&'static str, [ExportResult; 3]);
+type ExportCase = (&'static str, [ExpectedExportResult; 3]);
 
-const ALL: [ExportResult; 3] = [Same; 3];
-const NOT_ELLE: [ExportResult; 3] = [Same, Same, Refused];
-const ONLY_DATA: [ExportResult; 3] = [Refused, Unchecked, Refused];
+const ALL: [ExpectedExportResult; 3] = [Same; 3];
+const NOT_ELLE: [ExpectedExportResult; 3] = [Same, Same, Refused];
+const ONLY_DATA: [ExpectedExportResult; 3] = [Refused, Unchecked, Refused];
 
 /// Scenarios whose runs pass. There is at least one for each protocol and each Maelstrom workload.
 const CORRECT: &[ExportCase] = &[

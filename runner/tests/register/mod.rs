@@ -14,8 +14,9 @@ use sim_core::subject::{
 };
 use sim_core::time::{Duration, Time};
 
+/// Describes a stub register protocol for tests.
 #[derive(Debug)]
-pub(crate) struct StubRegister;
+pub(crate) struct StubRegisterSubject;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -40,7 +41,7 @@ impl Default for RegisterConfig {
     }
 }
 
-impl Protocol for StubRegister {
+impl Protocol for StubRegisterSubject {
     type Config = RegisterConfig;
     type Message = ();
     type Timer = Never;
@@ -58,14 +59,14 @@ impl Protocol for StubRegister {
 #[derive(Clone, Hash)]
 struct StubChecker;
 
-impl Invariant<StubRegister> for StubChecker {
-    fn observe(&mut self, _: &Step<'_, StubRegister>) -> Result<(), String> {
+impl Invariant<StubRegisterSubject> for StubChecker {
+    fn observe(&mut self, _: &Step<'_, StubRegisterSubject>) -> Result<(), String> {
         Ok(())
     }
 }
 
-impl LivenessChecker<StubRegister> for StubChecker {
-    fn observe(&mut self, _: &Step<'_, StubRegister>) {}
+impl LivenessChecker<StubRegisterSubject> for StubChecker {
+    fn observe(&mut self, _: &Step<'_, StubRegisterSubject>) {}
 
     fn met_since(&self) -> Option<Time> {
         None
@@ -82,7 +83,7 @@ impl<O, R> HistoryChecker<O, R> for StubChecker {
     }
 }
 
-impl Subject for StubRegister {
+impl Subject for StubRegisterSubject {
     type Protocol = Self;
     type Client = SingleReplyClient<Self>;
 

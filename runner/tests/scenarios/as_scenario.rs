@@ -3,29 +3,29 @@
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 
 use crate::{files_below, root};
 
-fn prepare(source: &Source) -> Box<dyn Prepared> {
+fn prepare(source: &ScenarioSource) -> Box<dyn Prepared> {
     let prepared = Catalogue::standard().prepare(source);
     prepared.unwrap_or_else(|errors| panic!("{errors}\n{}", source.text))
 }
 
-fn read(path: &str, overrides: &[&str]) -> Source {
+fn read(path: &str, overrides: &[&str]) -> ScenarioSource {
     let path = root().join(path);
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
-    let source = Source::read(path).and_then(|source| source.with_overrides(&overrides));
+    let source = ScenarioSource::read(path).and_then(|source| source.with_overrides(&overrides));
     source.unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 /// Exports the run with the given seed as an explicit scenario, and checks that this scenario produces the same run.
 /// Returns the exported scenario's text.
 #[track_caller]
-pub(super) fn check(source: &Source, seed: u64) -> String {
+pub(super) fn check(source: &ScenarioSource, seed: u64) -> String {
     let scenario = prepare(source);
     let text = scenario.as_scenario(&source.text, seed, None);
-    let explicit = Source::new("explicit.yaml", text.clone());
+    let explicit = ScenarioSource::new("explicit.yaml", text.clone());
     let same = prepare(&explicit);
     assert_eq!(same.seeds(), seed..seed + 1);
     let (mut one, other) = (scenario.worker().run(seed), same.worker().run(seed));
@@ -42,7 +42,7 @@ pub(super) fn check(source: &Source, seed: u64) -> String {
 fn every_scenario_of_the_repository_can_be_written_seed_by_seed() {
     let mut count = 0;
     for path in files_below(&root().join("scenarios"), "yaml") {
-        let source = Source::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
+        let source = ScenarioSource::read(&path).unwrap_or_else(|errors| panic!("{errors}"));
         if prepare(&source).protocol() == "raft" {
             (3..5).for_each(|seed| drop(check(&source, seed)));
             count += 1;
@@ -77,7 +77,8 @@ fn every_draw_of_a_swarm_can_be_written() {
 
 #[test]
 fn faults_that_wait_for_the_nodes_to_start_can_be_written() {
-    let source = Source::new("slow.yaml", "protocol: raft\nswarm: { extends: all, startup: 2s }\n");
+    let source =
+        ScenarioSource::new("slow.yaml", "protocol: raft\nswarm: { extends: all, startup: 2s }\n");
     let texts: String = (1..8).map(|seed| check(&source, seed)).collect();
     let (traps, delayed) = (texts.matches("when:").count(), texts.matches("from: 2s").count());
     assert!(traps > 0 && delayed == traps, "{texts}");
@@ -104,7 +105,7 @@ fn a_schedule_and_overrides_stay_in_place() {
     for seed in 0..5 {
         let text = check(&source, seed);
         assert!(text.contains("message: A -> B AppendEntries#3") && text.contains("loss: 2%"));
-        let run = |source: &Source| prepare(source).worker().run(seed);
+        let run = |source: &ScenarioSource| prepare(source).worker().run(seed);
         differs += u32::from(run(&source).fingerprint != run(&plain).fingerprint);
         assert!(run(&source).taken.iter().any(|taken| *taken));
     }
@@ -114,13 +115,15 @@ fn a_schedule_and_overrides_stay_in_place() {
 /// Uses the stub register protocol, which prints its generated requests as `""` and cannot parse them back.
 #[test]
 fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again() {
-    let catalogue = Catalogue::empty().with::<crate::register::StubRegister>();
+    let catalogue = Catalogue::empty().with::<crate::register::StubRegisterSubject>();
     let prepare = |requests: &str| {
         let text = format!(
             "protocol: register\nnodes: [A]\n{requests}\nrun: {{ for: 1s, seeds: 0..1 }}\n\
              expect: {{ always: [linearizable] }}\n"
         );
-        catalogue.prepare(&Source::new("register.yaml", text)).map_err(|errors| errors.to_string())
+        catalogue
+            .prepare(&ScenarioSource::new("register.yaml", text))
+            .map_err(|errors| errors.to_string())
     };
     let generated = prepare("clients: { count: 1, rate: 20/s }").unwrap();
     let requests = generated.spell_out(0).asked.expect("a script can express them");

@@ -13,7 +13,7 @@ use sim_core::explore::{Alone, Ending, Found, SearchLimits};
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
 use sim_runner::outcome::Verdict;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 
 use crate::fingerprints::{prepare, scenarios};
 
@@ -56,7 +56,7 @@ const FOUR: &str = "explore={ timers: { Election: 2 }, copies: 2, depth: 12 }";
 fn search(name: &str, overrides: &[&str]) -> Found {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
-    let source = Source::read(root.join(format!("{name}.yaml")));
+    let source = ScenarioSource::read(root.join(format!("{name}.yaml")));
     let source = source.and_then(|source| source.with_overrides(&overrides));
     let scenario = source.and_then(|source| Catalogue::standard().prepare(&source));
     let scenario = scenario.unwrap_or_else(|errors| panic!("{errors}"));

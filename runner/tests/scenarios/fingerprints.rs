@@ -10,8 +10,8 @@ use std::sync::atomic::AtomicBool;
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::{Prepared, WorkerOptions};
-use sim_runner::scenario::Source;
-use sim_runner::summary::{Summary, SweepVerdict};
+use sim_runner::scenario::ScenarioSource;
+use sim_runner::summary::{SweepSummary, SweepVerdict};
 use sim_runner::sweep::{SweepSettings, sweep};
 
 use crate::{files_below, root};
@@ -20,7 +20,7 @@ use crate::{files_below, root};
 pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
     let files = files_below(&root().join("scenarios"), "yaml").into_iter();
     let found: BTreeMap<String, PathBuf> = files
-        .map(|path| (Source::read(&path).expect("the scenario is valid").name, path))
+        .map(|path| (ScenarioSource::read(&path).expect("the scenario is valid").name, path))
         .collect();
     assert!(found.len() >= 7, "only {} scenarios were found", found.len());
     found
@@ -28,7 +28,7 @@ pub(super) fn scenarios() -> BTreeMap<String, PathBuf> {
 
 pub(super) fn prepare(path: &Path, overrides: &[&str]) -> Box<dyn Prepared> {
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
-    let source = Source::read(path).and_then(|source| source.with_overrides(&overrides));
+    let source = ScenarioSource::read(path).and_then(|source| source.with_overrides(&overrides));
     let prepared = source.and_then(|source| Catalogue::standard().prepare(&source));
     prepared.unwrap_or_else(|errors| panic!("{errors}"))
 }
@@ -38,7 +38,7 @@ pub(super) fn run(
     seeds: Range<u64>,
     jobs: usize,
     fail_fast: bool,
-) -> Summary {
+) -> SweepSummary {
     let stop = AtomicBool::new(false);
     let notes = WorkerOptions { signatures: true, coverage: false };
     let plan = SweepSettings { seeds, jobs, fail_fast, remembered: 3, notes, stop: &stop };

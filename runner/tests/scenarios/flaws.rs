@@ -15,7 +15,7 @@ use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
 use sim_runner::catalogue::{CatalogueEntry, Prepared, WorkerOptions};
 use sim_runner::outcome::Verdict;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 use sim_runner::sweep::{SweepSettings, sweep};
 
 use crate::root;
@@ -30,7 +30,7 @@ fn file(entry: &dyn CatalogueEntry, flaw: &Flaw) -> String {
 }
 
 fn prepare(path: &str, overrides: &[String]) -> Result<Box<dyn Prepared>, String> {
-    let source = Source::read(root().join(path)).map_err(|errors| errors.to_string())?;
+    let source = ScenarioSource::read(root().join(path)).map_err(|errors| errors.to_string())?;
     let source = source.with_overrides(overrides).map_err(|errors| errors.to_string())?;
     Catalogue::standard().prepare(&source).map_err(|errors| errors.to_string())
 }

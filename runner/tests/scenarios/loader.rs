@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use sim_runner::Catalogue;
 use sim_runner::proving::{Fared, survives};
 
-use crate::register::StubRegister;
+use crate::register::StubRegisterSubject;
 use crate::{scenarios_in, transcripts};
 
 /// The number of mutations to try if `LOADER_SECONDS` is not set.
@@ -21,7 +21,7 @@ const DEFAULT_MUTATIONS: u64 = 1_500;
 #[test]
 #[expect(clippy::print_stdout, reason = "a long run reports what it did")]
 fn the_loader_survives_every_mutated_scenario() {
-    let catalogue = Catalogue::standard().with::<StubRegister>();
+    let catalogue = Catalogue::standard().with::<StubRegisterSubject>();
     let corpus = corpus();
     let runs = |bytes: &&Vec<u8>| check(&catalogue, bytes) == Fared::Ran;
     let good: Vec<&Vec<u8>> = corpus.iter().filter(runs).collect();

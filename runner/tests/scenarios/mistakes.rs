@@ -11,9 +11,9 @@ use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::world::{Endpoint, LinkSettings};
-use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
+use sim_runner::scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
 
-use crate::register::{RegisterFlaw, StubRegister};
+use crate::register::{RegisterFlaw, StubRegisterSubject};
 use crate::scenarios_in;
 
 #[test]
@@ -56,10 +56,10 @@ fn good_scenarios_are_accepted() {
 
 #[test]
 fn overrides_change_what_is_loaded() {
-    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
+    let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
     let overrides = ["network.loss=7%", "run.for=30s", "config.flaw=forgets"].map(str::to_owned);
     let source = source.with_overrides(&overrides).expect("the overrides are valid");
-    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     assert_eq!(scenario.outline.world.network.link.loss.ppm(), 70_000);
     assert_eq!(scenario.outline.world.end, Time::ZERO + Duration::from_secs(30));
     assert_eq!(scenario.configs.of(NodeId(0)).flaw, Some(RegisterFlaw::Forgets));
@@ -67,8 +67,8 @@ fn overrides_change_what_is_loaded() {
 
 #[test]
 fn a_node_config_overrides_individual_cluster_settings() {
-    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
+    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let own = scenario.configs.of(NodeId(3));
     assert_eq!((own.heartbeat, own.timeout), (ms(10), DelayDistribution::Fixed(ms(200))));
@@ -78,8 +78,8 @@ fn a_node_config_overrides_individual_cluster_settings() {
 
 #[test]
 fn keys_that_an_upgrade_does_not_set_keep_their_value() {
-    let source = Source::read("tests/good/everything.yaml").expect("the scenario is valid");
-    let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let source = ScenarioSource::read("tests/good/everything.yaml").expect("the scenario is valid");
+    let scenario = load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let ms = Duration::from_millis;
     let upgrades = scenario.configs.upgrades().iter();
     let upgrades: Vec<_> = upgrades.map(|config| (config.heartbeat, config.timeout)).collect();
@@ -89,13 +89,13 @@ fn keys_that_an_upgrade_does_not_set_keep_their_value() {
 }
 
 /// Loads a scenario with four nodes and three regions, using the given network settings and faults.
-fn distant(network: &str, faults: &str) -> Scenario<StubRegister> {
+fn distant(network: &str, faults: &str) -> Scenario<StubRegisterSubject> {
     let text = format!(
         "{{ protocol: register, network: {{ latency: 1ms, {network} }}, faults: [{faults}], nodes: [\
          {{ name: A, region: us }}, {{ name: B, region: eu }}, {{ name: C, region: asia }}, D], \
          run: {{ for: 9s, seeds: 0..1 }}, expect: {{ always: [linearizable] }} }}"
     );
-    load(&Source::new("x.yaml", text)).unwrap_or_else(|errors| panic!("{errors}"))
+    load(&ScenarioSource::new("x.yaml", text)).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 #[test]
@@ -145,8 +145,9 @@ fn a_link_that_becomes_lossy_keeps_its_latency() {
 fn files_are_read_as_people_save_and_type_them() {
     let clean = fs::read_to_string("tests/good/everything.yaml").expect("the scenario is valid");
     let load = |path: &Path| {
-        let source = Source::read(path).unwrap_or_else(|errors| panic!("{errors}"));
-        let scenario = load::<StubRegister>(&source).unwrap_or_else(|errors| panic!("{errors}"));
+        let source = ScenarioSource::read(path).unwrap_or_else(|errors| panic!("{errors}"));
+        let scenario =
+            load::<StubRegisterSubject>(&source).unwrap_or_else(|errors| panic!("{errors}"));
         format!("{scenario:?}")
     };
     let expected = load(Path::new("tests/good/everything.yaml"));
@@ -179,8 +180,8 @@ fn files_are_read_as_people_save_and_type_them() {
     }
 }
 
-fn read(path: &Path) -> Result<Scenario<StubRegister>, ScenarioErrors> {
-    let source = Source::read(path)?;
+fn read(path: &Path) -> Result<Scenario<StubRegisterSubject>, ScenarioErrors> {
+    let source = ScenarioSource::read(path)?;
     protocol_of(&source, &["gossip", "raft", "register"])?;
     load(&source)
 }

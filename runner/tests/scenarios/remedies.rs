@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use sim_runner::proving::{corrected, messages};
-use sim_runner::scenario::{Scenario, ScenarioErrors, Source, load, protocol_of};
+use sim_runner::scenario::{Scenario, ScenarioErrors, ScenarioSource, load, protocol_of};
 
-use crate::register::StubRegister;
+use crate::register::StubRegisterSubject;
 use crate::transcripts::{self, SET, difference};
 
 #[test]
@@ -87,8 +87,8 @@ fn best<'t>(text: &str, error: &str, after: &'t [String]) -> Option<&'t String> 
     helpful.min_by_key(|after| read(after).err().map_or(0, |errors| errors.count()))
 }
 
-fn read(text: &str) -> Result<Scenario<StubRegister>, ScenarioErrors> {
-    let mut source = Source::new(Path::new("x.yaml"), text);
+fn read(text: &str) -> Result<Scenario<StubRegisterSubject>, ScenarioErrors> {
+    let mut source = ScenarioSource::new(Path::new("x.yaml"), text);
     if let Some(given) = text.lines().next().and_then(|first| first.strip_prefix(SET)) {
         let overrides: Vec<String> = given.split(" ; ").map(str::to_owned).collect();
         source = source.with_overrides(&overrides)?;

@@ -4,14 +4,14 @@
 
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 
 fn prepare(protocol: &str, nodes: &str, more: &str) -> Result<Box<dyn Prepared>, String> {
     let text = format!(
         "protocol: {protocol}\nnodes: {nodes}\nnetwork: {{ latency: 1ms }}\nrun: {{ for: 3s }}\n\
          expect: {{ always: all }}\n{more}"
     );
-    let prepared = Catalogue::standard().prepare(&Source::new("x.yaml", &text));
+    let prepared = Catalogue::standard().prepare(&ScenarioSource::new("x.yaml", &text));
     // Undo the line wrapping of the error messages.
     prepared.map_err(|errors| errors.to_string().split_whitespace().collect::<Vec<_>>().join(" "))
 }
@@ -40,7 +40,7 @@ fn a_run_that_is_written_out_keeps_its_roles_and_its_fingerprint() {
     let text = "protocol: cache\nnodes: [A, B, { name: C, role: database }]\nnetwork: { latency: 1ms }\n\
                 clock: { skew: 0ms..9ms }\nclients: { count: 1, rate: 5/s }\nrun: { for: 1s }\n\
                 expect: { always: all }\n";
-    let prepare = |text: &str| Catalogue::standard().prepare(&Source::new("x.yaml", text));
+    let prepare = |text: &str| Catalogue::standard().prepare(&ScenarioSource::new("x.yaml", text));
     let scenario = prepare(text).expect("the scenario is valid");
     let written = prepare(&scenario.as_scenario(text, 7, None)).expect("the scenario is valid");
     assert_eq!(written.roles().as_deref(), Some("C as database; A and B as cache"));

@@ -3,25 +3,25 @@
 
 use sim_core::fault::FaultCategory;
 use sim_runner::Catalogue;
-use sim_runner::scenario::Source;
-use sim_runner::summary::{Summary, SweepVerdict};
+use sim_runner::scenario::ScenarioSource;
+use sim_runner::summary::{SweepSummary, SweepVerdict};
 
 use crate::as_scenario::check;
 use crate::fingerprints::run;
 
-fn source(protocol: &str, overrides: &[&str]) -> Source {
+fn source(protocol: &str, overrides: &[&str]) -> ScenarioSource {
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
-    let source = Source::new("all.yaml", format!("protocol: {protocol}\nswarm: all\n"));
+    let source = ScenarioSource::new("all.yaml", format!("protocol: {protocol}\nswarm: all\n"));
     source.with_overrides(&overrides).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-fn sweep(source: &Source, seeds: u64) -> Summary {
+fn sweep(source: &ScenarioSource, seeds: u64) -> SweepSummary {
     let prepared = Catalogue::standard().prepare(source);
     run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
 /// Returns the text of the concrete scenario that is generated for each seed in `0..seeds`. The scenarios are not run.
-fn written(source: &Source, seeds: u64) -> Vec<String> {
+fn written(source: &ScenarioSource, seeds: u64) -> Vec<String> {
     let prepared = Catalogue::standard().prepare(source);
     let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
     (0..seeds).map(|seed| prepared.as_scenario(&source.text, seed, None)).collect()
@@ -39,7 +39,7 @@ fn crashes(texts: &[String]) -> Vec<&str> {
     entries.filter(|entry| entry.contains("crash: ") && !entry.contains("when:")).collect()
 }
 
-fn error(source: &Source) -> String {
+fn error(source: &ScenarioSource) -> String {
     Catalogue::standard().prepare(source).err().expect("an error").to_string()
 }
 
@@ -194,7 +194,7 @@ fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
             "protocol: {protocol}\nnodes: 6\nfaults: [{{ drop: true, when: {{ message: {message} }} }}]\n\
              run: {{ for: 2s }}\nexpect: {{ always: all, sometimes: [split_vote] }}\n"
         );
-        let summary = sweep(&Source::new("no_votes.yaml", text), 3);
+        let summary = sweep(&ScenarioSource::new("no_votes.yaml", text), 3);
         assert!(!summary.has_failed(), "{protocol}");
         assert!(summary.totals.faults[FaultCategory::Drop as usize] > 0, "{protocol}");
     }

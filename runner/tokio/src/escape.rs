@@ -20,10 +20,12 @@ use std::{fmt, thread};
 
 use sim_core::check::fail_node;
 use sim_core::process::host::{Caveat, HostEnvironment};
-use sim_tokio_system::{Address, DETECTS_ESCAPES, Escape, FatalCall, print_error, terminate};
+use sim_tokio_system::{
+    DETECTS_ESCAPES, FatalCall, RealSocketAddress, SimulationEscape, print_error, terminate,
+};
 
 pub(crate) use self::blocking::block_on;
-pub(crate) use self::message::EscapeKind;
+pub(crate) use self::message::SimulationEscapeKind;
 use crate::kernel::with;
 
 /// Allows this node to write to the real file or directory tree at `path`. The permission lasts until the node
@@ -65,16 +67,16 @@ const MAX_SLEEPS: u32 = 10_000;
 const INCONCLUSIVE: i32 = 3;
 
 thread_local! {
-    static LATEST_RUN: RefCell<Option<Rc<EscapeLog>>> = const { RefCell::new(None) };
+    static LATEST_RUN: RefCell<Option<Rc<SimulationEscapeLog>>> = const { RefCell::new(None) };
 }
 
 /// Records the calls that bypassed the simulation, across all nodes of one run.
 #[derive(Default)]
-struct EscapeLog {
+struct SimulationEscapeLog {
     host: Option<Rc<HostEnvironment>>,
     /// For each kind of escape, a description of the first call that caused it. Later calls are not recorded, because
     /// describing a call requires a backtrace, which is slow to capture.
-    first: RefCell<BTreeMap<EscapeKind, String>>,
+    first: RefCell<BTreeMap<SimulationEscapeKind, String>>,
     /// The nodes that have written real files.
     writers: RefCell<BTreeSet<String>>,
     read: RefCell<BTreeSet<PathBuf>>,
@@ -82,7 +84,7 @@ struct EscapeLog {
     has_read_back: Cell<bool>,
 }
 
-impl EscapeLog {
+impl SimulationEscapeLog {
     fn current() -> Rc<Self> {
         let Some(host) = HostEnvironment::current() else { return Rc::default() };
         LATEST_RUN.with_borrow_mut(|latest| {
@@ -106,11 +108,11 @@ const fn warning(text: String) -> Caveat {
 }
 
 /// The panic payload used to unwind a task whose node cannot continue.
-struct TaskStopPayload;
+struct TaskUnwindPayload;
 
 /// Monitors one node for calls that bypass the simulation, such as real file or network I/O, and reports them.
-pub(crate) struct EscapeMonitor {
-    run: Rc<EscapeLog>,
+pub(crate) struct SimulationEscapeMonitor {
+    run: Rc<SimulationEscapeLog>,
     node: String,
     is_strict: Cell<bool>,
     allowed: RefCell<Vec<PathBuf>>,
@@ -125,14 +127,14 @@ pub(crate) struct EscapeMonitor {
     has_ended: Cell<bool>,
 }
 
-impl EscapeMonitor {
+impl SimulationEscapeMonitor {
     pub(crate) fn new(node: String) -> Self {
-        let run = EscapeLog::current();
+        let run = SimulationEscapeLog::current();
         if !DETECTS_ESCAPES && run.host.is_some() {
             run.report(warning(message::UNDETECTED.into()));
         }
         if run.writers.borrow().contains(&node) {
-            let first = &run.first.borrow()[&EscapeKind::File];
+            let first = &run.first.borrow()[&SimulationEscapeKind::File];
             let text = format!("a crash could not affect a node's files: {first}");
             run.report(Caveat { can_hide_violation: true, ..warning(text) });
         }
@@ -160,38 +162,40 @@ impl EscapeMonitor {
     }
 
     /// Reports that the node called the libc function `function`, and returns whether the call may proceed.
-    pub(crate) fn allows(&self, function: &str, escape: Escape<'_>) -> bool {
+    pub(crate) fn allows(&self, function: &str, escape: SimulationEscape<'_>) -> bool {
         let allows = |kind, target: &dyn fmt::Display| {
             self.allows_kind(kind, format_args!("`{function}`{target}"))
         };
         match escape {
-            Escape::Read(path) => {
+            SimulationEscape::Read(path) => {
                 self.track(normalised(path), &self.run.read, &self.run.written);
                 true
             }
-            Escape::Write(path) => self.allows_write(function, path),
-            Escape::Bind(at @ Address::Internet(address)) if address.port() != 0 => {
-                allows(EscapeKind::Listener, &format_args!(" for {at}"))
+            SimulationEscape::Write(path) => self.allows_write(function, path),
+            SimulationEscape::Bind(at @ RealSocketAddress::Internet(address))
+                if address.port() != 0 =>
+            {
+                allows(SimulationEscapeKind::Listener, &format_args!(" for {at}"))
             }
-            Escape::Bind(address) | Escape::Send(address) => {
-                allows(EscapeKind::Socket, &format_args!(" for {address}"))
+            SimulationEscape::Bind(address) | SimulationEscape::Send(address) => {
+                allows(SimulationEscapeKind::Socket, &format_args!(" for {address}"))
             }
-            Escape::Thread => {
-                let is_allowed = allows(EscapeKind::Thread, &"");
+            SimulationEscape::Thread => {
+                let is_allowed = allows(SimulationEscapeKind::Thread, &"");
                 HAS_THREADS.fetch_or(is_allowed, Ordering::Relaxed);
                 is_allowed
             }
-            Escape::Process(Some(program)) => {
-                allows(EscapeKind::Process, &format_args!(" for {program:?}"))
+            SimulationEscape::Process(Some(program)) => {
+                allows(SimulationEscapeKind::Process, &format_args!(" for {program:?}"))
             }
-            Escape::Process(None) => allows(EscapeKind::Process, &""),
-            Escape::Sleep => {
+            SimulationEscape::Process(None) => allows(SimulationEscapeKind::Process, &""),
+            SimulationEscape::Sleep => {
                 self.sleeps.set(self.sleeps.get() + 1);
                 if self.sleeps.get() > MAX_SLEEPS {
                     let call = format_args!("`{function}` {MAX_SLEEPS} times without yielding");
-                    self.terminate(&EscapeKind::Blocking.describe(&self.node, call));
+                    self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call));
                 }
-                allows(EscapeKind::Blocking, &"") && self.may_wait_for_thread()
+                allows(SimulationEscapeKind::Blocking, &"") && self.may_wait_for_thread()
             }
             _ => unreachable!("every kind of escape is listed"),
         }
@@ -210,7 +214,7 @@ impl EscapeMonitor {
             return true;
         }
         let is_allowed =
-            self.allows_kind(EscapeKind::File, format_args!("`{function}` for {path:?}"));
+            self.allows_kind(SimulationEscapeKind::File, format_args!("`{function}` for {path:?}"));
         if is_allowed && !self.has_ended.get() {
             self.run.writers.borrow_mut().insert(self.node.clone());
             self.track(whole, &self.run.written, &self.run.read);
@@ -227,7 +231,7 @@ impl EscapeMonitor {
         other: &RefCell<BTreeSet<PathBuf>>,
     ) {
         if other.borrow().contains(&path) && !self.run.has_read_back.replace(true) {
-            let first = &self.run.first.borrow()[&EscapeKind::File];
+            let first = &self.run.first.borrow()[&SimulationEscapeKind::File];
             let text = format!("the service reads files that other runs write too: {first}");
             self.run.report(Caveat { can_cause_violation: true, ..warning(text) });
         }
@@ -235,7 +239,7 @@ impl EscapeMonitor {
     }
 
     /// Reports a call that bypasses the simulation, and returns whether the call is allowed to proceed.
-    pub(crate) fn allows_kind(&self, kind: EscapeKind, call: fmt::Arguments<'_>) -> bool {
+    pub(crate) fn allows_kind(&self, kind: SimulationEscapeKind, call: fmt::Arguments<'_>) -> bool {
         if self.has_ended.get() {
             return !self.is_strict.get();
         }
@@ -250,7 +254,7 @@ impl EscapeMonitor {
             // Listening on a real port makes the verdict unreliable in both directions. It can hide a violation,
             // because simulated network faults do not affect the port. It can also cause a violation, because parallel
             // runs compete for the port.
-            let is_port = kind == EscapeKind::Listener;
+            let is_port = kind == SimulationEscapeKind::Listener;
             self.run.report(Caveat {
                 text,
                 can_hide_violation: is_port,
@@ -289,12 +293,12 @@ impl EscapeMonitor {
         if thread::panicking() || self.has_ended.replace(true) {
             return;
         }
-        let text = EscapeKind::Exit.describe(&self.node, format_args!("`exit({code})`"));
+        let text = SimulationEscapeKind::Exit.describe(&self.node, format_args!("`exit({code})`"));
         self.flush_output();
         self.note(format_args!("the process exits with code {code}"));
         self.run.report(warning(text));
         halt();
-        resume_unwind(Box::new(TaskStopPayload));
+        resume_unwind(Box::new(TaskUnwindPayload));
     }
 
     /// Runs the destructors of a task that was killed by a crash.
@@ -338,10 +342,11 @@ impl EscapeMonitor {
         match call {
             FatalCall::Blocked(time) => {
                 let call = format_args!("`futex` and waited for {time:?} of real time");
-                self.terminate(&EscapeKind::Blocking.describe(&self.node, call))
+                self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call))
             }
             FatalCall::Exit(code) => self.terminate(
-                &EscapeKind::FatalExit.describe(&self.node, format_args!("`exit({code})`")),
+                &SimulationEscapeKind::FatalExit
+                    .describe(&self.node, format_args!("`exit({code})`")),
             ),
             _ => {
                 print_error(&format!("node {} aborted the process{}\n", self.node, self.in_seed()))

@@ -145,7 +145,7 @@ type HostFuture = Pin<Box<dyn Future<Output = Result>>>;
 /// A simulation of a set of hosts.
 pub struct Sim {
     settings: Builder,
-    hosts: Vec<(String, HostFactory)>,
+    hosts: Vec<(String, HostFutureFactory)>,
     faults: Vec<(Range<Duration>, PlannedFault)>,
     progress: Rc<RefCell<ClientProgress>>,
     fingerprint: u64,
@@ -173,7 +173,8 @@ impl Sim {
         F: Future<Output = Result> + 'static,
         S: Fn() -> F + 'static,
     {
-        self.hosts.push((name.to_owned(), HostFactory(Rc::new(move || Box::pin(software())))));
+        self.hosts
+            .push((name.to_owned(), HostFutureFactory(Rc::new(move || Box::pin(software())))));
     }
 
     /// Adds a client: a host that must finish for the simulation to succeed.
@@ -220,7 +221,7 @@ impl Sim {
         world.faults =
             self.faults.iter().map(|(during, planned)| self.fault(during, planned)).collect();
         let names: Rc<[String]> = self.hosts.iter().map(|(name, _)| name.clone()).collect();
-        let config = |(_, software): &(String, HostFactory)| HostConfig {
+        let config = |(_, software): &(String, HostFutureFactory)| HostConfig {
             names: Rc::clone(&names),
             software: software.clone(),
             progress: Rc::clone(&self.progress),
@@ -318,12 +319,12 @@ struct HostProgram;
 
 /// Creates a host's main future each time the host starts.
 #[derive(Clone)]
-struct HostFactory(Rc<dyn Fn() -> HostFuture>);
+struct HostFutureFactory(Rc<dyn Fn() -> HostFuture>);
 
 #[derive(Clone)]
 struct HostConfig {
     names: Rc<[String]>,
-    software: HostFactory,
+    software: HostFutureFactory,
     progress: Rc<RefCell<ClientProgress>>,
 }
 

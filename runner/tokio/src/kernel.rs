@@ -22,10 +22,10 @@ use sim_core::hash::content;
 use sim_core::process::{Node, Program, SyncError};
 use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
-use sim_os::net::Network;
+use sim_os::net::NetworkStack;
 use slab::Slab;
 
-use crate::escape::EscapeMonitor;
+use crate::escape::SimulationEscapeMonitor;
 use crate::net::{NetworkDriver, Packet, TcpStream, network_task};
 use crate::system::LibcState;
 use crate::task::Id;
@@ -125,7 +125,7 @@ pub(crate) struct Kernel {
     /// The node's file system. This is a whole `sim_os::Machine`, but its other features, such as pipes, are not used.
     pub(crate) files: LazyFiles,
     pub(crate) libc_state: LibcState,
-    pub(crate) escape_monitor: EscapeMonitor,
+    pub(crate) escape_monitor: SimulationEscapeMonitor,
     pub(crate) delays: DelayInjector,
     /// The number of tasks spawned so far.
     pub(crate) spawned: Cell<u64>,
@@ -151,8 +151,9 @@ impl Kernel {
         let disk: Vec<FileOperation> = node.recover().records().collect();
         let libc_state = LibcState::new(content(&(salt, "answers")), (node.now(), node.wall()));
         let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
-        let escape_monitor =
-            EscapeMonitor::new(name.unwrap_or_else(|| crate::address(node.me()).to_string()));
+        let escape_monitor = SimulationEscapeMonitor::new(
+            name.unwrap_or_else(|| crate::address(node.me()).to_string()),
+        );
         let has_delays = escape_monitor.host().is_some_and(|host| host.delays_tasks);
         let date = libc_state.start_date();
         Rc::new(Self {
@@ -166,7 +167,7 @@ impl Kernel {
             machine: Box::new(node.clone()),
             sleeps: RefCell::default(),
             syncs: RefCell::default(),
-            driver: NetworkDriver::new(Network::new(node.me(), nodes, hosts, salt)),
+            driver: NetworkDriver::new(NetworkStack::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             placeholder_streams: RefCell::default(),
             files: LazyCell::new(Box::new(move || Box::new(crate::fs::mount(&disk, date).into()))),

@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{ExitStatus, Output, Stdio};
 
-use crate::escape::EscapeKind;
+use crate::escape::SimulationEscapeKind;
 use crate::kernel::try_with;
 
 /// A process builder that can be configured but not run.
@@ -20,7 +20,7 @@ pub struct Command {
 fn refuse<T>(command: &std::process::Command) -> io::Result<T> {
     let program = command.get_program();
     let call = format_args!("`Command::spawn` for {program:?}");
-    try_with(|kernel| kernel.escape_monitor.allows_kind(EscapeKind::Process, call));
+    try_with(|kernel| kernel.escape_monitor.allows_kind(SimulationEscapeKind::Process, call));
     let text = format!(
         "a simulated node cannot start {:?}: child processes are not supported",
         command.get_program()

@@ -9,7 +9,9 @@ use std::time::{Duration, SystemTime};
 use sim_core::Time;
 use sim_core::process::give_threads;
 use sim_core::rng::RngKey;
-use sim_tokio_system::{Clock, Escape, FatalCall, System, answer_with, on_new_thread};
+use sim_tokio_system::{
+    ClockKind, FatalCall, LibcCallHandler, SimulationEscape, answer_with, on_new_thread,
+};
 
 use crate::kernel::{is_in_node, try_with};
 
@@ -63,7 +65,7 @@ impl LibcState {
     /// Returns the wall-clock time to use for file timestamps. This call does not count towards the clock reads that
     /// are used to detect busy-waiting.
     pub(crate) fn date(&self) -> SystemTime {
-        SystemTime::UNIX_EPOCH + self.time(Clock::Wall)
+        SystemTime::UNIX_EPOCH + self.time(ClockKind::Wall)
     }
 
     /// Returns the wall-clock time at which the process started.
@@ -75,7 +77,7 @@ impl LibcState {
         self.now.get().0
     }
 
-    fn clock(&self, clock: Clock) -> Duration {
+    fn clock(&self, clock: ClockKind) -> Duration {
         let clock_reads = self.clock_reads.get().saturating_add(1);
         self.clock_reads.set(clock_reads);
         if clock_reads > BUSY_WAIT_READS {
@@ -84,11 +86,11 @@ impl LibcState {
         self.time(clock)
     }
 
-    fn time(&self, clock: Clock) -> Duration {
+    fn time(&self, clock: ClockKind) -> Duration {
         let (monotonic, wall) = self.now.get();
         let (start, since) = match clock {
-            Clock::Monotonic => (UPTIME, monotonic),
-            Clock::Wall => (DATE, wall),
+            ClockKind::Monotonic => (UPTIME, monotonic),
+            ClockKind::Wall => (DATE, wall),
         };
         start + Duration::from_nanos(since.as_nanos()) + self.waited.get()
     }
@@ -107,8 +109,8 @@ impl LibcState {
 /// the calls go to the real operating system.
 struct LibcInterceptor;
 
-impl System for LibcInterceptor {
-    fn clock(&self, clock: Clock) -> Option<Duration> {
+impl LibcCallHandler for LibcInterceptor {
+    fn clock(&self, clock: ClockKind) -> Option<Duration> {
         if READS_START_TIME.get() {
             return Some(UPTIME);
         }
@@ -136,7 +138,7 @@ impl System for LibcInterceptor {
         is_in_node()
     }
 
-    fn allows(&self, function: &'static str, escape: Escape<'_>) -> bool {
+    fn allows(&self, function: &'static str, escape: SimulationEscape<'_>) -> bool {
         try_with(|kernel| kernel.escape_monitor.allows(function, escape)).unwrap_or(true)
     }
 

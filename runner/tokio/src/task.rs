@@ -99,7 +99,7 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
         let id = Id(kernel.spawned.get() + 1);
         kernel.spawned.set(id.0);
         kernel.alive.update(|alive| alive + 1);
-        let control = Arc::new(TaskControl {
+        let control = Arc::new(SharedTaskState {
             id,
             is_aborted: AtomicBool::new(false),
             state: Mutex::default(),
@@ -118,7 +118,7 @@ fn start<F: Future<Output: 'static> + 'static>(future: F) -> JoinHandle<F::Outpu
 
 /// State shared between a task and its handles.
 #[derive(Debug)]
-struct TaskControl {
+struct SharedTaskState {
     id: Id,
     is_aborted: AtomicBool,
     state: Mutex<TaskState>,
@@ -131,7 +131,7 @@ struct TaskState {
     join_waker: Option<Waker>,
 }
 
-impl TaskControl {
+impl SharedTaskState {
     fn state(&self) -> MutexGuard<'_, TaskState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -146,7 +146,7 @@ impl TaskControl {
 pin_project! {
     /// Runs a spawned future, and passes its result to the join handle.
     struct SpawnedTask<F: Future> {
-        control: Arc<TaskControl>,
+        control: Arc<SharedTaskState>,
         result: Arc<Slot<Result<F::Output, JoinError>>>,
         // Whether the task's waker has been stored in `control`.
         has_stored_waker: bool,
@@ -184,7 +184,7 @@ impl<F: Future> Future for SpawnedTask<F> {
 
 /// A handle that resolves to a task's output. Dropping the handle detaches the task.
 pub struct JoinHandle<T> {
-    control: Arc<TaskControl>,
+    control: Arc<SharedTaskState>,
     result: SlotReader<Result<T, JoinError>>,
 }
 
@@ -235,7 +235,7 @@ impl<T> fmt::Debug for JoinHandle<T> {
 
 /// A handle for aborting a task.
 #[derive(Clone, Debug)]
-pub struct AbortHandle(Arc<TaskControl>);
+pub struct AbortHandle(Arc<SharedTaskState>);
 
 impl AbortHandle {
     /// Cancels the task at its current `.await`, unless it has finished.

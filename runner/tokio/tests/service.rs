@@ -29,6 +29,7 @@ type Log = Vec<String>;
 /// A program that runs an arbitrary function. Each test supplies the function as the node's configuration.
 struct TestProgram;
 
+/// The async function that a test runs on a node.
 #[derive(Clone, Copy)]
 struct NodeFn(fn(Node<TestProgram>) -> BoxedFuture);
 

@@ -2,9 +2,9 @@
 
 use super::calls::CallError;
 use super::symbols::{Symbol, SymbolTable};
-use super::{Access, AccessKind, Call, CallBody, CallResult, RecordedHistory};
+use super::{AccessKind, Call, CallBody, CallResult, RecordedHistory, TransactionAccess};
 
-impl Access {
+impl TransactionAccess {
     /// Formats the access, for example as `w :x 1`.
     pub(crate) fn describe(
         &self,
@@ -22,13 +22,18 @@ impl Access {
 
 impl RecordedHistory {
     /// Appends a call's reads and writes to `into`, in order.
-    pub(crate) fn accesses_of(&self, call: &Call, into: &mut Vec<Access>) -> Result<(), CallError> {
+    pub(crate) fn accesses_of(
+        &self,
+        call: &Call,
+        into: &mut Vec<TransactionAccess>,
+    ) -> Result<(), CallError> {
         if let CallBody::Transaction { from, to } = call.body {
             into.extend_from_slice(&self.accesses[from as usize..to as usize]);
             return Ok(());
         }
         let single = self.decode_single(call)?;
-        let mut add = |kind, value| into.push(Access { kind, key: single.object, value });
+        let mut add =
+            |kind, value| into.push(TransactionAccess { kind, key: single.object, value });
         match (single.function, single.result) {
             ("read" | "get", CallResult::Value(value)) => add(AccessKind::Read, value),
             ("read" | "get", _) | (_, CallResult::Declined) => {}

@@ -27,21 +27,21 @@ mod workloads;
 use clap::ValueEnum;
 
 use crate::{
-    Call, CheckRequest, Consistency, Explanation, HistoryError, Model, RecordedHistory,
-    ShouldContinue, Verdict,
+    Call, CheckRequest, Consistency, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict,
+    ViolationExplanation,
 };
 
 /// A consistency model that [`RecordedHistory::check`] supports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
-pub enum Guarantee {
+pub enum ConsistencyGuarantee {
     /// One of the standard consistency models, which are listed in [`Consistency`].
     Consistency(Consistency),
     /// Read uncommitted (Adya's PL-1): there is no cycle of write-write dependencies between transactions.
     ReadUncommitted,
 }
 
-impl Guarantee {
+impl ConsistencyGuarantee {
     /// Iterates over all guarantees, in the order in which `--help` lists them.
     pub fn all() -> impl Iterator<Item = Self> {
         Consistency::value_variants().iter().flat_map(|&one| {
@@ -86,7 +86,9 @@ pub fn inapplicable(consistency: &str, model: Model) -> HistoryError {
     let help = match model.promise() {
         Some(guarantee) => format!("omit --consistency to check that {guarantee}"),
         None => {
-            let all = Guarantee::all().filter(|one| one.applies_to(model)).map(Guarantee::name);
+            let all = ConsistencyGuarantee::all()
+                .filter(|one| one.applies_to(model))
+                .map(ConsistencyGuarantee::name);
             format!("choose one of {}", all.collect::<Vec<_>>().join(", "))
         }
     };
@@ -101,7 +103,7 @@ pub struct CheckSettings {
     /// The data type or workload.
     pub model: Model,
     /// The consistency model to check. A workload, such as `bank`, is checked against its own fixed guarantee instead.
-    pub guarantee: Guarantee,
+    pub guarantee: ConsistencyGuarantee,
     /// The initial value of every register or counter, in EDN.
     pub initial: Option<String>,
     /// Whether to infer each register's initial value from the first reads of that register.
@@ -118,7 +120,7 @@ impl From<CheckRequest> for CheckSettings {
     fn from(CheckRequest { model, consistency, initial, budget }: CheckRequest) -> Self {
         Self {
             model,
-            guarantee: Guarantee::Consistency(consistency),
+            guarantee: ConsistencyGuarantee::Consistency(consistency),
             initial,
             infers_initial: false,
             total: None,
@@ -137,10 +139,10 @@ pub struct CheckReport {
     /// The assumptions that the checker made.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, such as stale reads of an eventually consistent set.
-    pub notes: Vec<Explanation>,
+    pub notes: Vec<ViolationExplanation>,
     /// If the history violates the guarantee and [`CheckSettings::lists_anomalies`] is set, this lists all of its
     /// anomalies.
-    pub anomalies: Vec<Explanation>,
+    pub anomalies: Vec<ViolationExplanation>,
     /// Whether the check was inconclusive because the file does not record the results of operations. Another file from
     /// the same test may contain those results.
     pub lacks_results: bool,
@@ -209,7 +211,7 @@ impl RecordedHistory {
     ) -> Result<CheckReport, HistoryError> {
         let model = settings.model;
         match settings.guarantee {
-            Guarantee::Consistency(consistency) => self.supports(model, consistency)?,
+            ConsistencyGuarantee::Consistency(consistency) => self.supports(model, consistency)?,
             other if other.applies_to(model) => {}
             other => return Err(inapplicable(&other.name(), model)),
         }

@@ -4,10 +4,10 @@ use sim_core::check::linearizable::Counterexample;
 
 use super::model::Model;
 use super::symbols::Symbol;
-use super::verdict::Explanation;
+use super::verdict::ViolationExplanation;
 use super::{Call, CallResult, Outcome, RecordedHistory};
 
-impl Explanation {
+impl ViolationExplanation {
     /// Explains a linearizability violation on one object. If present, `proof` lists a subset of the calls that is
     /// enough to demonstrate the violation.
     pub(crate) fn of_object(
@@ -96,8 +96,8 @@ impl RecordedHistory {
         indexes: Vec<usize>,
         stuck: Option<usize>,
         because: String,
-    ) -> Explanation {
-        Explanation {
+    ) -> ViolationExplanation {
+        ViolationExplanation {
             anomaly: anomaly.to_owned(),
             object: (object != Symbol::NIL).then(|| self.symbols.show(object)),
             operations: self.format_operations(indexes),

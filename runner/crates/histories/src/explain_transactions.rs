@@ -3,15 +3,15 @@
 use sim_core::check::consistency::{Anomaly, Dependency, DependencyKind, Finding, RequiredOrder};
 
 use super::symbols::Symbol;
-use super::verdict::{DependencyEdge, Explanation};
-use super::{Access, AccessKind, RecordedHistory};
+use super::verdict::{DependencyEdge, ViolationExplanation};
+use super::{AccessKind, RecordedHistory, TransactionAccess};
 
 /// Lists the transactions involved in an anomaly, and explains the role of each.
 pub(crate) fn explanation(
     recorded: &RecordedHistory,
     found: &Finding,
     required_order: RequiredOrder,
-) -> Explanation {
+) -> ViolationExplanation {
     let evidence = AnomalyEvidence::new(recorded, found, required_order);
     let line = |index: u32| evidence.line(index);
     let value = || recorded.symbols.show(found.value.map_or(Symbol::NIL, Symbol::from_bits));
@@ -81,7 +81,7 @@ pub(crate) fn explanation(
         DependencyEdge { from: index(it.from), to: index(it.to), kind }
     };
     let cycle = found.cycle.iter().map(edge).collect();
-    Explanation { anomaly, object, operations, because, stuck: None, cycle }
+    ViolationExplanation { anomaly, object, operations, because, stuck: None, cycle }
 }
 
 /// The transactions that demonstrate an anomaly, together with their reads and writes.
@@ -89,7 +89,7 @@ struct AnomalyEvidence<'a> {
     recorded: &'a RecordedHistory,
     found: &'a Finding,
     required_order: RequiredOrder,
-    transactions: Vec<(u32, Vec<Access>)>,
+    transactions: Vec<(u32, Vec<TransactionAccess>)>,
 }
 
 impl<'a> AnomalyEvidence<'a> {
@@ -191,24 +191,25 @@ impl<'a> AnomalyEvidence<'a> {
 
     /// The first value that a transaction wrote to an object.
     fn written(&self, index: u32, object: Option<u32>) -> Symbol {
-        let is_match =
-            |access: &&Access| access.kind != AccessKind::Read && Some(access.key.bits()) == object;
+        let is_match = |access: &&TransactionAccess| {
+            access.kind != AccessKind::Read && Some(access.key.bits()) == object
+        };
         self.accesses(index).iter().find(is_match).map_or(Symbol::NIL, |access| access.value)
     }
 
-    fn accesses(&self, index: u32) -> &[Access] {
+    fn accesses(&self, index: u32) -> &[TransactionAccess] {
         let found = self.transactions.iter().find(|(other, _)| *other == index);
         found.map_or(&[], |(_, accesses)| accesses)
     }
 
     /// Returns the transaction that read the longest version of a list.
     fn reader_of(&self, object: Option<u32>) -> Option<u32> {
-        let length = |access: &Access| {
+        let length = |access: &TransactionAccess| {
             let items = self.recorded.symbols.items(access.value);
             let is_match = access.kind == AccessKind::Read && Some(access.key.bits()) == object;
             items.filter(|_| is_match).map(<[Symbol]>::len)
         };
-        let longest = |accesses: &[Access]| accesses.iter().filter_map(length).max();
+        let longest = |accesses: &[TransactionAccess]| accesses.iter().filter_map(length).max();
         let readers = self.transactions.iter();
         let readers = readers.filter_map(|(index, accesses)| Some((longest(accesses)?, *index)));
         readers.max().map(|(_, reader)| reader)

@@ -5,7 +5,8 @@
 //! To prevent this, the first line of the exported file names the check to use, or states that no check applies.
 
 use crate::{
-    CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory, inapplicable,
+    CheckRequest, CheckSettings, ConsistencyGuarantee, HistoryError, Model, RecordedHistory,
+    inapplicable,
 };
 
 /// The check name written to an exported history when no history check can reproduce the simulation's verdict.
@@ -46,7 +47,9 @@ impl CheckSettings {
         if let Some(workload) = Model::workload(name) {
             return Ok(CheckRequest::of(history, workload).into());
         }
-        let Some(guarantee) = Guarantee::all().find(|guarantee| guarantee.name() == name) else {
+        let Some(guarantee) =
+            ConsistencyGuarantee::all().find(|guarantee| guarantee.name() == name)
+        else {
             return Err(HistoryError::whole(
                 format!("the file asks for the unknown check `{name}`"),
                 HELP,

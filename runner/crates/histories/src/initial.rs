@@ -13,7 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::model::Model;
 use super::symbols::{FastHasher, Symbol};
-use super::{Access, AccessKind, Call, CallBody, CallResult, Format, Outcome, RecordedHistory};
+use super::{
+    AccessKind, Call, CallBody, CallResult, Format, Outcome, RecordedHistory, TransactionAccess,
+};
 
 /// The initial value of each register.
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
@@ -29,7 +31,7 @@ pub(crate) struct InitialValues {
 }
 
 /// A read that started before any write to its register had completed.
-struct EarlyRead {
+struct InitialValueRead {
     register: Symbol,
     value: Symbol,
     returned: u64,
@@ -70,7 +72,7 @@ impl InitialValues {
         });
         let mut guesses = BTreeMap::new();
         for_each_access(recorded, |call, access| {
-            let Access { key, value, .. } = *access;
+            let TransactionAccess { key, value, .. } = *access;
             let is_guess = self
                 .known_value(key)
                 .map_or_else(|| !written.contains(&(key, value)), |it| it == value);
@@ -106,13 +108,13 @@ impl InitialValues {
                 *first = ended.min(*first);
             }
         });
-        let mut early: Vec<EarlyRead> = Vec::new();
+        let mut early: Vec<InitialValueRead> = Vec::new();
         for_each_access(recorded, |call, access| {
             let until = overwritten.get(&access.key).copied().unwrap_or(u64::MAX);
             let is_early = !is_write(access) && call.is_ok() && call.invoked < until;
             if let (true, Some(returned)) = (is_early, call.ended) {
-                let Access { key: register, value, .. } = *access;
-                early.push(EarlyRead { register, value, returned });
+                let TransactionAccess { key: register, value, .. } = *access;
+                early.push(InitialValueRead { register, value, returned });
             }
         });
         let read: BTreeSet<(Symbol, Symbol)> =
@@ -125,7 +127,7 @@ impl InitialValues {
                 written.entry(what).or_insert(call.invoked);
             }
         });
-        for EarlyRead { register, value, returned } in &early {
+        for InitialValueRead { register, value, returned } in &early {
             if written.get(&(*register, *value)).is_none_or(|invoked| returned < invoked) {
                 let known = self.known.entry(*register).or_insert(*value);
                 // A register can only have one initial value. If the reads suggest two different values and one of them
@@ -170,12 +172,12 @@ pub(crate) fn may_be_zero(recorded: &RecordedHistory) -> bool {
         && !recorded.calls.iter().filter(|call| call.is_ok()).any(is_nil_read)
 }
 
-fn is_write(access: &Access) -> bool {
+fn is_write(access: &TransactionAccess) -> bool {
     access.kind != AccessKind::Read
 }
 
 /// Calls `visit` for every register access. Malformed calls are skipped here and reported elsewhere.
-fn for_each_access(recorded: &RecordedHistory, mut visit: impl FnMut(&Call, &Access)) {
+fn for_each_access(recorded: &RecordedHistory, mut visit: impl FnMut(&Call, &TransactionAccess)) {
     let mut accesses = Vec::new();
     let is_cas = |call: &Call| match call.body {
         CallBody::One { function, .. } => recorded.symbols.written(function) == "cas",

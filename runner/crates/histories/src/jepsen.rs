@@ -4,7 +4,7 @@
 use super::notation::{NodeKind, Notation, SyntaxTree, excerpt};
 use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis, word};
 use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
-use super::stream::InputStream;
+use super::stream::HistoryReader;
 use super::{CallAnnotation, Format, HistoryError, Outcome, ParseError, RecordedHistory};
 
 /// The parser state for one file.
@@ -30,7 +30,7 @@ struct EventFields {
 
 impl JepsenParser {
     pub(super) fn read(
-        mut stream: InputStream<'_>,
+        mut stream: HistoryReader<'_>,
         notation: Notation,
     ) -> Result<RecordedHistory, HistoryError> {
         let mut reader = Self { builder: HistoryBuilder::new(), notation };

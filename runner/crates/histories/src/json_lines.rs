@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use super::exported::ExportMetadata;
 use super::notation::{NodeKind, Notation, SyntaxTree, excerpt};
 use super::operations::{transaction, word};
-use super::stream::InputStream;
+use super::stream::HistoryReader;
 use super::symbols::{Symbol, SymbolTable};
 use super::{
-    Access, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
-    RecordedHistory,
+    Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
+    RecordedHistory, TransactionAccess,
 };
 
 /// The sort key of an event, as `(timestamp, sequence number)`. If the file has no sequence numbers, an invocation
@@ -21,7 +21,7 @@ type EventTime = (u64, u64);
 struct JsonLinesParser {
     symbols: SymbolTable,
     calls: Vec<Call>,
-    accesses: Vec<Access>,
+    accesses: Vec<TransactionAccess>,
     metadata: ExportMetadata,
     moments: Vec<[Option<EventTime>; 2]>,
     processes: Vec<Symbol>,
@@ -30,7 +30,7 @@ struct JsonLinesParser {
     known: BTreeMap<Symbol, (u32, Option<EventTime>, u64)>,
 }
 
-pub(super) fn read(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+pub(super) fn read(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut reader = JsonLinesParser {
         symbols: SymbolTable::default(),
         calls: Vec::new(),

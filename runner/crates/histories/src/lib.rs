@@ -71,19 +71,21 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
-pub use self::checking::{Assumption, CheckReport, CheckSettings, Guarantee, inapplicable};
+pub use self::checking::{
+    Assumption, CheckReport, CheckSettings, ConsistencyGuarantee, inapplicable,
+};
 use self::exported::ExportMetadata;
 pub use self::exported::NO_CHECK;
 use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
 pub use self::specification::{ErasedSpecification, Specification, Specified, Value};
-use self::stream::InputStream;
+use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
 pub use self::unsupported::unreadable;
 pub use self::verdict::{
     CheckRequest, Consistency, DependencyEdge, Explanation, FormattedOperation, ShouldContinue,
-    Verdict,
+    Verdict, ViolationExplanation,
 };
 
 /// The former name of [`CheckRequest`], kept for backward compatibility.
@@ -161,7 +163,7 @@ pub struct RecordedHistory {
     /// The operations, in invocation order.
     calls: Vec<Call>,
     /// The reads and writes of all transactions. Each transaction refers to a range of this vector.
-    accesses: Vec<Access>,
+    accesses: Vec<TransactionAccess>,
     /// For each call whose reply does not match its request, the text of the request and of the reply.
     mismatches: Vec<[String; 2]>,
     metadata: ExportMetadata,
@@ -262,7 +264,7 @@ pub(crate) enum CallResult {
 
 /// A read or write within a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Access {
+pub(crate) struct TransactionAccess {
     pub(crate) kind: AccessKind,
     pub(crate) key: Symbol,
     pub(crate) value: Symbol,
@@ -345,7 +347,7 @@ fn recorded(
     source: &mut dyn Read,
     format: Option<Format>,
 ) -> Result<RecordedHistory, HistoryError> {
-    let stream = InputStream::new(source)?;
+    let stream = HistoryReader::new(source)?;
     let beginning = stream.beginning();
     if let Some(error) = unreadable(beginning) {
         return Err(error);

@@ -9,7 +9,7 @@ use super::model::Model;
 use super::objects::{self, BuiltInModel};
 use super::order;
 use super::symbols::Symbol;
-use super::verdict::{Explanation, ShouldContinue, Verdict};
+use super::verdict::{ShouldContinue, Verdict, ViolationExplanation};
 use super::{Call, HistoryError, RecordedHistory, minimise};
 
 /// Checks whether a history is linearizable, exploring at most `budget` search states. Updates `initial` to the initial
@@ -24,10 +24,10 @@ pub(crate) fn check(
     loop {
         let history = objects::history(recorded, &recorded.calls, model, initial)?;
         if let Some((index, value)) = objects::garbage(&history).next() {
-            return Ok(Verdict::Violated(Explanation::of_garbage(recorded, index, value)));
+            return Ok(Verdict::Violated(ViolationExplanation::of_garbage(recorded, index, value)));
         }
         if let Some((read, add)) = objects::missing(&history).first() {
-            return Ok(Verdict::Violated(Explanation::of_missing(recorded, *read, *add)));
+            return Ok(Verdict::Violated(ViolationExplanation::of_missing(recorded, *read, *add)));
         }
         let found =
             match Checker::<BuiltInModel>::new(budget).check_while(&history, should_continue) {
@@ -51,12 +51,12 @@ fn explanation(
     (model, initial, object): (Model, &InitialValues, Symbol),
     found: &Counterexample,
     should_continue: ShouldContinue<'_>,
-) -> Explanation {
+) -> ViolationExplanation {
     match minimise::minimal_violation(recorded, (model, initial), object, should_continue) {
         Some((indexes, found)) => {
-            Explanation::of_object(recorded, (model, object), &found, Some(indexes))
+            ViolationExplanation::of_object(recorded, (model, object), &found, Some(indexes))
         }
-        None => Explanation::of_object(recorded, (model, object), found, None),
+        None => ViolationExplanation::of_object(recorded, (model, object), found, None),
     }
 }
 
@@ -68,7 +68,7 @@ pub(crate) fn anomalies(
     initial: &InitialValues,
     budget: u64,
     should_continue: ShouldContinue<'_>,
-) -> Result<Vec<Explanation>, HistoryError> {
+) -> Result<Vec<ViolationExplanation>, HistoryError> {
     let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
     for (index, call) in recorded.calls.iter().enumerate() {
         let single = recorded.decode_single(call).map_err(|error| call.error(error))?;
@@ -81,12 +81,13 @@ pub(crate) fn anomalies(
         let history = objects::history(recorded, &calls, model, initial)?;
         let before = all.len();
         let garbage = objects::garbage(&history);
-        all.extend(garbage.map(|(at, it)| Explanation::of_garbage(recorded, indexes[at], it)));
-        let missing = objects::missing(&history).into_iter();
         all.extend(
-            missing
-                .map(|(read, add)| Explanation::of_missing(recorded, indexes[read], indexes[add])),
+            garbage.map(|(at, it)| ViolationExplanation::of_garbage(recorded, indexes[at], it)),
         );
+        let missing = objects::missing(&history).into_iter();
+        all.extend(missing.map(|(read, add)| {
+            ViolationExplanation::of_missing(recorded, indexes[read], indexes[add])
+        }));
         if all.len() > before {
             continue;
         }

@@ -10,14 +10,14 @@ use super::calls::CallError;
 use super::notation::{NodeKind, Notation, ParseStatus, SyntaxTree};
 use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis};
 use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
-use super::stream::InputStream;
+use super::stream::HistoryReader;
 use super::symbols::Symbol;
 use super::{
     CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome, ParseError,
     RecordedHistory,
 };
 
-pub(super) fn read(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+pub(super) fn read(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut builder = HistoryBuilder::new();
     let mut form = SyntaxTree::default();
     while let Some(line) = stream.next_line()? {

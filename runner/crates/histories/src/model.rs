@@ -164,7 +164,8 @@ impl Model {
         for call in &history.calls {
             let function = match call.body {
                 CallBody::Transaction { .. } => {
-                    let is_append = |access: &super::Access| access.kind == AccessKind::Append;
+                    let is_append =
+                        |access: &super::TransactionAccess| access.kind == AccessKind::Append;
                     let appends = history.accesses.iter().any(is_append);
                     return Ok(if appends { Self::ListAppend } else { Self::RwRegister });
                 }

@@ -224,6 +224,7 @@ impl SyntaxTree {
     }
 }
 
+/// An iterator over the children of a syntax tree node.
 pub(super) struct ChildNodes<'a> {
     form: &'a SyntaxTree,
     next: usize,

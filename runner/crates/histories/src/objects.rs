@@ -118,6 +118,7 @@ pub(crate) enum Response {
     Members(ValueSet),
 }
 
+/// The state of an object of a built-in data type.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum ObjectState {
     Value(Symbol),

@@ -3,7 +3,7 @@
 use super::notation::{NodeKind, SyntaxTree, excerpt};
 use super::pairing::{EventKind, HistoryBuilder};
 use super::symbols::{Symbol, SymbolTable};
-use super::{Access, AccessKind, CallBody, CallResult, Outcome, ParseError};
+use super::{AccessKind, CallBody, CallResult, Outcome, ParseError, TransactionAccess};
 
 /// The function name of an event, and the indexes of the event's value and key in the syntax tree.
 pub(super) struct OperationFields<'a> {
@@ -63,7 +63,7 @@ fn has_messages(form: &SyntaxTree, value: usize, text: &[u8]) -> bool {
 /// Reads a list of steps such as `[:r :x 1]`, and adds them to `accesses`.
 pub(super) fn transaction(
     symbols: &mut SymbolTable,
-    accesses: &mut Vec<Access>,
+    accesses: &mut Vec<TransactionAccess>,
     form: &SyntaxTree,
     node: usize,
     text: &[u8],
@@ -89,14 +89,14 @@ pub(super) fn transaction(
         let value = items.next();
         let key = symbols.of(form, key, text);
         let value = value.map_or(Symbol::NIL, |value| symbols.of(form, value, text));
-        accesses.push(Access { kind, key, value });
+        accesses.push(TransactionAccess { kind, key, value });
     }
     Ok(CallBody::Transaction { from, to: index(accesses) })
 }
 
 const ACCESS: &str = "write each step as [:r :x 1], [:w :x 1] or [:append :x 1]";
 
-fn index(accesses: &[Access]) -> u32 {
+fn index(accesses: &[TransactionAccess]) -> u32 {
     u32::try_from(accesses.len()).expect("fewer than 2^32 accesses")
 }
 

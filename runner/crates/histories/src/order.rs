@@ -5,7 +5,7 @@ use super::Call;
 
 /// The `:index` and `:time` of each event, in file order.
 #[derive(Default)]
-pub(super) struct EventOrder {
+pub(super) struct EventOrderingKeys {
     events: usize,
     indexes: Vec<u64>,
     times: Vec<u64>,
@@ -15,7 +15,7 @@ pub(super) struct EventOrder {
     steps_back: usize,
 }
 
-impl EventOrder {
+impl EventOrderingKeys {
     /// Adds the next event, and returns its one-based position in the file.
     pub(super) fn add(&mut self, index: Option<u64>, time: Option<u64>) -> u64 {
         if let (Some(index), true) = (index, self.indexes.len() == self.events) {

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use super::calls::CallError;
 use super::exported::ExportMetadata;
 use super::model::Model;
-use super::order::EventOrder;
+use super::order::EventOrderingKeys;
 use super::symbols::{Symbol, SymbolTable};
 use super::{
-    Access, AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome,
-    RecordedHistory,
+    AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, HistoryError, Outcome,
+    RecordedHistory, TransactionAccess,
 };
 
 /// An invocation or a return.
@@ -42,18 +42,18 @@ pub(super) enum EventKind {
 /// Builds a history from a stream of events.
 pub(super) struct HistoryBuilder {
     pub(super) symbols: SymbolTable,
-    pub(super) accesses: Vec<Access>,
+    pub(super) accesses: Vec<TransactionAccess>,
     calls: Vec<Call>,
     processes: Vec<ProcessState>,
     indexes: BTreeMap<Symbol, u32>,
-    order: EventOrder,
+    order: EventOrderingKeys,
     /// The pending operations that have no process name.
     unnamed: Vec<usize>,
     has_invocations: bool,
     pub(super) has_faults: bool,
     pub(super) has_missing_keys: bool,
     pub(super) metadata: ExportMetadata,
-    tuples: TupleDetector,
+    tuples: KeyValueTupleDetector,
     /// The line and process of the first completion that has no invocation.
     first_unmatched_completion: Option<(u64, Symbol)>,
     mismatches: Vec<[String; 2]>,
@@ -79,13 +79,13 @@ impl HistoryBuilder {
             calls: Vec::new(),
             processes: Vec::new(),
             indexes: BTreeMap::new(),
-            order: EventOrder::default(),
+            order: EventOrderingKeys::default(),
             unnamed: Vec::new(),
             has_invocations: false,
             has_faults: false,
             has_missing_keys: false,
             metadata: ExportMetadata::default(),
-            tuples: TupleDetector::default(),
+            tuples: KeyValueTupleDetector::default(),
             first_unmatched_completion: None,
             mismatches: Vec::new(),
         }
@@ -300,14 +300,14 @@ impl HistoryBuilder {
 
 /// Detects whether the history wraps each value in a `[key value]` tuple, as tests that use `jepsen.independent` do.
 #[derive(Default)]
-struct TupleDetector {
+struct KeyValueTupleDetector {
     /// Whether the history invokes a function that takes no argument, such as `read`. `has_key` records whether any
     /// such invocation included a key.
     has_nullary_call: bool,
     has_key: bool,
 }
 
-impl TupleDetector {
+impl KeyValueTupleDetector {
     /// Looks for evidence of tuples in an invocation. If a function that takes no argument is invoked with a value such
     /// as `[:x nil]`, that value can only be a tuple with the key `:x`.
     fn observe(&mut self, symbols: &SymbolTable, invoked: CallBody) {
@@ -373,7 +373,7 @@ fn merge_completion(
     invoked: CallBody,
     returned: CallBody,
     outcome: Outcome,
-    accesses: &mut Vec<Access>,
+    accesses: &mut Vec<TransactionAccess>,
 ) -> Result<CallBody, [Symbol; 2]> {
     match (invoked, returned) {
         (
@@ -423,7 +423,7 @@ fn merge_completion(
 /// during pairing, because the merged operation does not keep both versions.
 fn mismatch(
     symbols: &SymbolTable,
-    accesses: &[Access],
+    accesses: &[TransactionAccess],
     invoked: CallBody,
     returned: CallBody,
 ) -> Option<[String; 2]> {
@@ -438,13 +438,13 @@ fn mismatch(
                 [from..to, start..end].map(|it| &accesses[it.start as usize..it.end as usize]);
             // Allow a value to be missing from the invocation, because some clients only choose what to write after
             // logging the invocation.
-            let answers = |(one, other): (&Access, &Access)| {
+            let answers = |(one, other): (&TransactionAccess, &TransactionAccess)| {
                 let is_open = one.kind == AccessKind::Read || one.value == Symbol::NIL;
                 (one.kind, one.key) == (other.kind, other.key)
                     && (is_open || one.value == other.value)
             };
             let is_same = request.len() == reply.len() && request.iter().zip(reply).all(answers);
-            let words = |accesses: &[Access]| {
+            let words = |accesses: &[TransactionAccess]| {
                 let words =
                     accesses.iter().map(|it| it.describe(symbols, &|value| symbols.brief(value)));
                 format!("[{}]", words.collect::<Vec<_>>().join(", "))
@@ -470,7 +470,7 @@ fn from_completion(returned: CallBody, outcome: Outcome) -> CallBody {
 /// Whether `returned` could be the completion of `invoked`.
 fn could_complete(
     symbols: &SymbolTable,
-    accesses: &[Access],
+    accesses: &[TransactionAccess],
     invoked: CallBody,
     returned: CallBody,
 ) -> bool {
@@ -487,7 +487,7 @@ fn could_complete(
         (CallBody::Transaction { from, to }, CallBody::Transaction { from: start, to: end }) => {
             let invoked = &accesses[from as usize..to as usize];
             let returned = &accesses[start as usize..end as usize];
-            let fits = |(one, other): (&Access, &Access)| {
+            let fits = |(one, other): (&TransactionAccess, &TransactionAccess)| {
                 (one.kind, one.key) == (other.kind, other.key)
                     && (one.kind == AccessKind::Read || one.value == other.value)
             };

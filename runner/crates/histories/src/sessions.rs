@@ -10,11 +10,11 @@
 use std::collections::HashMap;
 
 use super::exported::ExportMetadata;
-use super::stream::InputStream;
+use super::stream::HistoryReader;
 use super::symbols::{FastHasher, Symbol, SymbolTable};
 use super::{
-    Access, AccessKind, Call, CallAnnotation, CallBody, Format, HistoryError, Outcome, ParseError,
-    RecordedHistory,
+    AccessKind, Call, CallAnnotation, CallBody, Format, HistoryError, Outcome, ParseError,
+    RecordedHistory, TransactionAccess,
 };
 
 /// The sessions and transactions read so far.
@@ -24,7 +24,7 @@ struct SessionHistoryBuilder {
     processes: Vec<Symbol>,
     transactions: Vec<Transaction>,
     /// Each access, with the index of its transaction.
-    accesses: Vec<(u32, Access)>,
+    accesses: Vec<(u32, TransactionAccess)>,
 }
 
 struct Transaction {
@@ -46,7 +46,7 @@ impl SessionHistoryBuilder {
 
     fn add(&mut self, transaction: u32, kind: AccessKind, key: u64, value: u64) {
         let [key, value] = [key, value].map(|it| self.symbols.number(it));
-        self.accesses.push((transaction, Access { kind, key, value }));
+        self.accesses.push((transaction, TransactionAccess { kind, key, value }));
     }
 
     /// Builds the history, interleaving the sessions round-robin.
@@ -108,7 +108,7 @@ fn number(index: usize) -> u32 {
 }
 
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
-pub(super) fn plume(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+pub(super) fn plume(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut sessions = SessionHistoryBuilder::default();
     let mut indexes: HashMap<u64, u32, FastHasher> = HashMap::default();
     // Maps a transaction's number in the file to its index and session.
@@ -184,7 +184,7 @@ fn field(fields: &mut &[u8]) -> Option<u64> {
     digits(written).or_else(|| digits(written.trim_ascii()))
 }
 
-pub(super) fn awdit(mut stream: InputStream<'_>) -> Result<RecordedHistory, HistoryError> {
+pub(super) fn awdit(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, HistoryError> {
     let mut sessions = SessionHistoryBuilder::default();
     // The current session and transaction.
     let (mut session, mut transaction) = (None, None);

@@ -11,7 +11,7 @@ pub use sim_core::history::Value;
 use super::calls::{CallError, SingleObjectCall, TranslatedCalls};
 use super::model::Model;
 use super::symbols::{Symbol, SymbolTable};
-use super::verdict::{Explanation, ShouldContinue, Verdict};
+use super::verdict::{ShouldContinue, Verdict, ViolationExplanation};
 use super::workloads::{Workload, WorkloadInfo};
 use super::{Call, CallBody, CallResult, HistoryError, Outcome, RecordedHistory};
 
@@ -149,9 +149,9 @@ struct Invocation {
 type InvocationAndResult = (Invocation, Option<Value>);
 
 /// Adapts a specification for the linearizability checker.
-struct SpecificationModel<S>(PhantomData<S>);
+struct SpecificationAdapter<S>(PhantomData<S>);
 
-impl<S: Specification> linearizable::Model for SpecificationModel<S> {
+impl<S: Specification> linearizable::Model for SpecificationAdapter<S> {
     type Operation = Invocation;
     type Result = Value;
     type Key = Symbol;
@@ -185,16 +185,19 @@ fn check<S: Specification>(
         Ok(())
     })?;
     let history = translated.in_order(&recorded.calls);
-    Ok(match Checker::<SpecificationModel<S>>::new(budget).check_while(&history, should_continue) {
-        CheckerVerdict::Linearizable => Verdict::Holds,
-        CheckerVerdict::Unknown { .. } => Verdict::Exhausted,
-        CheckerVerdict::Violated(found) => {
-            let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
-            let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.object);
-            let info = (Model::specified::<S>(), object);
-            Verdict::Violated(Explanation::of_object(recorded, info, &found, None))
-        }
-    })
+    Ok(
+        match Checker::<SpecificationAdapter<S>>::new(budget).check_while(&history, should_continue)
+        {
+            CheckerVerdict::Linearizable => Verdict::Holds,
+            CheckerVerdict::Unknown { .. } => Verdict::Exhausted,
+            CheckerVerdict::Violated(found) => {
+                let stuck = history.operations().iter().find(|it| it.id == found.stuck.id);
+                let object = stuck.map_or(Symbol::NIL, |operation| operation.asked.object);
+                let info = (Model::specified::<S>(), object);
+                Verdict::Violated(ViolationExplanation::of_object(recorded, info, &found, None))
+            }
+        },
+    )
 }
 
 /// Converts a recorded call and its result into the form that the linearizability checker uses. Returns `None` if the

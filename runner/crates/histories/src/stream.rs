@@ -10,7 +10,7 @@ use super::{HistoryError, ParseError};
 const BLOCK: usize = 1 << 18;
 
 /// A buffered reader that yields values or lines, and tracks line numbers for error messages.
-pub(super) struct InputStream<'a> {
+pub(super) struct HistoryReader<'a> {
     /// The underlying reader. This is a trait object rather than a type parameter, because generic code is compiled as
     /// part of the calling crate, which may be built without optimisations.
     source: &'a mut dyn Read,
@@ -25,7 +25,7 @@ pub(super) struct InputStream<'a> {
     list_start_line: Option<u64>,
 }
 
-impl<'a> InputStream<'a> {
+impl<'a> HistoryReader<'a> {
     pub(super) fn new(source: &'a mut dyn Read) -> io::Result<Self> {
         let (buffer, at, line, counted) = (Vec::new(), 0, 1, 0);
         let mut stream =

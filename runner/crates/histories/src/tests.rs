@@ -85,7 +85,7 @@ fn a_violation_is_shown_by_the_operations_that_prove_it() {
 }
 
 /// Checks the history in `text` again, keeping only the lines that the explanation `found` refers to.
-fn alone(text: &str, found: &Explanation) -> Verdict {
+fn alone(text: &str, found: &ViolationExplanation) -> Verdict {
     let is_shown = |number: u64| {
         found.operations.iter().any(|it| it.line == number || it.returned == Some(number))
     };

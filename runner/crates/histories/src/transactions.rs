@@ -11,8 +11,10 @@ use super::calls::CallError;
 use super::initial::InitialValues;
 use super::model::Model;
 use super::symbols::Symbol;
-use super::verdict::{Consistency, Explanation, ShouldContinue, Verdict};
-use super::{Access, AccessKind, HistoryError, Outcome, RecordedHistory, explain_transactions};
+use super::verdict::{Consistency, ShouldContinue, Verdict, ViolationExplanation};
+use super::{
+    AccessKind, HistoryError, Outcome, RecordedHistory, TransactionAccess, explain_transactions,
+};
 
 /// Converts a history to the checker's representation.
 pub(crate) fn read(
@@ -22,7 +24,7 @@ pub(crate) fn read(
 ) -> Result<TransactionHistory, HistoryError> {
     let mut history = TransactionHistory::default();
     let emptied = set_initial_values(recorded, initial, &mut history)?;
-    let mut accesses: Vec<Access> = Vec::new();
+    let mut accesses: Vec<TransactionAccess> = Vec::new();
     let mut lists: Vec<u32> = Vec::new();
     // For each access, the index in `lists` at which its elements end.
     let mut ends: Vec<usize> = Vec::new();
@@ -39,20 +41,21 @@ pub(crate) fn read(
             ends.push(lists.len());
         }
         let mut begins = 0;
-        let converted = accesses.iter().zip(&ends).map(|(&Access { kind, key, value }, &end)| {
-            let (object, is_list) = (key.bits(), model == Model::ListAppend);
-            let values = &lists[std::mem::replace(&mut begins, end)..end];
-            let is_there = value != Symbol::NIL && value != initial.get(key)
-                || !emptied.is_empty() && emptied.contains(&key);
-            match kind {
-                AccessKind::Read if is_list => CheckerAccess::ReadList { object, values },
-                AccessKind::Read => {
-                    CheckerAccess::Read { object, value: is_there.then_some(value.bits()) }
+        let converted =
+            accesses.iter().zip(&ends).map(|(&TransactionAccess { kind, key, value }, &end)| {
+                let (object, is_list) = (key.bits(), model == Model::ListAppend);
+                let values = &lists[std::mem::replace(&mut begins, end)..end];
+                let is_there = value != Symbol::NIL && value != initial.get(key)
+                    || !emptied.is_empty() && emptied.contains(&key);
+                match kind {
+                    AccessKind::Read if is_list => CheckerAccess::ReadList { object, values },
+                    AccessKind::Read => {
+                        CheckerAccess::Read { object, value: is_there.then_some(value.bits()) }
+                    }
+                    AccessKind::Write => CheckerAccess::Write { object, value: value.bits() },
+                    AccessKind::Append => CheckerAccess::Append { object, value: value.bits() },
                 }
-                AccessKind::Write => CheckerAccess::Write { object, value: value.bits() },
-                AccessKind::Append => CheckerAccess::Append { object, value: value.bits() },
-            }
-        });
+            });
         history.add(call.process, call.fate(), call.open(), &converted.collect::<Vec<_>>());
     }
     Ok(history)
@@ -67,11 +70,11 @@ fn set_initial_values(
 ) -> Result<BTreeSet<Symbol>, HistoryError> {
     let mut again = BTreeSet::new();
     let mut known: Vec<Symbol> = Vec::new();
-    let mut accesses: Vec<Access> = Vec::new();
+    let mut accesses: Vec<TransactionAccess> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
         recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(error))?;
-        for Access { kind, key, value } in &accesses {
+        for TransactionAccess { kind, key, value } in &accesses {
             let is_first = *value == Symbol::NIL || *value == initial.get(*key);
             if *kind == AccessKind::Write && is_first {
                 again.insert(*key);
@@ -94,7 +97,7 @@ fn set_initial_values(
 fn add_list(
     recorded: &RecordedHistory,
     outcome: Outcome,
-    access: &Access,
+    access: &TransactionAccess,
     lists: &mut Vec<u32>,
 ) -> Result<(), CallError> {
     match access.kind {
@@ -145,7 +148,7 @@ pub(crate) fn anomalies(
     consistency: Consistency,
     budget: u64,
     should_continue: ShouldContinue<'_>,
-) -> Vec<Explanation> {
+) -> Vec<ViolationExplanation> {
     let (level, required_order) = consistency.level();
     let found = history.anomalies(level, required_order, budget, should_continue);
     found

@@ -209,7 +209,7 @@ pub enum Verdict {
     /// The history satisfies the guarantee.
     Holds,
     /// The history violates the guarantee.
-    Violated(Explanation),
+    Violated(ViolationExplanation),
     /// No verdict was reached, because the search used up its budget or was cancelled.
     Exhausted,
     /// The history does not contain enough information to decide, for the given reason.
@@ -218,7 +218,7 @@ pub enum Verdict {
 
 /// A small set of operations that proves a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Explanation {
+pub struct ViolationExplanation {
     /// The anomaly's name in the literature, or a short description.
     pub anomaly: String,
     /// The object involved, if there is only one.
@@ -233,7 +233,10 @@ pub struct Explanation {
     pub cycle: Vec<DependencyEdge>,
 }
 
-/// A dependency between two transactions, given as indexes into [`Explanation::operations`].
+/// The former name of [`ViolationExplanation`], kept for backward compatibility.
+pub use self::ViolationExplanation as Explanation;
+
+/// A dependency between two transactions, given as indexes into [`ViolationExplanation::operations`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DependencyEdge {
     /// The earlier transaction.
@@ -330,7 +333,7 @@ impl RecordedHistory {
     /// # Errors
     ///
     /// Returns an error if the history contains operations that the model does not support.
-    pub fn notes(&self, request: &CheckRequest) -> Result<Vec<Explanation>, HistoryError> {
+    pub fn notes(&self, request: &CheckRequest) -> Result<Vec<ViolationExplanation>, HistoryError> {
         let found = request
             .model
             .workload_info()
@@ -376,7 +379,7 @@ impl RecordedHistory {
         &mut self,
         request: &CheckRequest,
         should_continue: ShouldContinue<'_>,
-    ) -> Result<Vec<Explanation>, HistoryError> {
+    ) -> Result<Vec<ViolationExplanation>, HistoryError> {
         let CheckRequest { model, consistency, budget, .. } = request;
         let Verdict::Violated(first) = self.judge_while(request, should_continue)? else {
             return Ok(Vec::new());

@@ -13,7 +13,7 @@ use sim_core::check::workload::{
 
 use super::calls::{CallError, SingleObjectCall};
 use super::symbols::{Symbol, SymbolTable};
-use super::verdict::{Explanation, Verdict};
+use super::verdict::{Verdict, ViolationExplanation};
 use super::{Call, CallAnnotation, CallResult, HistoryError, Outcome, RecordedHistory};
 
 /// A workload that has a dedicated checker.
@@ -221,10 +221,10 @@ pub(crate) struct InitialState {
 /// The combined findings of a workload checker for all objects.
 #[derive(Default)]
 pub(crate) struct WorkloadFindings {
-    pub(crate) violations: Vec<Explanation>,
+    pub(crate) violations: Vec<ViolationExplanation>,
     /// The kind of anomaly for each entry in `violations`.
     pub(crate) kinds: Vec<Anomaly>,
-    pub(crate) notes: Vec<Explanation>,
+    pub(crate) notes: Vec<ViolationExplanation>,
     /// The reason why nothing was tested, if none of the objects could be checked.
     untested: Option<&'static str>,
     /// The objects that could not be checked, each with the reason.
@@ -508,7 +508,7 @@ impl CheckerAdapter<'_> {
     }
 
     /// Converts a finding into an explanation.
-    fn explain(&self, object: Symbol, finding: &Finding) -> Explanation {
+    fn explain(&self, object: Symbol, finding: &Finding) -> ViolationExplanation {
         let symbols = &self.history.symbols;
         let call = |index: u32| &self.history.calls[self.indexes[index as usize]];
         let line = |index: u32| self.history.location(call(index).last_line());

@@ -13,9 +13,9 @@ pub(crate) const fn int(argument: u64) -> i32 {
 
 /// Builds the bytes of a C struct field by field. Padding must be written explicitly.
 #[derive(Default)]
-pub(crate) struct StructBuilder(pub(crate) Vec<u8>);
+pub(crate) struct CStructBuilder(pub(crate) Vec<u8>);
 
-impl StructBuilder {
+impl CStructBuilder {
     pub(crate) fn bytes(mut self, bytes: &[u8]) -> Self {
         self.0.extend(bytes);
         self

@@ -44,12 +44,12 @@ pub(crate) struct MemoryLocation {
 
 /// A mapped address range whose memory can be shared with other processes.
 #[derive(Clone)]
-pub(crate) struct SharedRange {
+pub(crate) struct SharedMapping {
     pub(crate) addresses: Range<u64>,
     pub(crate) first: MemoryLocation,
 }
 
-impl SharedRange {
+impl SharedMapping {
     pub(crate) const fn location_of(&self, address: u64) -> MemoryLocation {
         MemoryLocation {
             offset: self.first.offset + (address - self.addresses.start),
@@ -60,7 +60,7 @@ impl SharedRange {
 
 #[derive(Clone, Default)]
 pub(crate) struct AddressSpace {
-    pub(crate) shared: Vec<SharedRange>,
+    pub(crate) shared: Vec<SharedMapping>,
     /// Maps the start address of each mapped range to its end. Adjacent ranges are merged.
     mapped: BTreeMap<u64, u64>,
     /// The heap that `brk` manages.
@@ -92,14 +92,14 @@ impl AddressSpace {
         &self,
         start: u64,
         length: u64,
-    ) -> impl Iterator<Item = &SharedRange> {
+    ) -> impl Iterator<Item = &SharedMapping> {
         let end = start.saturating_add(length);
         self.shared.iter().filter(move |it| it.addresses.start < end && start < it.addresses.end)
     }
 
     pub(crate) fn insert_shared(&mut self, start: u64, length: u64, first: MemoryLocation) {
         self.insert(start, length);
-        self.shared.push(SharedRange { addresses: start..start + length, first });
+        self.shared.push(SharedMapping { addresses: start..start + length, first });
     }
 
     pub(crate) fn insert(&mut self, mut start: u64, length: u64) {
@@ -118,7 +118,7 @@ impl AddressSpace {
             let Range { start: from, end: to } = old.addresses;
             let parts =
                 [from..to.min(start), from.max(end)..to].into_iter().filter(|it| !it.is_empty());
-            self.shared.extend(parts.map(|addresses| SharedRange {
+            self.shared.extend(parts.map(|addresses| SharedMapping {
                 first: old.location_of(addresses.start),
                 addresses,
             }));

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Component, Path, PathBuf};
 
-use crate::image::{APP, HOME, HostImage, names_in};
+use crate::image::{APP, HOME, HostFileSystemView, names_in};
 use crate::loader::{interpreter_line, is_x86_64};
 use crate::tracee::Tracee;
 
@@ -56,7 +56,7 @@ pub struct Executable {
     command: Vec<String>,
     /// The guest's `PATH`.
     search_path: String,
-    image: HostImage,
+    image: HostFileSystemView,
 }
 
 impl Executable {
@@ -103,7 +103,7 @@ impl Executable {
         }
         let (folder, program) = package(path, &real, language.and_then(|it| it.manifest))?;
         let command = [launcher, vec![format!("/{APP}/{program}")]].concat();
-        let image = HostImage {
+        let image = HostFileSystemView {
             system: system_files(installed),
             folder,
             program,
@@ -140,7 +140,11 @@ impl Executable {
         let command = vec![file.to_str()?.to_owned()];
         let mut system = system_files(Some(file));
         system.extend(directories.iter().flat_map(|it| prefix_of(it).chain([guest_path(it)])));
-        Some(Self { command, search_path, image: HostImage { system, ..HostImage::default() } })
+        Some(Self {
+            command,
+            search_path,
+            image: HostFileSystemView { system, ..HostFileSystemView::default() },
+        })
     }
 
     /// Returns an `Executable` for `/bin/sh` that has the same files and `PATH` as this program. The shell runs its
@@ -157,7 +161,7 @@ impl Executable {
     /// # Errors
     ///
     /// Returns an error if a path is invalid. The message has the form `problem; suggested fix`.
-    pub fn image(&self, paths: &[String]) -> Result<HostImage, String> {
+    pub fn image(&self, paths: &[String]) -> Result<HostFileSystemView, String> {
         let mut image = self.image.clone();
         for written in paths {
             let path = &Path::new(&image.program).with_file_name("").join(written);

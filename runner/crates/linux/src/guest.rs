@@ -9,13 +9,13 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::files::FileOperation;
 use sim_core::{NodeId, Time};
-use sim_os::net::{Network, Packet};
+use sim_os::net::{NetworkStack, Packet};
 use sim_os::{DescriptorTable, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
 
-use crate::calls::event_files::EventFile;
+use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::time::GuestClock;
 use crate::executable::Executable;
-use crate::image::{self, HostImage};
+use crate::image::{self, HostFileSystemView};
 use crate::process::{INIT, Process, Zombie};
 use crate::scheduler::Scheduler;
 use crate::shared_memory::SharedMemory;
@@ -82,13 +82,13 @@ pub struct JobExit {
 /// A simulated Linux machine and the processes running on it. Dropping it kills the processes.
 pub struct Guest {
     pub(crate) machine: Machine,
-    pub(crate) image: Arc<HostImage>,
+    pub(crate) image: Arc<HostFileSystemView>,
     pub(crate) options: GuestOptions,
     pub(crate) clock: GuestClock,
     pub(crate) scheduler: Scheduler,
     pub(crate) sockets: SocketTable,
     pub(crate) shared_memory: SharedMemory,
-    pub(crate) event_files: BTreeMap<FileHandle, EventFile>,
+    pub(crate) event_files: BTreeMap<FileHandle, SignalOrTimerFd>,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -104,7 +104,7 @@ pub struct Guest {
 impl Guest {
     /// Boots a machine with the given disk contents. Use [`spawn`](Self::spawn) to start a program on it.
     pub fn boot(
-        image: HostImage,
+        image: HostFileSystemView,
         options: GuestOptions,
         disk: &[FileOperation],
         mut random: ChaCha8Rng,
@@ -122,7 +122,8 @@ impl Guest {
         })?;
         let salt = random.next_u64();
         let hosts: Vec<&str> = options.hosts.iter().map(String::as_str).collect();
-        let network = Network::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
+        let network =
+            NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
         let mut machine = Machine::new(fs, random);
         let tracee = Rc::new(Tracee::spawn()?);
         Ok(Self {

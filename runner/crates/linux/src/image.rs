@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use sim_core::NodeId;
 use sim_os::net::address;
-use sim_os::{BuiltinEntry, Device, Errno, FileSystem, ImageEntry, ReadOnlyImage, START_DATE};
+use sim_os::{BuiltinFsEntry, Device, Errno, FileSystem, ImageEntry, ReadOnlyImage, START_DATE};
 use sim_text::inputs;
 
 use crate::abi::SECOND;
@@ -24,7 +24,7 @@ pub(crate) const HOME: &str = "data";
 
 /// The parts of the host that a guest can read. Paths in the guest have no leading slash.
 #[derive(Clone, Default, Debug)]
-pub struct HostImage {
+pub struct HostFileSystemView {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
     /// The host path of the program's folder or package. `program` is relative to this path. A relative path is not
@@ -51,7 +51,7 @@ pub(crate) fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<>
     entries.filter_map(|entry| entry.file_name().into_string().ok())
 }
 
-impl HostImage {
+impl HostFileSystemView {
     /// Adds the system files of another image, so that a machine can run the programs of both.
     pub fn extend(&mut self, other: Self) {
         self.system.extend(other.system);
@@ -110,7 +110,7 @@ impl HostImage {
     }
 }
 
-impl ReadOnlyImage for HostImage {
+impl ReadOnlyImage for HostFileSystemView {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         if let Some(rest) = below(APP, path) {
             return self.app_entry(rest);
@@ -162,7 +162,7 @@ impl ReadOnlyImage for HostImage {
 
 /// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
 pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Result<()> {
-    let file = |text: String| BuiltinEntry::File(text.into_bytes());
+    let file = |text: String| BuiltinFsEntry::File(text.into_bytes());
     let processors = file(format!("0-{}\n", PROCESSORS - 1));
     let memory =
         ["MemTotal", "MemFree", "MemAvailable"].map(|it| format!("{it}: {} kB\n", MEMORY >> 10));
@@ -171,13 +171,13 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> s
         .map(|(node, name)| format!("{} {name}\n", address(NodeId(node))))
         .collect();
     let builtins = [
-        (HOME, BuiltinEntry::Directory),
-        ("tmp", BuiltinEntry::Directory),
-        ("dev/null", BuiltinEntry::Device(Device::Null)),
-        ("dev/zero", BuiltinEntry::Device(Device::Zero)),
-        ("dev/random", BuiltinEntry::Device(Device::Random)),
-        ("dev/urandom", BuiltinEntry::Device(Device::Random)),
-        ("dev/shm", BuiltinEntry::Directory),
+        (HOME, BuiltinFsEntry::Directory),
+        ("tmp", BuiltinFsEntry::Directory),
+        ("dev/null", BuiltinFsEntry::Device(Device::Null)),
+        ("dev/zero", BuiltinFsEntry::Device(Device::Zero)),
+        ("dev/random", BuiltinFsEntry::Device(Device::Random)),
+        ("dev/urandom", BuiltinFsEntry::Device(Device::Random)),
+        ("dev/shm", BuiltinFsEntry::Directory),
         ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n"))),
         ("etc/group", file(format!("sim:x:{USER}:\n"))),
         ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),

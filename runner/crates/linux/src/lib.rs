@@ -46,5 +46,5 @@ mod vdso;
 
 pub use self::executable::Executable;
 pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
-pub use self::image::HostImage;
+pub use self::image::HostFileSystemView;
 pub use self::termination::Termination;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use sim_os::{FileKind, InodeId};
 
-use crate::abi::{PAGE, StructBuilder, field};
+use crate::abi::{CStructBuilder, PAGE, field};
 use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
 use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
@@ -271,7 +271,7 @@ impl Guest {
             (libc::AT_EXECFN, path[0]),
             (libc::AT_NULL, 0),
         ];
-        let table = StructBuilder::default().u64(arguments.len() as u64).words(arguments).u64(0);
+        let table = CStructBuilder::default().u64(arguments.len() as u64).words(arguments).u64(0);
         let auxiliary =
             of_program.iter().chain(&of_machine).flat_map(|(key, value)| [*key, *value]);
         let table = table.words(environment).u64(0).words(auxiliary);

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use sim_os::{DescriptorTable, InodeId, Machine};
 
-use crate::abi::StructBuilder;
+use crate::abi::CStructBuilder;
 use crate::address_space::AddressSpace;
 use crate::calls::signals::{ProcessSignals, signal_info};
 use crate::calls::timers::ProcessTimers;
@@ -57,7 +57,7 @@ pub(crate) struct Zombie {
 
 impl Zombie {
     /// Returns the `siginfo` for `SIGCHLD`.
-    pub(crate) fn info(self) -> StructBuilder {
+    pub(crate) fn info(self) -> CStructBuilder {
         let (code, value) = if libc::WIFEXITED(self.status) {
             (libc::CLD_EXITED, libc::WEXITSTATUS(self.status))
         } else {

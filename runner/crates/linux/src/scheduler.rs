@@ -11,7 +11,7 @@ use sim_text::words::grouped;
 use syscalls::Sysno;
 
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
-use crate::calls::event_files::EventFile;
+use crate::calls::event_files::SignalOrTimerFd;
 use crate::guest::{Guest, JobExit};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::{SyscallState, Thread, Tid, WaitCondition};
@@ -72,6 +72,7 @@ impl BusyWaitBackoff {
     }
 }
 
+/// The state of a guest's deterministic thread scheduler.
 pub(crate) struct Scheduler {
     key: RngKey,
     stall_odds: u64,
@@ -188,7 +189,7 @@ impl Guest {
     pub fn deadline(&self) -> Option<Time> {
         let threads = self.threads.iter().filter_map(|(tid, thread)| self.ready_at(*tid, thread));
         let timers = self.processes().filter_map(|process| process.timers.next());
-        let files = self.event_files.values().filter_map(EventFile::deadline);
+        let files = self.event_files.values().filter_map(SignalOrTimerFd::deadline);
         let network = self.sockets.network.timer().map(Time::as_nanos);
         let next = threads.chain(timers).chain(files).chain(network).min()?;
         Some(Time::from_nanos(next.max(self.clock.now)))

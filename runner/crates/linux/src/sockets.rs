@@ -1,6 +1,6 @@
 //! Simulates a guest's sockets, with the same states and error codes as on Linux.
 //!
-//! TCP and UDP use the node's [`Network`], and connected Unix sockets are pairs of pipes in the [`Machine`]. An
+//! TCP and UDP use the node's [`NetworkStack`], and connected Unix sockets are pairs of pipes in the [`Machine`]. An
 //! operation that would block fails with `EAGAIN` or `EINPROGRESS`.
 
 mod address;
@@ -11,7 +11,7 @@ mod transfer;
 use std::collections::{BTreeMap, VecDeque};
 
 use sim_core::{NodeId, Time};
-use sim_os::net::{self, Event, Network, Packet, PortBinding, Stream};
+use sim_os::net::{self, NetworkEvent, NetworkStack, Packet, PortBinding, StreamId};
 use sim_os::{FileHandle, FileKind, Machine, Readiness};
 
 pub(crate) use self::address::{SocketAddress, UnixSocketName};
@@ -54,7 +54,7 @@ pub(crate) struct Socket {
 enum SocketState {
     Unconnected,
     Listener(PortBinding),
-    Stream(Stream),
+    Stream(StreamId),
     Datagram(PortBinding),
     UnixListener { backlog: usize, waiting: VecDeque<FileHandle> },
     UnixStream,
@@ -81,11 +81,11 @@ impl Socket {
 }
 
 impl SocketState {
-    const fn in_network(&self) -> Option<net::Socket> {
+    const fn in_network(&self) -> Option<net::SocketId> {
         match *self {
-            Self::Listener(binding) => Some(net::Socket::Listener(binding)),
-            Self::Stream(stream) => Some(net::Socket::Stream(stream)),
-            Self::Datagram(binding) => Some(net::Socket::Datagram(binding)),
+            Self::Listener(binding) => Some(net::SocketId::Listener(binding)),
+            Self::Stream(stream) => Some(net::SocketId::Stream(stream)),
+            Self::Datagram(binding) => Some(net::SocketId::Datagram(binding)),
             _ => None,
         }
     }
@@ -93,11 +93,11 @@ impl SocketState {
 
 /// All open sockets of a guest, and the network stack that they use.
 pub(crate) struct SocketTable {
-    pub(crate) network: Network,
+    pub(crate) network: NetworkStack,
     /// Packets for other machines that the simulation has not collected yet.
     pub(crate) outgoing: Vec<(NodeId, Packet)>,
     open: BTreeMap<FileHandle, Socket>,
-    handles: BTreeMap<net::Socket, FileHandle>,
+    handles: BTreeMap<net::SocketId, FileHandle>,
     unix_names: BTreeMap<UnixSocketName, FileHandle>,
     /// The sockets whose readiness may have changed, each with the flags that edge-triggered pollers must report again.
     changed: Vec<(FileHandle, Readiness)>,
@@ -106,7 +106,7 @@ pub(crate) struct SocketTable {
 }
 
 impl SocketTable {
-    pub(crate) fn new(network: Network) -> Self {
+    pub(crate) fn new(network: NetworkStack) -> Self {
         let (outgoing, open, handles, unix_names, changed) = Default::default();
         Self { network, outgoing, open, handles, unix_names, changed, chosen_ports: 0 }
     }
@@ -150,9 +150,9 @@ impl SocketTable {
         let Some(socket) = state.in_network() else { return };
         self.handles.remove(&socket);
         match socket {
-            net::Socket::Listener(binding) => self.network.close_listener(binding),
-            net::Socket::Stream(stream) => self.network.close(stream),
-            net::Socket::Datagram(binding) => self.network.close_udp(binding),
+            net::SocketId::Listener(binding) => self.network.close_listener(binding),
+            net::SocketId::Stream(stream) => self.network.close(stream),
+            net::SocketId::Datagram(binding) => self.network.close_udp(binding),
         }
     }
 
@@ -176,12 +176,16 @@ impl SocketTable {
         while let Some(event) = self.network.next_event() {
             let edge = |socket, edge| self.handles.get(&socket).map(|handle| (*handle, edge));
             match event {
-                Event::Send(to, packet) => self.outgoing.push((to, packet)),
-                Event::Readable(socket) => self.changed.extend(edge(socket, Readiness::READ)),
+                NetworkEvent::Send(to, packet) => self.outgoing.push((to, packet)),
+                NetworkEvent::Readable(socket) => {
+                    self.changed.extend(edge(socket, Readiness::READ))
+                }
                 // Do not force a new edge-triggered notification. Linux wakes a writer only if the send buffer was
                 // full, not on every acknowledgement.
-                Event::Writable(socket) => self.changed.extend(edge(socket, Readiness::NONE)),
-                Event::Gone(_) => {}
+                NetworkEvent::Writable(socket) => {
+                    self.changed.extend(edge(socket, Readiness::NONE))
+                }
+                NetworkEvent::Gone(_) => {}
             }
         }
         while let Some((handle, renewed)) = self.changed.pop() {

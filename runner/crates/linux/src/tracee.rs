@@ -22,7 +22,7 @@ use nix::unistd::Pid;
 use syscalls::Sysno;
 
 use self::watchdog::Watchdog;
-use crate::abi::{PAGE, SECOND, StructBuilder, field};
+use crate::abi::{CStructBuilder, PAGE, SECOND, field};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::Tid;
 
@@ -280,7 +280,7 @@ impl Tracee {
 
     /// Writes a structure to `address` in the guest's memory, unless `address` is null. Returns `Ok(0)`, so that the
     /// caller can use it as the result of a successful system call.
-    pub(crate) fn put(&self, address: u64, value: StructBuilder) -> SyscallResult {
+    pub(crate) fn put(&self, address: u64, value: CStructBuilder) -> SyscallResult {
         if address != 0 {
             self.write(address, &value.0)?;
         }

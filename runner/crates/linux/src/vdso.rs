@@ -8,7 +8,7 @@
 
 use syscalls::Sysno;
 
-use crate::abi::{PAGE, StructBuilder};
+use crate::abi::{CStructBuilder, PAGE};
 use crate::address_space::VDSO;
 use crate::calls::memory::READ_WRITE;
 use crate::guest::Guest;
@@ -55,7 +55,7 @@ const CLOCK_GETTIME: &[u8] = &[
 ];
 
 /// Builds a minimal shared object that exports `__vdso_clock_gettime`. See elf(5) and vdso(7).
-fn shared_object() -> StructBuilder {
+fn shared_object() -> CStructBuilder {
     const NAME: &[u8] = b"\0__vdso_clock_gettime\0LINUX_2.6\0";
     let (version_name, version_hash, version_index) = (22, 0x03ae_75f6, 2);
     let (dt_versym, dt_verdef) = (0x6fff_fff0, 0x6fff_fffc);
@@ -72,7 +72,7 @@ fn shared_object() -> StructBuilder {
     ];
     let size = size_of_val(&dynamic) as u64;
 
-    let header = StructBuilder::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
+    let header = CStructBuilder::default().bytes(b"\x7fELF\x02\x01\x01").pad_to(16);
     let header = header.u16(libc::ET_DYN).u16(libc::EM_X86_64).u32(1).words([0, 64, 0]).u32(0);
     let file = header.u16(64).u16(56).u16(2).pad_to(64);
     let file =
@@ -103,7 +103,7 @@ impl Guest {
 
     /// Writes the current time to the vDSO's data page.
     pub(crate) fn update_vdso(&self) -> Result<(), Termination> {
-        let data = StructBuilder::default().words([self.clock.date(), self.clock.monotonic(), 0]);
+        let data = CStructBuilder::default().words([self.clock.date(), self.clock.monotonic(), 0]);
         self.tracee.put(DATA, data).map(drop).map_err(|abort| match abort {
             SyscallError::Termination(end) => end,
             _ => Termination::Unsupported("it has unmapped the vDSO".into()),

@@ -17,9 +17,9 @@ pub(crate) enum OutputStream {
 
 /// Buffers the text written to each output stream since its last newline.
 #[derive(Default)]
-pub(crate) struct Console([Vec<u8>; 3]);
+pub(crate) struct ConsoleLineBuffers([Vec<u8>; 3]);
 
-impl Console {
+impl ConsoleLineBuffers {
     pub(crate) fn write(
         &mut self,
         stream: OutputStream,

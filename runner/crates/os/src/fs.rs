@@ -1,7 +1,7 @@
 //! The file system: inodes, their contents and their metadata.
 //!
 //! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
-//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinEntry`] entries, such as
+//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinFsEntry`] entries, such as
 //! devices, are installed by the front end.
 
 mod image;
@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use sim_core::files::{FileOperation, SparseFileContents};
 
-pub use self::image::{BuiltinEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
+pub use self::image::{BuiltinFsEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 pub use self::shared::SharedPages;
 use self::store::DiskUsage;
 use crate::journal::EffectLog;

@@ -14,7 +14,7 @@
 //! | open file description, with its position and flags | [`FileHandle`] | the machine |
 //! | file or directory | [`InodeId`] | the machine's [`FileSystem`] |
 //!
-//! A node's sockets belong to a [`net::Network`], which also never blocks. To give a socket a descriptor, the front end
+//! A node's sockets belong to a [`net::NetworkStack`], which also never blocks. To give a socket a descriptor, the front end
 //! registers it as an [external file](Machine::external).
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
@@ -37,7 +37,7 @@ mod poll;
 pub use self::descriptors::DescriptorTable;
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
-    BuiltinEntry, Device, DirEntry, EmptyImage, FileKind, FileSystem, FileSystemSettings,
+    BuiltinFsEntry, Device, DirEntry, EmptyImage, FileKind, FileSystem, FileSystemSettings,
     ImageEntry, InodeId, Metadata, OpenOptions, ReadOnlyImage, SharedPages,
 };
 pub use self::journal::{Effect, SyncTicket};

@@ -6,7 +6,7 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
 
-use crate::console::{Console, OutputStream};
+use crate::console::{ConsoleLineBuffers, OutputStream};
 use crate::external::ExternalFile;
 use crate::journal::EffectLog;
 use crate::locks::{LockMode, LockOwner, RecordLock};
@@ -96,7 +96,7 @@ const INPUT: PipeId = 0;
 /// The operating system state of one node. It is discarded when the node crashes.
 pub struct Machine {
     fs: FileSystem,
-    console: Console,
+    console: ConsoleLineBuffers,
     random: ChaCha8Rng,
     pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(InodeId, RecordLock)>,
@@ -118,7 +118,7 @@ impl Machine {
     pub fn new(fs: FileSystem, random: ChaCha8Rng) -> Self {
         Self {
             fs,
-            console: Console::default(),
+            console: ConsoleLineBuffers::default(),
             random,
             descriptions: BTreeMap::new(),
             record_locks: Vec::new(),

@@ -1,8 +1,8 @@
 //! The TCP and UDP stack of a node, and its Unix stream sockets.
 //!
-//! A [`Network`] performs no I/O and never blocks. The caller is responsible for setting its clock, delivering incoming
+//! A [`NetworkStack`] performs no I/O and never blocks. The caller is responsible for setting its clock, delivering incoming
 //! packets and firing its timer. An operation that would block fails with [`Errno::Again`]. After each operation, the
-//! caller collects the resulting [`Event`]s: packets to send, and sockets that may have become ready.
+//! caller collects the resulting [`NetworkEvent`]s: packets to send, and sockets that may have become ready.
 //!
 //! A socket is identified by a lightweight handle that is valid until the socket is closed. Methods panic if given an
 //! invalid handle.
@@ -22,7 +22,7 @@ use sim_core::{NodeId, Time};
 use slab::Slab;
 
 use self::addresses::{LOOPBACK, PATHS};
-pub use self::addresses::{Peer, address};
+pub use self::addresses::{PeerAddress, address};
 use self::connection::ConnectionKey;
 pub use self::connection::{Connection, KeepaliveSettings, TcpTimeouts};
 pub use self::packet::Packet;
@@ -39,13 +39,13 @@ const EPHEMERAL: u16 = 49_152;
 
 /// One end of a connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Stream(usize);
+pub struct StreamId(usize);
 
 /// A socket of any kind.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Socket {
+pub enum SocketId {
     /// One end of a connection.
-    Stream(Stream),
+    Stream(StreamId),
     /// A socket that accepts connections.
     Listener(PortBinding),
     /// A UDP socket.
@@ -54,20 +54,20 @@ pub enum Socket {
 
 /// A notification from the network stack: a packet to send, or a change in a socket's state.
 #[derive(Clone, Debug)]
-pub enum Event {
+pub enum NetworkEvent {
     /// A packet must be sent to another node.
     Send(NodeId, Packet),
     /// The socket may have become readable. This is edge-triggered, like `EPOLLET`.
-    Readable(Socket),
+    Readable(SocketId),
     /// The socket may have become writable.
-    Writable(Socket),
+    Writable(SocketId),
     /// A closed socket has finished sending, and its identifier may be reused.
-    Gone(Socket),
+    Gone(SocketId),
 }
 
 /// The network stack of one node. Its state is lost when the node crashes.
-pub struct Network {
-    interface: NetworkInterface,
+pub struct NetworkStack {
+    interface: ConnectionContext,
     nodes: u32,
     hosts: Vec<String>,
     /// A random value that makes connection IDs and ephemeral ports differ after a restart.
@@ -75,34 +75,34 @@ pub struct Network {
     /// The number of sockets opened so far.
     opened: u64,
     connections: Slab<Connection>,
-    routes: BTreeMap<ConnectionKey, Stream>,
+    routes: BTreeMap<ConnectionKey, StreamId>,
     listeners: PortTable<Listener>,
     udp_sockets: PortTable<UdpSocket>,
     /// The internal port assigned to each Unix socket path.
     paths: BTreeMap<String, u16>,
     timer: Option<Time>,
     /// The connections that have received a packet, but whose delayed acknowledgement has not been scheduled yet.
-    pending_acks: Vec<Stream>,
+    pending_acks: Vec<StreamId>,
 }
 
 /// The state that all of a node's connections share: the clock and the output queues.
-struct NetworkInterface {
+struct ConnectionContext {
     me: NodeId,
     now: Time,
-    /// Whether TCP fast recovery is enabled; see [`Network::with_fast_recovery`].
+    /// Whether TCP fast recovery is enabled; see [`NetworkStack::with_fast_recovery`].
     recovers_fast: bool,
     /// Packets from the node to itself, each with its sender. They do not use the simulated network.
     loopback: VecDeque<(NodeId, Packet)>,
-    events: VecDeque<Event>,
+    events: VecDeque<NetworkEvent>,
 }
 
-impl NetworkInterface {
+impl ConnectionContext {
     #[inline(always)]
     fn send(&mut self, to: NodeId, packet: Packet) {
         if [self.me, LOOPBACK, PATHS].contains(&to) {
             self.loopback.push_back((to, packet));
         } else {
-            self.report(Event::Send(to, packet));
+            self.report(NetworkEvent::Send(to, packet));
         }
     }
 
@@ -115,19 +115,19 @@ impl NetworkInterface {
     }
 
     #[inline]
-    fn report(&mut self, event: Event) {
+    fn report(&mut self, event: NetworkEvent) {
         self.events.push_back(event);
     }
 }
 
 /// The interface to the simulation.
-impl Network {
+impl NetworkStack {
     /// Creates the network stack for node `me`. `nodes` is the size of the cluster, and `hosts` lists the host names in
     /// order of node ID.
     #[must_use]
     pub fn new(me: NodeId, nodes: u32, hosts: &[&str], salt: u64) -> Self {
         Self {
-            interface: NetworkInterface {
+            interface: ConnectionContext {
                 me,
                 now: Time::ZERO,
                 recovers_fast: false,
@@ -172,7 +172,7 @@ impl Network {
 
     /// Removes and returns the oldest event.
     #[inline]
-    pub fn next_event(&mut self) -> Option<Event> {
+    pub fn next_event(&mut self) -> Option<NetworkEvent> {
         self.interface.events.pop_front()
     }
 
@@ -207,7 +207,7 @@ impl Network {
 
     /// Schedules the pending delayed acknowledgements, moving the [`timer`](Self::timer) earlier if necessary.
     pub fn plan_timer(&mut self) {
-        while let Some(Stream(slot)) = self.pending_acks.pop() {
+        while let Some(StreamId(slot)) = self.pending_acks.pop() {
             self.advance_timer(self.connections.get(slot).and_then(Connection::ack_deadline));
         }
     }
@@ -222,7 +222,7 @@ impl Network {
     pub fn on_timer(&mut self, now: Time) {
         let next = |it: &Connection| it.next_timeout().into_iter().chain(it.ack_deadline()).min();
         let due = |(slot, connection): (usize, &Connection)| {
-            next(connection).filter(|at| *at <= now).map(|_| Stream(slot))
+            next(connection).filter(|at| *at <= now).map(|_| StreamId(slot))
         };
         for stream in self.connections.iter().filter_map(due).collect::<Vec<_>>() {
             self.with_connection(stream, |connection, interface| {

@@ -15,10 +15,10 @@ use sim_core::history::{History, Outcome};
 use sim_core::subject::{CheckerFactory, Property};
 use sim_histories::Consistency;
 
-use crate::Maelstrom;
+use crate::MaelstromSubject;
 use crate::answer::OperationResult;
 use crate::invariants::{
-    Agreement, ElectionSafety, Monotonicity, ReplicaConvergence, StableLeader,
+    AgreementInvariant, ElectionSafety, MonotonicityInvariant, ReplicaConvergence, StableLeader,
 };
 use crate::operation::Operation;
 use crate::servers::{NoUnexpectedExit, RealServerSubject};
@@ -125,16 +125,16 @@ pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] =
 
 /// The properties that can be checked when nodes run Maelstrom programs, including properties of the state that the
 /// programs report to the simulator.
-pub(crate) const PROPERTIES: &[Property<Maelstrom>] = with_workloads![
+pub(crate) const PROPERTIES: &[Property<MaelstromSubject>] = with_workloads![
     Property {
-        name: Monotonicity::NAME,
+        name: MonotonicityInvariant::NAME,
         about: "the published numbers listed in `config.state` never decrease on a node",
-        check: CheckerFactory::Invariant(|cluster| Box::new(Monotonicity::new(cluster))),
+        check: CheckerFactory::Invariant(|cluster| Box::new(MonotonicityInvariant::new(cluster))),
     },
     Property {
-        name: Agreement::NAME,
+        name: AgreementInvariant::NAME,
         about: "the published values listed in `config.state` never differ once they are set",
-        check: CheckerFactory::Invariant(|cluster| Box::new(Agreement::new(cluster))),
+        check: CheckerFactory::Invariant(|cluster| Box::new(AgreementInvariant::new(cluster))),
     },
     Property::always::<ElectionSafety>(
         "one_leader_per_term",

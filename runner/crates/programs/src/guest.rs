@@ -11,7 +11,7 @@ use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
 use sim_core::files::FileOperation;
-use sim_os::{BuiltinEntry, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
+use sim_os::{BuiltinFsEntry, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
 use crate::config::{Config, FsyncSemantics, ProgramOptions};
 use crate::limits::WasmLimit;
@@ -99,7 +99,7 @@ impl WasiProcess {
         };
         let packed = &program.packed;
         let mut fs = FileSystem::new(packed.files.clone(), settings);
-        fs.install("tmp", BuiltinEntry::Directory).and_then(|()| fs.mount(disk)).map_err(
+        fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount(disk)).map_err(
             |error| match error {
                 sim_os::Error::Limit(limit) => Termination::from(limit),
                 sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),

@@ -81,12 +81,12 @@ impl CheckedFields {
 
 /// Checks that published numbers never decrease on a node, even across a crash.
 #[derive(Clone, Hash)]
-pub(crate) struct Monotonicity {
+pub(crate) struct MonotonicityInvariant {
     fields: CheckedFields,
     highest: BTreeMap<(NodeId, String), i128>,
 }
 
-impl Monotonicity {
+impl MonotonicityInvariant {
     pub(crate) const NAME: &str = "never_falls";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
@@ -95,7 +95,7 @@ impl Monotonicity {
     }
 }
 
-impl Invariant<Node> for Monotonicity {
+impl Invariant<Node> for MonotonicityInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         self.fields.require_non_empty()?;
         let Some((node, state)) = published(step) else { return Ok(()) };
@@ -118,13 +118,13 @@ impl Invariant<Node> for Monotonicity {
 
 /// Checks that all values ever published for the same path are equal.
 #[derive(Clone, Hash)]
-pub(crate) struct Agreement {
+pub(crate) struct AgreementInvariant {
     fields: CheckedFields,
     /// For each field path, the first value that was published and the node that published it.
     decided: BTreeMap<String, (Value, String)>,
 }
 
-impl Agreement {
+impl AgreementInvariant {
     pub(crate) const NAME: &str = "agreement";
 
     pub(crate) fn new(cluster: &Cluster<Config>) -> Self {
@@ -133,7 +133,7 @@ impl Agreement {
     }
 }
 
-impl Invariant<Node> for Agreement {
+impl Invariant<Node> for AgreementInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
         self.fields.require_non_empty()?;
         let Some((node, state)) = published(step) else { return Ok(()) };

@@ -81,9 +81,12 @@ pub const PACK_PY: &str = include_str!("../examples/python/pack.py");
 
 /// The `maelstrom` protocol, which tests programs with Maelstrom's workloads.
 #[derive(Debug)]
-pub struct Maelstrom;
+pub struct MaelstromSubject;
 
-impl Subject for Maelstrom {
+/// The former name of [`MaelstromSubject`], kept for backward compatibility.
+pub use self::MaelstromSubject as Maelstrom;
+
+impl Subject for MaelstromSubject {
     type Protocol = Node;
     type Client = WorkloadClient;
 
@@ -106,7 +109,7 @@ impl Subject for Maelstrom {
 /// Returns the engine for the `maelstrom` protocol.
 #[must_use]
 pub fn engine() -> Box<dyn Engine> {
-    engine::of::<Maelstrom>()
+    engine::of::<MaelstromSubject>()
 }
 
 /// Returns the engine for the `linux` protocol, whose nodes run real servers.

@@ -71,9 +71,9 @@ impl fmt::Display for WasmLimit {
 
 /// Counts the system calls and yields that a program has made since it last blocked.
 #[derive(Default)]
-pub(crate) struct CallCounts([u64; WasmLimit::Yields as usize + 1]);
+pub(crate) struct SyscallCounts([u64; WasmLimit::Yields as usize + 1]);
 
-impl CallCounts {
+impl SyscallCounts {
     /// Increments the counter for `limit`, and returns an error if the limit is now exceeded.
     pub(crate) const fn add(&mut self, limit: WasmLimit) -> Result<(), WasmLimit> {
         self.0[limit as usize] += 1;

@@ -15,7 +15,7 @@ use crate::config::Config;
 use crate::envelope::{Envelope, client, envelope};
 use crate::handshake::{self, Handshake};
 use crate::log::{LogExcerpt, clipped};
-use crate::published::{PUBLISHED, PublishedState, ROLES, SIM, SimMessage};
+use crate::published::{MessageToSimulator, PUBLISHED, PublishedState, ROLES, SIM};
 use crate::reference::ReferenceSolution;
 use crate::running::{RunningProgram, Termination};
 use crate::service::{ServiceKind, ServiceState};
@@ -381,9 +381,9 @@ impl Node {
     /// Handles a message addressed to `sim`. Programs use this special destination to report their state and coverage
     /// points to the simulator.
     fn publish(&mut self, cx: &mut Context<Self>, body: &str) {
-        match SimMessage::read(body) {
-            Ok(SimMessage::Reached(point)) => cx.reached(point),
-            Ok(SimMessage::State(state)) => {
+        match MessageToSimulator::read(body) {
+            Ok(MessageToSimulator::Reached(point)) => cx.reached(point),
+            Ok(MessageToSimulator::State(state)) => {
                 self.state = Some(state);
                 cx.reached(PUBLISHED);
             }

@@ -10,9 +10,9 @@ use sim_os::{Errno, ImageEntry, ReadOnlyImage};
 
 /// The embedded files, indexed by path without a leading slash.
 #[derive(Default)]
-pub(crate) struct PackedFiles(BTreeMap<String, Box<[u8]>>);
+pub(crate) struct EmbeddedFiles(BTreeMap<String, Box<[u8]>>);
 
-impl PackedFiles {
+impl EmbeddedFiles {
     /// Iterates over the paths of all files under `directory`. The paths are relative to that directory.
     fn below(&self, directory: &str) -> impl Iterator<Item = &str> {
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
@@ -23,7 +23,7 @@ impl PackedFiles {
 
 /// Exposes the embedded files as a read-only image. The directories are still writable, so a program can create new
 /// files alongside the embedded files.
-impl ReadOnlyImage for PackedFiles {
+impl ReadOnlyImage for EmbeddedFiles {
     fn entry(&self, path: &str) -> Option<ImageEntry> {
         let Some(bytes) = self.0.get(path) else {
             return self.below(path).next().map(|_| ImageEntry::Directory { is_writable: true });
@@ -45,15 +45,15 @@ impl ReadOnlyImage for PackedFiles {
 
 /// The contents of the sections `sim:arg`, `sim:env` and `sim:file:PATH`.
 #[derive(Default)]
-pub(crate) struct PackedSections {
+pub(crate) struct WasmCustomSections {
     /// The embedded command-line arguments. They are placed before any arguments from the node's config.
     pub(crate) arguments: Vec<String>,
     /// Variables in the form `NAME=value`.
     pub(crate) environment: Vec<String>,
-    pub(crate) files: Arc<PackedFiles>,
+    pub(crate) files: Arc<EmbeddedFiles>,
 }
 
-impl PackedSections {
+impl WasmCustomSections {
     /// Parses a module's custom sections, given as `(name, contents)` pairs.
     pub(crate) fn of<'a>(
         sections: impl Iterator<Item = (&'a str, &'a [u8])>,
@@ -75,6 +75,6 @@ impl PackedSections {
                 }
             }
         }
-        Ok(Self { files: Arc::new(PackedFiles(files)), ..packed })
+        Ok(Self { files: Arc::new(EmbeddedFiles(files)), ..packed })
     }
 }

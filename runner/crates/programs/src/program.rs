@@ -16,7 +16,7 @@ use crate::guest::compiler;
 use crate::guest::{WasiProcess, interpreter};
 use crate::limits::WasmLimit;
 use crate::linux::Executable;
-use crate::packed::PackedSections;
+use crate::packed::WasmCustomSections;
 use crate::running::{RunningProgram, Termination};
 use crate::wasi::{self, FUNCTIONS};
 
@@ -27,6 +27,7 @@ pub struct Program {
     options: ProgramOptions,
 }
 
+/// A program's code, with its path and hash.
 struct LoadedProgram {
     /// The path as the user wrote it.
     path: String,
@@ -46,7 +47,7 @@ pub(crate) struct WasiModule {
     pub(crate) interpreted: interpreter::InterpretedModule,
     #[cfg(feature = "compiler")]
     pub(crate) compiled: compiler::CompiledModule,
-    pub(crate) packed: PackedSections,
+    pub(crate) packed: WasmCustomSections,
     /// Whether the program needs non-blocking standard input. This is true for Go programs, in which a blocking read
     /// would stop all goroutines.
     pub(crate) polls: bool,
@@ -147,7 +148,7 @@ impl WasiModule {
         })?;
         let module = &interpreted.0;
         let sections = module.custom_sections().map(|section| (section.name(), section.data()));
-        let packed = check_interface(module).and_then(|()| PackedSections::of(sections));
+        let packed = check_interface(module).and_then(|()| WasmCustomSections::of(sections));
         let packed = packed.map_err(|why| format!("{path} {why}"))?;
         // Detect Go programs by their build ID or their `producers` section. See
         // https://github.com/WebAssembly/tool-conventions/blob/main/ProducersSection.md

@@ -45,7 +45,7 @@ pub(crate) const POINTS: &[CoveragePoint] = &[
 ];
 
 /// A message from a program to the simulator, which reports either its state or a coverage point that it reached.
-pub(crate) enum SimMessage {
+pub(crate) enum MessageToSimulator {
     State(PublishedState),
     Reached(&'static str),
 }
@@ -66,7 +66,7 @@ enum RawSimMessage {
     Reached { point: String },
 }
 
-impl SimMessage {
+impl MessageToSimulator {
     /// Parses a message body. On failure, returns a message of the form `problem; suggested fix`.
     pub(crate) fn read(body: &str) -> Result<Self, String> {
         let body = serde_json::from_str(body).map_err(|error| {

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::flaw::Flaw;
 
+/// The reference solution's in-memory store of registers, lists and logs.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct ReferenceStore {
     flaw: Option<Flaw>,

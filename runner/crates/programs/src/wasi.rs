@@ -21,7 +21,7 @@ use self::errno::{AGAIN, Errno, INVAL, OK};
 use self::input::StdinState;
 pub(crate) use self::memory::Memory;
 use self::polling::PendingPoll;
-use crate::limits::{CallCounts, WasmLimit};
+use crate::limits::{SyscallCounts, WasmLimit};
 use crate::log::LogExcerpt;
 pub(crate) use crate::running::Termination;
 
@@ -30,7 +30,7 @@ pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 
 /// The reason why a system call did not return successfully.
 #[derive(Debug)]
-pub(crate) enum StopReason {
+pub(crate) enum WasiCallError {
     /// The call returns this error.
     Errno(Errno),
     /// The call blocks, and has no effect until it is resumed.
@@ -41,19 +41,19 @@ pub(crate) enum StopReason {
     Failed(String),
 }
 
-impl From<WasmLimit> for StopReason {
+impl From<WasmLimit> for WasiCallError {
     fn from(limit: WasmLimit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
 
-impl From<sim_os::ResourceLimit> for StopReason {
+impl From<sim_os::ResourceLimit> for WasiCallError {
     fn from(limit: sim_os::ResourceLimit) -> Self {
         Self::Failed(limit.to_string())
     }
 }
 
-impl From<sim_os::Error> for StopReason {
+impl From<sim_os::Error> for WasiCallError {
     fn from(error: sim_os::Error) -> Self {
         match error {
             sim_os::Error::Errno(errno) => Self::Errno(errno::number(errno)),
@@ -100,7 +100,7 @@ pub(crate) struct WasiState {
     /// The node's clocks, in nanoseconds since the start of the run.
     monotonic: u64,
     wall: u64,
-    usage: CallCounts,
+    usage: SyscallCounts,
     /// The number of consecutive zero-timeout polls that found no input.
     empty_polls: u32,
     input: StdinState,
@@ -128,7 +128,7 @@ impl WasiState {
             environment: environment.iter().map(ended).collect(),
             monotonic: 0,
             wall: 0,
-            usage: CallCounts::default(),
+            usage: SyscallCounts::default(),
             empty_polls: 0,
             input: StdinState::new(is_blocking),
             machine,
@@ -144,7 +144,7 @@ impl WasiState {
         // simulation's time.
         self.monotonic = self.monotonic.max(monotonic.as_nanos());
         self.wall = wall.as_nanos();
-        self.usage = CallCounts::default();
+        self.usage = SyscallCounts::default();
         self.machine.set_clocks(monotonic, wall);
     }
 
@@ -197,9 +197,9 @@ impl WasiState {
             }
             BlockedCall::Poll(poll) => self.ready(memory, poll),
             BlockedCall::Disk(ticket) => {
-                match self.machine.finish_sync(*ticket).map_err(StopReason::from) {
+                match self.machine.finish_sync(*ticket).map_err(WasiCallError::from) {
                     Ok(()) => Ok(Some(OK)),
-                    Err(StopReason::Errno(errno)) => Ok((errno != AGAIN).then_some(errno)),
+                    Err(WasiCallError::Errno(errno)) => Ok((errno != AGAIN).then_some(errno)),
                     Err(stop) => Err(stop),
                 }
             }
@@ -213,17 +213,17 @@ impl WasiState {
                 }
                 Ok(Some(answer))
             }
-            Ok(None) => self.stop(StopReason::Blocked(blocked_call)),
+            Ok(None) => self.stop(WasiCallError::Blocked(blocked_call)),
             Err(stop) => self.stop(stop),
         }
     }
 
-    fn stop(&mut self, stop: StopReason) -> Result<Option<Errno>, Termination> {
+    fn stop(&mut self, stop: WasiCallError) -> Result<Option<Errno>, Termination> {
         match stop {
-            StopReason::Errno(errno) => return Ok(Some(errno)),
-            StopReason::Blocked(blocked_call) => self.blocked_call = Some(blocked_call),
-            StopReason::Exited(code) => return Err(Termination::Exited(code)),
-            StopReason::Failed(why) => return Err(Termination::Failed(why)),
+            WasiCallError::Errno(errno) => return Ok(Some(errno)),
+            WasiCallError::Blocked(blocked_call) => self.blocked_call = Some(blocked_call),
+            WasiCallError::Exited(code) => return Err(Termination::Exited(code)),
+            WasiCallError::Failed(why) => return Err(Termination::Failed(why)),
         }
         Ok(None)
     }
@@ -263,7 +263,7 @@ impl WasiState {
 }
 
 /// The result of a system call: an error number, or the reason why the program stops.
-pub(crate) type CallResult = Result<Errno, StopReason>;
+pub(crate) type CallResult = Result<Errno, WasiCallError>;
 
 /// The implementation of a WASI function, which receives its arguments as unsigned integers.
 pub(crate) type WasiFunction = fn(&mut WasiState, &mut Memory<'_>, &[u64]) -> CallResult;
@@ -296,10 +296,10 @@ pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
     }),
     ("sched_yield", "", |system, _, _| system.sched_yield()),
     ("proc_exit", "i", |_, _, code| {
-        Err(StopReason::Exited(u32::try_from(code[0]).unwrap_or(u32::MAX)))
+        Err(WasiCallError::Exited(u32::try_from(code[0]).unwrap_or(u32::MAX)))
     }),
     ("proc_raise", "i", |_, _, signal| {
-        Err(StopReason::Exited(128 + u32::try_from(signal[0]).unwrap_or(0)))
+        Err(WasiCallError::Exited(128 + u32::try_from(signal[0]).unwrap_or(0)))
     }),
     ("poll_oneoff", "iiii", WasiState::poll_oneoff),
     ("fd_read", "iiii", WasiState::fd_read),
@@ -342,7 +342,7 @@ pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
 fn no_socket(_: &mut WasiState, _: &mut Memory<'_>, _: &[u64]) -> CallResult {
     let why = "it uses a socket; a simulated program must exchange lines of JSON on standard input and \
          output";
-    Err(StopReason::Failed(why.into()))
+    Err(WasiCallError::Failed(why.into()))
 }
 
 /// Copies the strings to `at[1]`, and writes an array of pointers to them at `at[0]`.

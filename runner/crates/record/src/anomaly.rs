@@ -166,7 +166,7 @@ mod tests {
     use super::*;
     use crate::outcome::Verdict;
     use crate::run::catalogue::Catalogue;
-    use sim_scenario::Source;
+    use sim_scenario::ScenarioSource;
 
     #[test]
     fn a_name_may_have_a_label_in_brackets() {
@@ -181,9 +181,9 @@ mod tests {
     }
 
     /// A counter whose operations return the updated total.
-    struct Counter;
+    struct CounterModel;
 
-    impl Model for Counter {
+    impl Model for CounterModel {
         type Operation = Operation;
         type Result = i64;
         type Key = ();
@@ -219,7 +219,7 @@ mod tests {
                 );
             }
         }
-        let HistoryVerdict::Violated(message) = judge::<Counter>().judge(&history) else {
+        let HistoryVerdict::Violated(message) = judge::<CounterModel>().judge(&history) else {
             panic!("the history should not be linearizable")
         };
         named(&message).unwrap_or_else(|| panic!("{message}")).into()
@@ -265,7 +265,7 @@ mod tests {
             ("raft/flaws/vote_not_durable", None),
         ] {
             let path = format!("{}/../../../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
-            let scenario = Source::read(path)
+            let scenario = ScenarioSource::read(path)
                 .and_then(|source| Catalogue::from_iter(sim_protocols::engines()).prepare(&source));
             let outcome = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().run(0);
             let Verdict::Violated(violation) = outcome.verdict else { panic!("{flaw} passes") };

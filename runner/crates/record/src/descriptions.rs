@@ -14,13 +14,13 @@ use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
 
 use super::line::{LineKind, LineStyle, TraceLine};
-use super::named_environment::NamedEnvironment;
-use sim_scenario::FaultDefinition;
+use super::named_environment::EnvironmentWithNames;
+use sim_scenario::FaultTypeDefinition;
 use sim_text::durations::{delay, length};
 use sim_text::words::share;
 
 /// Describes the input that caused a step.
-pub(crate) fn cause(environment: &NamedEnvironment, input: &Input<'_>) -> TraceLine {
+pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> TraceLine {
     match input {
         Input::Start { found: None } => {
             TraceLine::new("start", "", LineKind::Start, LineStyle::Plain)
@@ -61,7 +61,7 @@ pub(crate) fn cause(environment: &NamedEnvironment, input: &Input<'_>) -> TraceL
 }
 
 /// Describes an action that a handler performed, such as writing to disk or setting a timer.
-pub(crate) fn effect(environment: &NamedEnvironment, effect: &Effect<'_>) -> TraceLine {
+pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) -> TraceLine {
     let disk = |text: String| TraceLine::new("disk", text, LineKind::Disk, LineStyle::Plain);
     let timer = |text: String| TraceLine::new("timer", text, LineKind::Timer, LineStyle::Dim);
     match effect {
@@ -119,7 +119,7 @@ pub(crate) fn effect(environment: &NamedEnvironment, effect: &Effect<'_>) -> Tra
 /// Describes the actions that a Byzantine node skipped but an honest node would have taken. The actions that the
 /// Byzantine node forged are recorded separately.
 pub(crate) fn deviation(
-    environment: &NamedEnvironment,
+    environment: &EnvironmentWithNames,
     honest: &[Effect<'_>],
     forged: &[Effect<'_>],
 ) -> Vec<TraceLine> {
@@ -145,7 +145,7 @@ pub(crate) fn deviation(
 
 /// Describes a reply or redirect.
 pub(crate) fn answer<R: fmt::Debug>(
-    environment: &NamedEnvironment,
+    environment: &EnvironmentWithNames,
     answer: &NodeResponse<R>,
 ) -> (String, LineStyle) {
     match answer {
@@ -168,20 +168,20 @@ pub(crate) fn undelivered(to: &str, why: NonDeliveryReason) -> String {
 }
 
 /// Describes the start of a fault.
-pub(crate) fn fault_begins(environment: &NamedEnvironment, kind: &FaultKind) -> String {
-    fill_template(environment, kind, FaultDefinition::of(kind).beginning)
+pub(crate) fn fault_begins(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
+    fill_template(environment, kind, FaultTypeDefinition::of(kind).beginning)
 }
 
 /// Describes the end of a fault.
-pub(crate) fn fault_ends(environment: &NamedEnvironment, fault: &Fault) -> String {
-    match FaultDefinition::of(&fault.kind).end {
+pub(crate) fn fault_ends(environment: &EnvironmentWithNames, fault: &Fault) -> String {
+    match FaultTypeDefinition::of(&fault.kind).end {
         Some(end) => fill_template(environment, &fault.kind, end),
         None => format!("end of: {}", fault_begins(environment, &fault.kind)),
     }
 }
 
 /// Fills in the `{key}`, `{targets}` and `{settings}` placeholders in a fault's description.
-fn fill_template(environment: &NamedEnvironment, kind: &FaultKind, words: &str) -> String {
+fn fill_template(environment: &EnvironmentWithNames, kind: &FaultKind, words: &str) -> String {
     let targets = match kind.targets() {
         FaultTargets::Sides(sides) => {
             sides.iter().map(|side| environment.group(side)).collect::<Vec<_>>().join(" | ")
@@ -203,7 +203,7 @@ fn fill_template(environment: &NamedEnvironment, kind: &FaultKind, words: &str) 
 }
 
 /// Describes the settings of a fault, or returns an empty string if it has none.
-fn settings(environment: &NamedEnvironment, kind: &FaultKind) -> String {
+fn settings(environment: &EnvironmentWithNames, kind: &FaultKind) -> String {
     match kind {
         FaultKind::Link { link, .. } => link_settings(link),
         FaultKind::Crash { mid_step: true, .. } => " during its next step".into(),
@@ -223,12 +223,12 @@ fn settings(environment: &NamedEnvironment, kind: &FaultKind) -> String {
 }
 
 /// Describes a fault that a protocol event has triggered, including when it will start.
-pub(crate) fn triggered_fault(environment: &NamedEnvironment, fault: &Fault) -> String {
+pub(crate) fn triggered_fault(environment: &EnvironmentWithNames, fault: &Fault) -> String {
     format!("{} at {}", fault_begins(environment, &fault.kind), fault.at)
 }
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.
-fn behaviour(environment: &NamedEnvironment, lie: &ByzantineAttack) -> String {
+fn behaviour(environment: &EnvironmentWithNames, lie: &ByzantineAttack) -> String {
     let to = |preposition: &str| match &lie.towards {
         Some(nodes) => format!(" {preposition} {}", environment.set(nodes)),
         None => String::new(),
@@ -262,7 +262,7 @@ pub(crate) fn link_settings(link: &LinkSettings) -> String {
 }
 
 /// Describes the records that a restarting process recovers from disk.
-fn recovered_records(environment: &NamedEnvironment, found: &dyn ErasedRecords) -> String {
+fn recovered_records(environment: &EnvironmentWithNames, found: &dyn ErasedRecords) -> String {
     match found.count() {
         0 => "finds nothing on its disk".into(),
         _ => format!("finds on disk: {}", last_few(environment, found)),
@@ -270,7 +270,7 @@ fn recovered_records(environment: &NamedEnvironment, found: &dyn ErasedRecords) 
 }
 
 /// Describes the first few writes that a disk lost.
-pub(crate) fn lost(environment: &NamedEnvironment, writes: &[String]) -> String {
+pub(crate) fn lost(environment: &EnvironmentWithNames, writes: &[String]) -> String {
     const SHOWN: usize = 5;
     let shown = writes.iter().take(SHOWN).map(|write| environment.names.rename(write));
     let hidden = writes.len().saturating_sub(SHOWN);
@@ -280,7 +280,7 @@ pub(crate) fn lost(environment: &NamedEnvironment, writes: &[String]) -> String 
 
 /// Describes the last few records. If earlier records are omitted, the description also gives the total number of
 /// records.
-fn last_few(environment: &NamedEnvironment, records: &dyn ErasedRecords) -> String {
+fn last_few(environment: &EnvironmentWithNames, records: &dyn ErasedRecords) -> String {
     const SHOWN: usize = 3;
     let hidden = records.count().saturating_sub(SHOWN);
     let printed = |place| match records.record(place) {
@@ -298,7 +298,7 @@ fn last_few(environment: &NamedEnvironment, records: &dyn ErasedRecords) -> Stri
 
 /// Describes an event in one line, using node IDs and unabbreviated values.
 pub(crate) fn headline(event: &Event<'_>) -> String {
-    let environment = NamedEnvironment::anonymous().in_full();
+    let environment = EnvironmentWithNames::anonymous().in_full();
     let line = |who: String, line: &TraceLine| format!("{who} {} {}", line.op, line.text);
     match event {
         Event::Input { seat, input, .. } => {

@@ -13,7 +13,7 @@ use sim_yaml::Node;
 
 use crate::variation::{chosen_fate, next};
 use sim_scenario::schedule_entry::{entry_of, step_name};
-use sim_text::names::{self, Names};
+use sim_text::names::{self, NodeNames};
 
 /// The random choices of a run, in a form that can be written into a scenario file.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -86,7 +86,7 @@ pub use self::InterruptedStep as Cut;
 
 /// Records a run's random choices, before the schedule overrides any of them.
 pub(crate) struct ChoiceRecorder {
-    names: Names,
+    names: NodeNames,
     messages: &'static [&'static str],
     /// The formatted operations that were assigned to clients during the current event.
     given: Vec<(ClientId, String)>,
@@ -108,7 +108,7 @@ pub(crate) struct ChoiceRecorder {
 }
 
 impl ChoiceRecorder {
-    pub(crate) fn new(names: &Names, messages: &'static [&'static str]) -> Self {
+    pub(crate) fn new(names: &NodeNames, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
             messages,
@@ -215,7 +215,7 @@ mod tests {
     use sim_core::Time;
 
     use crate::run::catalogue::Catalogue;
-    use sim_scenario::Source;
+    use sim_scenario::ScenarioSource;
 
     /// The scenario's schedule forces a torn write. This causes a violation when the node restarts, so the run ends
     /// there. If the schedule were ignored, the run would continue to the second request.
@@ -227,7 +227,7 @@ mod tests {
             faults: [{ crash: A, at: 2ms, until: 2500us }], schedule: [{ left: 'A#1', kept: 0, torn: true }], \
             run: { for: 3s, seeds: 0..8 }, expect: { violated: [recovers_the_past] } }";
         let scenario = Catalogue::from_iter(sim_protocols::engines())
-            .prepare(&Source::new("torn.yaml", scenario));
+            .prepare(&ScenarioSource::new("torn.yaml", scenario));
         let scenario = scenario.unwrap_or_else(|wrong| panic!("{wrong}"));
         for seed in scenario.seeds() {
             let last_step = scenario.spell_out(seed).steps.last().map(|step| step.at);

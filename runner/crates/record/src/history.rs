@@ -4,7 +4,7 @@ use sim_core::engine::Simulator;
 use sim_core::history::{GenericOperation, HistoryTimestamp, Outcome as OperationOutcome};
 use sim_core::id::{ClientId, RequestId};
 
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// A client operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -60,7 +60,7 @@ impl Operation {
 }
 
 /// Returns the client operations of a finished run, in the order in which they were invoked.
-pub(crate) fn operations_of(run: &dyn Simulator, names: &Names) -> Vec<Operation> {
+pub(crate) fn operations_of(run: &dyn Simulator, names: &NodeNames) -> Vec<Operation> {
     let mut told = Vec::new();
     run.operations(&mut |operation| {
         let (how, result) = match operation.outcome {

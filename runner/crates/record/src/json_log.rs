@@ -8,18 +8,18 @@ use sim_core::engine::TraceCodec;
 use sim_core::events::{Event, Input, Observer};
 use sim_core::{MachineId, NodeId, Time};
 
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// Writes the trace of a run as JSON, with one event per line.
 pub(crate) struct JsonLogRecorder {
     tracer: Box<dyn TraceCodec>,
-    names: Names,
+    names: NodeNames,
     restarted: BTreeSet<MachineId>,
     text: String,
 }
 
 impl JsonLogRecorder {
-    pub(crate) fn new(tracer: Box<dyn TraceCodec>, names: &Names) -> Self {
+    pub(crate) fn new(tracer: Box<dyn TraceCodec>, names: &NodeNames) -> Self {
         let (restarted, text) = (BTreeSet::new(), String::new());
         Self { tracer, names: names.clone(), restarted, text }
     }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use sim_core::events::{Event as EngineEvent, Input};
 use sim_core::id::TextWithNodeIds;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use tracing::field::{Field, Visit};
 use tracing::subscriber::DefaultGuard;
 use tracing::{Event, Level, Metadata, Subscriber};
@@ -24,22 +24,22 @@ pub(crate) struct LogMessage {
 
 impl LogMessage {
     /// Formats the message using the given node names.
-    pub(crate) fn text(&self, names: &Names) -> String {
+    pub(crate) fn text(&self, names: &NodeNames) -> String {
         self.parts.iter().map(|part| names.resolve(part.clone())).collect()
     }
 }
 
 /// Captures this thread's log messages until dropped.
 #[must_use = "log messages are only captured until the guard is dropped"]
-pub(crate) struct CaptureGuard {
+pub(crate) struct LogCaptureGuard {
     _subscriber: DefaultGuard,
 }
 
 /// Captures log messages of at least this severity on the current thread, until the guard is dropped.
-pub(crate) fn capture(level: Level) -> CaptureGuard {
+pub(crate) fn capture(level: Level) -> LogCaptureGuard {
     clear();
     let subscriber = tracing_subscriber::registry().with(CaptureLayer { level });
-    CaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }
+    LogCaptureGuard { _subscriber: tracing::subscriber::set_default(subscriber) }
 }
 
 /// Returns whether the log messages captured so far belong to this event rather than to the previous event. This is
@@ -51,7 +51,7 @@ pub(crate) const fn logs_precede(what: &EngineEvent<'_>) -> bool {
     )
 }
 
-impl Drop for CaptureGuard {
+impl Drop for LogCaptureGuard {
     fn drop(&mut self) {
         clear();
     }

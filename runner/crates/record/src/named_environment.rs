@@ -8,30 +8,30 @@ use sim_core::id::{ClientId, NodeId, NodeSet};
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{MachineId, Time};
 
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// A run's environment, together with its node names.
-pub(crate) struct NamedEnvironment {
-    pub(crate) names: Names,
+pub(crate) struct EnvironmentWithNames {
+    pub(crate) names: NodeNames,
     pub(crate) world: EnvironmentSettings,
     /// Whether long values are printed in full rather than abbreviated.
     in_full: bool,
 }
 
-impl NamedEnvironment {
-    pub(crate) const fn new(names: Names, world: EnvironmentSettings) -> Self {
+impl EnvironmentWithNames {
+    pub(crate) const fn new(names: NodeNames, world: EnvironmentSettings) -> Self {
         Self { names, world, in_full: false }
     }
 
     /// Combines the environment generated for a seed with the scenario's node names. If there are more nodes than
     /// names, the missing names are generated.
-    pub(crate) fn drawn(names: &Names, world: EnvironmentSettings) -> Self {
+    pub(crate) fn drawn(names: &NodeNames, world: EnvironmentSettings) -> Self {
         Self::new(names.clone().continued(world.nodes), world)
     }
 
     /// Creates an environment without names, in which nodes print as their IDs.
     pub(crate) fn anonymous() -> Self {
-        Self::new(Names::new(Vec::new()), EnvironmentSettings::calm(u32::MAX, Time::ZERO))
+        Self::new(NodeNames::new(Vec::new()), EnvironmentSettings::calm(u32::MAX, Time::ZERO))
     }
 
     /// Disables the abbreviation of long values.
@@ -110,7 +110,7 @@ impl NamedEnvironment {
 }
 
 /// Looks up a node by its name, or by an ID such as `n0`.
-pub(crate) fn find_node(names: &Names, name: &str) -> Option<NodeId> {
+pub(crate) fn find_node(names: &NodeNames, name: &str) -> Option<NodeId> {
     let name = name.strip_suffix('\'').unwrap_or(name);
     let identity = || {
         let number: u32 = name.strip_prefix('n')?.parse().ok()?;

@@ -11,7 +11,7 @@ use crate::signature::FailureGroupKey;
 
 /// The verdict, counters and measurements of a single run.
 #[derive(Clone, Debug)]
-pub struct Outcome {
+pub struct RunOutcome {
     /// The seed that determined the run's random choices.
     pub seed: u64,
     /// A hash of all events in the run, which shows whether two runs were identical.
@@ -38,6 +38,9 @@ pub struct Outcome {
     /// The properties that were checked completely and found to hold.
     pub judged: Vec<&'static str>,
 }
+
+/// The former name of [`RunOutcome`], kept for backward compatibility.
+pub use self::RunOutcome as Outcome;
 
 /// How a run ended.
 #[derive(Clone, Debug)]

@@ -5,8 +5,8 @@ use sim_core::Duration;
 use sim_core::check::builtin;
 
 use crate::estimate::Estimate;
-use crate::summary::{FailingSeeds, Summary};
-use sim_scenario::MinimumRuns;
+use crate::summary::{FailingSeeds, SweepSummary};
+use sim_scenario::CoverageThreshold;
 use sim_scenario::quantity::ExpectedRange;
 
 /// The result of one property.
@@ -90,7 +90,7 @@ impl ExpectationStatus {
 }
 
 /// Returns the result of each property, in the order in which the scenario lists them.
-pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
+pub fn property_results(summary: &SweepSummary) -> Vec<PropertyResult> {
     let expectations = &summary.expectations;
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
     let mut rows: Vec<PropertyResult> = Vec::new();
@@ -120,7 +120,7 @@ pub fn property_results(summary: &Summary) -> Vec<PropertyResult> {
 }
 
 /// Returns the failures grouped by property, in the order in which the scenario lists the properties.
-pub fn groups(summary: &Summary) -> Vec<(&'static str, &FailingSeeds)> {
+pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
     // Skip coverage points and quantities, because one of them could have the same name as a failed property.
     let is_point = |row: &PropertyResult| {
         matches!(
@@ -132,7 +132,7 @@ pub fn groups(summary: &Summary) -> Vec<(&'static str, &FailingSeeds)> {
     property_results(summary).into_iter().filter(|row| !is_point(row)).filter_map(broken).collect()
 }
 
-fn always(summary: &Summary, property: &'static str) -> PropertyResult {
+fn always(summary: &SweepSummary, property: &'static str) -> PropertyResult {
     let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
     let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
     let runs = summary.judged.get(property).copied().unwrap_or(0);
@@ -154,7 +154,7 @@ fn always(summary: &Summary, property: &'static str) -> PropertyResult {
     }
 }
 
-fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
+fn sometimes(summary: &SweepSummary, point: &'static str) -> PropertyResult {
     let reached = summary.reached.get(point).copied().unwrap_or_default();
     let how = match (reached.seeds, summary.judges_sometimes()) {
         (0, true) => ExpectationStatus::Unmet,
@@ -167,7 +167,7 @@ fn sometimes(summary: &Summary, point: &'static str) -> PropertyResult {
 
 /// Checks that enough runs reached a coverage point. If too few did, the expectation is reported as unmet only if the
 /// sweep was large enough to draw that conclusion.
-fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> PropertyResult {
+fn often(summary: &SweepSummary, point: &'static str, least: CoverageThreshold) -> PropertyResult {
     let row = sometimes(summary, point);
     let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
         (true, _) => ExpectationStatus::Held,
@@ -179,7 +179,7 @@ fn often(summary: &Summary, point: &'static str, least: MinimumRuns) -> Property
 
 /// Checks that a measured value is in its expected range. Estimates from small sweeps are imprecise, so an out-of-range
 /// value fails the expectation only if enough seeds were run.
-fn measured(summary: &Summary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
+fn measured(summary: &SweepSummary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
     let how = match found.value() {
         Some(value) if expected.includes(value) => ExpectationStatus::Held,
         Some(_) if summary.judges_sometimes() => ExpectationStatus::Unmet,
@@ -193,7 +193,7 @@ fn measured(summary: &Summary, expected: &ExpectedRange, found: &Estimate) -> Pr
     }
 }
 
-fn violated(summary: &Summary, property: &'static str) -> PropertyResult {
+fn violated(summary: &SweepSummary, property: &'static str) -> PropertyResult {
     let row = always(summary, property);
     let how = match row.how {
         ExpectationStatus::Broken => ExpectationStatus::Held,

@@ -7,7 +7,7 @@ mod token;
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
 
-use super::outcome::Outcome;
+use super::outcome::RunOutcome;
 
 pub(crate) use self::decision_log::DecisionLog;
 pub use self::decision_log::{Decisions, RecordedDecisions};
@@ -43,7 +43,7 @@ pub use self::ReplayDivergence as Departure;
 #[derive(Debug)]
 pub struct ReplayResult {
     /// The outcome of the run.
-    pub outcome: Outcome,
+    pub outcome: RunOutcome,
     /// The first divergence from the recording, if any.
     pub departure: Option<ReplayDivergence>,
     /// The number of recorded decisions for which the current build of the simulator would have made a different random

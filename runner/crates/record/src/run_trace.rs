@@ -29,13 +29,13 @@ use sim_core::fault::Fault;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{Duration, RequestId, Time};
 
-use crate::outcome::Outcome;
-use sim_text::names::Names;
+use crate::outcome::RunOutcome;
+use sim_text::names::NodeNames;
 
 pub use chain::{CausalEventChain, Chain};
 #[doc(hidden)]
 pub use headline::WORLD;
-pub(crate) use recorder::RunRecorder;
+pub(crate) use recorder::TraceRecorder;
 pub use source_locations::{EffectSourceLocations, Lines};
 pub use state_changes::{Part, StateFieldChange};
 
@@ -43,7 +43,7 @@ pub use state_changes::{Part, StateFieldChange};
 #[derive(Clone, Debug)]
 pub struct RunTrace {
     /// The names of the nodes.
-    pub names: Names,
+    pub names: NodeNames,
     /// The environment and fault schedule of the run.
     pub world: EnvironmentSettings,
     /// The names of the protocol's message types.
@@ -60,7 +60,7 @@ pub struct RunTrace {
     /// The event that reports the violation, if there was one. It is always the last event.
     pub violation: Option<EventId>,
     /// The outcome of the run.
-    pub outcome: Outcome,
+    pub outcome: RunOutcome,
 }
 
 /// The former name of [`RunTrace`], kept for backward compatibility.

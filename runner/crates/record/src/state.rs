@@ -10,12 +10,12 @@ use sim_text::words::clipped;
 
 /// The state of a process before and after a step.
 #[derive(Clone)]
-pub(crate) struct StateDiff {
+pub(crate) struct StateTransition {
     pub(crate) before: Rc<str>,
     pub(crate) after: Rc<str>,
 }
 
-impl StateDiff {
+impl StateTransition {
     /// Formats the complete state as it was before the step, with one field per line.
     pub(crate) fn all_before(&self) -> Vec<String> {
         let line = |(path, is): (String, String)| format!("{path} {is}").trim_start().into();
@@ -26,7 +26,12 @@ impl StateDiff {
     pub(crate) fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         if self.before != self.after {
-            diff("", &DebugNode::parse(&self.before), &DebugNode::parse(&self.after), &mut lines);
+            diff(
+                "",
+                &DebugTreeNode::parse(&self.before),
+                &DebugTreeNode::parse(&self.after),
+                &mut lines,
+            );
         }
         lines
     }
@@ -36,17 +41,17 @@ impl StateDiff {
 /// log only adds one pair.
 pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
     let mut parts = Vec::new();
-    DebugNode::parse(printed).part("", &mut parts);
+    DebugTreeNode::parse(printed).part("", &mut parts);
     parts
 }
 
 /// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
 pub(crate) fn on_one_line(printed: &str) -> String {
-    clipped(&DebugNode::parse(printed).short(), MAX_VALUE_LENGTH)
+    clipped(&DebugTreeNode::parse(printed).short(), MAX_VALUE_LENGTH)
 }
 
 /// A node in the tree parsed from `Debug` output.
-struct DebugNode<'a> {
+struct DebugTreeNode<'a> {
     /// The field name or map key, if any.
     name: Cow<'a, str>,
     /// The text of the value. For a compound value, this stops after the opening bracket.
@@ -56,7 +61,7 @@ struct DebugNode<'a> {
     close: &'a str,
 }
 
-impl<'a> DebugNode<'a> {
+impl<'a> DebugTreeNode<'a> {
     fn parse(printed: &'a str) -> Self {
         let lines: Vec<IndentedLine<'a>> = printed.lines().map(IndentedLine::of).collect();
         let (item, _) = Self::at(&lines, false);
@@ -124,7 +129,7 @@ impl<'a> DebugNode<'a> {
     /// Like `short`, but returns `None` if the result would be longer than `room` characters. The length is checked
     /// first, to avoid formatting a huge value.
     fn short_within(&self, room: usize) -> Option<String> {
-        fn is_within(item: &DebugNode<'_>, room: &mut usize) -> bool {
+        fn is_within(item: &DebugTreeNode<'_>, room: &mut usize) -> bool {
             // Do not count `Some(`, because the one-line form omits it.
             let own = if item.text == "Some(" { 0 } else { item.text.chars().count() };
             match room.checked_sub(own) {
@@ -157,7 +162,12 @@ impl<'a> DebugNode<'a> {
 }
 
 /// Compares two values recursively, and appends a description of each difference to `lines`.
-fn diff(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut Vec<String>) {
+fn diff(
+    path: &str,
+    before: &DebugTreeNode<'_>,
+    after: &DebugTreeNode<'_>,
+    lines: &mut Vec<String>,
+) {
     let (was, is) = (before.short(), after.short());
     if was == is {
         return;
@@ -177,8 +187,8 @@ fn diff(path: &str, before: &DebugNode<'_>, after: &DebugNode<'_>, lines: &mut V
 
 fn diff_by_name(
     path: &str,
-    before: &DebugNode<'_>,
-    after: &DebugNode<'_>,
+    before: &DebugTreeNode<'_>,
+    after: &DebugTreeNode<'_>,
     lines: &mut Vec<String>,
 ) {
     for (number, item) in after.inside.iter().enumerate() {
@@ -187,7 +197,7 @@ fn diff_by_name(
             None => lines.push(describe_item(path, '+', item)),
         }
     }
-    let gone = |item: &&DebugNode<'_>| !after.inside.iter().any(|left| left.name == item.name);
+    let gone = |item: &&DebugTreeNode<'_>| !after.inside.iter().any(|left| left.name == item.name);
     lines.extend(before.inside.iter().filter(gone).map(|item| describe_item(path, '-', item)));
 }
 
@@ -195,8 +205,8 @@ fn diff_by_name(
 /// suffix are skipped, and the remaining items are reported as removed or added.
 fn diff_by_index(
     path: &str,
-    before: &DebugNode<'_>,
-    after: &DebugNode<'_>,
+    before: &DebugTreeNode<'_>,
+    after: &DebugTreeNode<'_>,
     lines: &mut Vec<String>,
 ) {
     let (was, is) = (&before.inside[..], &after.inside[..]);
@@ -206,7 +216,7 @@ fn diff_by_index(
         }
         return;
     }
-    let same = |(was, is): &(&DebugNode<'_>, &DebugNode<'_>)| was.short() == is.short();
+    let same = |(was, is): &(&DebugTreeNode<'_>, &DebugTreeNode<'_>)| was.short() == is.short();
     let first = was.iter().zip(is).take_while(same).count();
     let (was, is) = (&was[first..], &is[first..]);
     let last = was.iter().rev().zip(is.iter().rev()).take_while(same).count();
@@ -216,13 +226,13 @@ fn diff_by_index(
 }
 
 /// Describes an added or removed item.
-fn describe_item(path: &str, sign: char, item: &DebugNode<'_>) -> String {
+fn describe_item(path: &str, sign: char, item: &DebugTreeNode<'_>) -> String {
     let name = if item.name.is_empty() { String::new() } else { format!("{}: ", item.name) };
     let text = clipped(&item.short(), MAX_VALUE_LENGTH);
     format!("{path} {sign} {name}{text}").trim_start().into()
 }
 
-fn child_path(path: &str, item: &DebugNode<'_>, number: usize) -> String {
+fn child_path(path: &str, item: &DebugTreeNode<'_>, number: usize) -> String {
     match (path, &*item.name) {
         (_, "") => format!("{path}[{number}]"),
         ("", name) => name.into(),
@@ -326,9 +336,9 @@ mod tests {
         SampleNodeState { term: 3, vote: None, role: Role::Follower, log, values }
     }
 
-    fn change(before: &impl fmt::Debug, after: &impl fmt::Debug) -> StateDiff {
+    fn change(before: &impl fmt::Debug, after: &impl fmt::Debug) -> StateTransition {
         let printed = |state: &dyn fmt::Debug| format!("{state:#?}").into();
-        StateDiff { before: printed(before), after: printed(after) }
+        StateTransition { before: printed(before), after: printed(after) }
     }
 
     fn entries(count: u64) -> Vec<LogEntry> {
@@ -440,9 +450,10 @@ mod tests {
     #[test]
     fn malformed_output_does_not_panic() {
         for strange in ["", "\n", "}", "a {\n", "(\n[\n{\n", "    x\ny: 1\n}", "a: b: c,\n  ]\n,"] {
-            let diff = StateDiff { before: strange.into(), after: "A {\n    b: 1,\n}".into() };
+            let diff =
+                StateTransition { before: strange.into(), after: "A {\n    b: 1,\n}".into() };
             let _ = (diff.lines(), diff.all_before());
-            let back = StateDiff { before: diff.after, after: diff.before };
+            let back = StateTransition { before: diff.after, after: diff.before };
             let _ = (back.lines(), back.all_before());
         }
     }

@@ -20,10 +20,10 @@ use crate::coverage::{Coverage, HitCounts};
 use crate::estimate::Estimate;
 use crate::histogram::Histogram;
 use crate::measure::MeasuredQuantity;
-use crate::outcome::{AvailabilitySamples, Outcome, Verdict};
+use crate::outcome::{AvailabilitySamples, RunOutcome, Verdict};
 use crate::run::caveats::{WarningsBySeed, warning_topic};
 use crate::signature::FailureGroupKey;
-use sim_scenario::MinimumRuns;
+use sim_scenario::CoverageThreshold;
 use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 
@@ -38,7 +38,7 @@ pub struct Expectations {
     /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
-    pub often: Vec<(&'static str, MinimumRuns)>,
+    pub often: Vec<(&'static str, CoverageThreshold)>,
     /// Properties that at least one run must violate. Only scenarios that are meant to demonstrate a failure list any.
     pub violated: Vec<&'static str>,
     /// The number of seeds that must have run before a missed coverage point counts as a failure.
@@ -80,7 +80,7 @@ pub(crate) struct VerdictContext {
 
 /// The aggregated results of a sweep's runs.
 #[derive(Clone, Debug)]
-pub struct Summary {
+pub struct SweepSummary {
     /// The expectations of the scenario.
     pub expectations: Expectations,
     /// The seeds of the sweep.
@@ -126,6 +126,9 @@ pub struct Summary {
     /// Time series of requests and faults, for the runs that recorded them.
     over_time: TimeSeries,
 }
+
+/// The former name of [`SweepSummary`], kept for backward compatibility.
+pub use self::SweepSummary as Summary;
 
 /// The seeds that violated one property.
 #[derive(Clone, Default, Debug)]
@@ -241,7 +244,7 @@ pub struct UndecidedSeeds {
 /// The former name of [`UndecidedSeeds`], kept for backward compatibility.
 pub use self::UndecidedSeeds as Undecided;
 
-impl Summary {
+impl SweepSummary {
     /// Creates an empty summary that keeps up to `remembered` individual failures per property.
     #[must_use]
     pub fn new(expectations: Expectations, seeds: Range<u64>, remembered: usize) -> Self {
@@ -297,7 +300,7 @@ impl Summary {
     }
 
     /// Adds the outcome of one run to the summary. Runs must be added in seed order.
-    pub fn add(&mut self, outcome: &Outcome) {
+    pub fn add(&mut self, outcome: &RunOutcome) {
         self.ran += 1;
         self.warn(self.conditions.run_warnings.take(outcome.seed));
         self.simulated_ns += u128::from(outcome.ended.as_nanos());
@@ -368,7 +371,7 @@ impl Summary {
         self.fingerprint = fingerprint.value();
     }
 
-    fn add_failure(&mut self, outcome: &Outcome, violation: &Violation) {
+    fn add_failure(&mut self, outcome: &RunOutcome, violation: &Violation) {
         let failures = self.failures.entry(violation.property).or_default();
         failures.count += 1;
         let failure = || Failure {

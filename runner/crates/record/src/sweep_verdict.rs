@@ -11,7 +11,7 @@ use super::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, property_results,
 };
 use super::run::caveats::UNSIMULATED_CALL_PREFIX;
-use super::summary::Summary;
+use super::summary::SweepSummary;
 use sim_text::words::{grouped, many};
 
 /// The verdict of a sweep.
@@ -27,7 +27,7 @@ pub enum SweepVerdict {
     Inconclusive(Vec<String>),
 }
 
-impl Summary {
+impl SweepSummary {
     /// The verdict of the sweep.
     #[must_use]
     pub fn verdict(&self) -> SweepVerdict {
@@ -288,7 +288,7 @@ fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
 mod tests {
     use super::*;
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
-    use crate::outcome::{OperationStats, Outcome, Verdict};
+    use crate::outcome::{OperationStats, RunOutcome, Verdict};
     use crate::property_results::groups;
     use crate::summary::Expectations;
     use sim_core::Time;
@@ -297,8 +297,8 @@ mod tests {
     use sim_scenario::quantity::ExpectedRange;
 
     /// The outcome of a one-step run that checked the given properties.
-    fn outcome(judged: &[&'static str], verdict: Verdict) -> Outcome {
-        Outcome {
+    fn outcome(judged: &[&'static str], verdict: Verdict) -> RunOutcome {
+        RunOutcome {
             seed: 0,
             fingerprint: 0,
             verdict,
@@ -319,8 +319,8 @@ mod tests {
         Verdict::Violated(Violation { property, time, event: 1, seat: None, message })
     }
 
-    fn says(expectations: Expectations, outcomes: &[Outcome]) -> SweepVerdict {
-        let mut summary = Summary::new(expectations, 0..outcomes.len() as u64, 3);
+    fn says(expectations: Expectations, outcomes: &[RunOutcome]) -> SweepVerdict {
+        let mut summary = SweepSummary::new(expectations, 0..outcomes.len() as u64, 3);
         outcomes.iter().for_each(|outcome| summary.add(outcome));
         summary.verdict()
     }
@@ -342,7 +342,7 @@ mod tests {
             }]
         };
         let says = |law, runs| {
-            let reached = |seed| Outcome {
+            let reached = |seed| RunOutcome {
                 readings: vec![MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO))],
                 ..outcome(&["a"], Verdict::Passed)
             };
@@ -375,10 +375,11 @@ mod tests {
             };
             let expected =
                 ExpectedRange::read("share", QuantityKind::Point, values).expect("a range");
-            let mut summary = Summary::new(expectations, 0..runs, 3).expecting(vec![expected]);
+            let mut summary = SweepSummary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
                 let reached = MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO));
-                summary.add(&Outcome { readings: vec![reached], ..outcome(&[], Verdict::Passed) });
+                summary
+                    .add(&RunOutcome { readings: vec![reached], ..outcome(&[], Verdict::Passed) });
             }
             summary.verdict()
         };
@@ -453,7 +454,7 @@ mod tests {
             scripted: 2,
             ..Expectations::default()
         };
-        let mut summary = Summary::new(expectations, 0..3, 3);
+        let mut summary = SweepSummary::new(expectations, 0..3, 3);
         for property in ["a", "no_panic", "z"] {
             summary.add(&outcome(&["script"], broken(property)));
         }
@@ -485,7 +486,7 @@ mod tests {
             schedule: vec![(7, "choice: A#1".into()), (9, "choice: A#2".into())],
             ..Expectations::default()
         };
-        let took = |taken: [bool; 2]| Outcome {
+        let took = |taken: [bool; 2]| RunOutcome {
             taken: taken.to_vec(),
             ..outcome(&["a"], Verdict::Passed)
         };
@@ -500,7 +501,7 @@ mod tests {
 
     #[test]
     fn simulated_time_adds_up_beyond_what_one_run_can_last() {
-        let mut summary = Summary::new(Expectations::default(), 0..2, 3);
+        let mut summary = SweepSummary::new(Expectations::default(), 0..2, 3);
         (0..2).for_each(|_| summary.add(&outcome(&[], Verdict::Passed)));
         assert_eq!(summary.simulated_ns, 2 * u128::from(u64::MAX));
     }

@@ -18,8 +18,8 @@ use std::ops::Range;
 use sim_core::id::ClientId;
 
 use crate::line::LineStyle;
-use crate::named_environment::NamedEnvironment;
-use crate::outcome::{Outcome, Verdict};
+use crate::named_environment::EnvironmentWithNames;
+use crate::outcome::{RunOutcome, Verdict};
 use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
@@ -29,7 +29,7 @@ use layout::{ColumnLayout, TracePrinter};
 /// Everything needed to render the text trace of a run.
 pub(crate) struct TextTrace<'a> {
     pub(crate) trace_buffer: &'a TraceBuffer,
-    pub(crate) environment: &'a NamedEnvironment,
+    pub(crate) environment: &'a EnvironmentWithNames,
     pub(crate) options: &'a TextTraceOptions,
     pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
@@ -43,7 +43,7 @@ pub(crate) struct TextTrace<'a> {
 
 impl TextTrace<'_> {
     /// Writes the header, the selected events and the verdict.
-    pub(crate) fn render(&self, outcome: &Outcome, out: &mut dyn io::Write) -> io::Result<()> {
+    pub(crate) fn render(&self, outcome: &RunOutcome, out: &mut dyn io::Write) -> io::Result<()> {
         let printer = TracePrinter { color: self.options.color, width: self.options.width.max(40) };
         let violation = match &outcome.verdict {
             Verdict::Violated(violation) => Some(violation),

@@ -3,8 +3,8 @@
 use sim_core::world::Endpoint;
 use sim_core::{Duration, MachineId, Time};
 
-use super::named_environment::{self, NamedEnvironment};
-use sim_text::names::Names;
+use super::named_environment::{self, EnvironmentWithNames};
+use sim_text::names::NodeNames;
 use sim_text::suggest;
 
 /// The filters and formatting options for a text trace.
@@ -76,7 +76,7 @@ impl TextTraceOptions {
     ///
     /// # Errors
     /// Fails if a filter refers to an unknown name. The error lists the valid names.
-    pub fn check(&self, names: &Names, clients: u32, kinds: &[&str]) -> Result<(), String> {
+    pub fn check(&self, names: &NodeNames, clients: u32, kinds: &[&str]) -> Result<(), String> {
         for name in &self.nodes {
             let is_client =
                 named_environment::client(name).is_some_and(|client| client.0 < clients);
@@ -127,7 +127,11 @@ impl TextTraceOptions {
     }
 
     /// Whether to show this process's state.
-    pub(crate) fn shows_state_of(&self, environment: &NamedEnvironment, seat: MachineId) -> bool {
+    pub(crate) fn shows_state_of(
+        &self,
+        environment: &EnvironmentWithNames,
+        seat: MachineId,
+    ) -> bool {
         let end = Endpoint::Seat(seat);
         match &self.states {
             StateFilter::None => false,

@@ -14,16 +14,16 @@ use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 
 use super::line::{NetworkFault, TraceLine};
-use super::named_environment::NamedEnvironment;
-use super::state::StateDiff;
+use super::named_environment::EnvironmentWithNames;
+use super::state::StateTransition;
 use super::text_trace_options::TextTraceOptions;
 
-pub(crate) use block::EventBlock;
+pub(crate) use block::EventLines;
 
 /// The lines of the text trace for one run. A buffer created with `Default` is disabled and records nothing.
 #[derive(Default)]
 pub(crate) struct TraceBuffer {
-    pub(crate) blocks: VecDeque<EventBlock>,
+    pub(crate) blocks: VecDeque<EventLines>,
     /// The number of lines that were dropped because there were too many.
     pub(crate) forgotten: usize,
     /// The time of the last event.
@@ -55,7 +55,7 @@ const MAX_LINES: usize = 2_000_000;
 
 impl TraceBuffer {
     /// Creates a buffer that records the time range and states selected by `options`.
-    pub(crate) fn new(environment: &NamedEnvironment, options: &TextTraceOptions) -> Self {
+    pub(crate) fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
         let seats = (0..environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
         Self {
@@ -66,7 +66,7 @@ impl TraceBuffer {
     }
 
     /// The block for the current engine event, if one has been started.
-    pub(super) fn open(&mut self) -> Option<&mut EventBlock> {
+    pub(super) fn open(&mut self) -> Option<&mut EventLines> {
         self.blocks.back_mut().filter(|_| self.is_open)
     }
 
@@ -85,7 +85,7 @@ impl TraceBuffer {
         self.lines += 1;
         let (event, involved) = (self.event + 1, actor.into_iter().collect());
         let (lines, state) = (vec![line], None);
-        self.blocks.push_back(EventBlock { time, event, actor, role, involved, lines, state });
+        self.blocks.push_back(EventLines { time, event, actor, role, involved, lines, state });
     }
 
     /// Adds an effect to the current block.
@@ -163,7 +163,7 @@ impl TraceBuffer {
         &mut self,
         seat: MachineId,
         process: &ProcessView<'_>,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
     ) {
         if let Some(before) = self.states.get_mut(&seat) {
             *before = environment.state(process).into();
@@ -175,15 +175,15 @@ impl TraceBuffer {
         &mut self,
         seat: MachineId,
         process: &ProcessView<'_>,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
     ) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
         let Some(block) = self.open() else { return };
         let after = environment.state(process);
         // Many steps leave the state unchanged. In that case, reuse the existing string instead of storing a copy.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
-        block.state = Some(StateDiff { before, after });
-        self.lines += EventBlock::STATE_LINES;
+        block.state = Some(StateTransition { before, after });
+        self.lines += EventLines::STATE_LINES;
     }
 
     /// Marks the end of an engine event. The event's blocks are discarded if they fall outside the time range being

@@ -8,11 +8,11 @@ use sim_yaml::{Node, Value, document, in_brackets, list, scalar};
 use super::error::ScenarioDiagnostic;
 use super::explicit::allow_overlapping_outages;
 use super::schedule_entry::{ScheduleEntryFields, as_node};
-use super::{ScenarioErrors, Source, key_order, tree_of, yaml};
+use super::{ScenarioErrors, ScenarioSource, key_order, tree_of, yaml};
 
 /// A fault, request or decision that the user adds to a scenario interactively.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct AddedEntry {
+pub struct AddedScenarioEntry {
     /// The name of the scenario list to which the entry is added. Must be one of [`LISTS`].
     pub to: &'static str,
     /// The entry in YAML: `{ crash: A, at: 2s }`. Braces may be left out.
@@ -22,7 +22,7 @@ pub struct AddedEntry {
 /// The scenario lists to which entries can be added.
 pub const LISTS: [&str; 3] = ["faults", "script", "schedule"];
 
-impl AddedEntry {
+impl AddedScenarioEntry {
     /// Creates a `schedule` entry that overrides one of the simulator's random decisions.
     pub fn decision(entry: &ScheduleEntryFields) -> Self {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
@@ -60,7 +60,7 @@ impl AddedEntry {
     }
 }
 
-impl fmt::Display for AddedEntry {
+impl fmt::Display for AddedScenarioEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let entry = self.entry.trim();
         let inside = entry.strip_prefix('{').and_then(|entry| entry.strip_suffix('}'));
@@ -68,7 +68,7 @@ impl fmt::Display for AddedEntry {
     }
 }
 
-impl Source {
+impl ScenarioSource {
     /// Returns the scenario with these entries appended to their lists.
     ///
     /// A new `schedule` entry replaces any existing entry for the same message, timer or random choice. Faults that
@@ -82,7 +82,7 @@ impl Source {
     /// # Panics
     /// If the text is not a valid scenario.
     #[doc(hidden)]
-    pub fn with_added(&self, added: &[AddedEntry]) -> Result<Self, ScenarioErrors> {
+    pub fn with_added(&self, added: &[AddedScenarioEntry]) -> Result<Self, ScenarioErrors> {
         let mut tree = tree_of(&self.text);
         for one in added {
             let entry = one.read().map_err(|problem| ScenarioErrors::file(&one.entry, problem))?;
@@ -138,9 +138,9 @@ mod tests {
     use super::*;
 
     fn with(text: &str, added: &[(&'static str, &str)]) -> Result<String, ScenarioErrors> {
-        let added = added.iter().map(|&(to, entry)| AddedEntry { to, entry: entry.into() });
-        let added: Vec<AddedEntry> = added.collect();
-        Ok(Source::new("ring.yaml", text).with_added(&added)?.text)
+        let added = added.iter().map(|&(to, entry)| AddedScenarioEntry { to, entry: entry.into() });
+        let added: Vec<AddedScenarioEntry> = added.collect();
+        Ok(ScenarioSource::new("ring.yaml", text).with_added(&added)?.text)
     }
 
     #[test]

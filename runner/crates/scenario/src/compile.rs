@@ -54,7 +54,7 @@ pub(super) use self::config::merged;
 use self::diagnostics::{Diagnostics, section};
 use self::expect::FaultFreePhase;
 pub(super) use self::kinds::KINDS;
-pub use self::kinds::{FaultDefinition, FaultOperandKind};
+pub use self::kinds::{FaultOperandKind, FaultTypeDefinition};
 pub use self::roles::InitialRoles;
 use self::topology::Topology;
 use super::config_variations::ConfigVariations;
@@ -64,7 +64,7 @@ use super::schema::ScenarioDocument;
 use super::suggestion::{set_at, write};
 use super::{CompiledScenario, ScenarioSettings};
 use crate::swarm_all;
-use crate::tactics::RunRandomiser;
+use crate::tactics::SwarmRandomizer;
 use crate::unvaried::unvaried;
 use crate::vocabulary::ProtocolVocabulary;
 
@@ -130,7 +130,7 @@ pub(super) fn scenario(
     let configs = configs.as_ref();
     if let Some(configs) = configs {
         let (regions, upgrades) = (&network.regions.of, &plan.upgrades);
-        let clusters = review::ClusterVariants {
+        let clusters = review::PossibleClusterConfigs {
             topology: &topology,
             regions,
             configs,
@@ -257,7 +257,7 @@ pub(super) fn scenario(
         quorum_remains,
     };
     let configs = configs.clone();
-    let tactics = || RunRandomiser::new(written, facts, &outline.expect, !spared.is_empty());
+    let tactics = || SwarmRandomizer::new(written, facts, &outline.expect, !spared.is_empty());
     let tactics = expanded.is_some().then(tactics);
     let unvaried = unvaried(tree, facts, &outline, tactics.as_ref());
     let compiled = CompiledScenario {

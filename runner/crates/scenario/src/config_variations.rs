@@ -9,7 +9,7 @@ use sim_yaml::{Node, Value, scalar};
 #[derive(Clone, Default, Debug)]
 pub struct ConfigVariations {
     keep_each: Probability,
-    knobs: Vec<VariableSetting>,
+    knobs: Vec<RandomizedSetting>,
 }
 
 /// The former name of [`ConfigVariations`], kept for backward compatibility.
@@ -17,7 +17,7 @@ pub use self::ConfigVariations as Knobs;
 
 /// One protocol setting, and the values that it can take.
 #[derive(Clone, Debug)]
-struct VariableSetting {
+struct RandomizedSetting {
     key: Node,
     values: Vec<Node>,
 }
@@ -29,7 +29,7 @@ impl ConfigVariations {
         let keep_each = swarm.get("keep_each").and_then(|keep| keep.text()?.parse().ok());
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
         let knobs = entries
-            .map(|(key, value)| VariableSetting { key: key.clone(), values: extremes(value) });
+            .map(|(key, value)| RandomizedSetting { key: key.clone(), values: extremes(value) });
         Self { keep_each: keep_each.unwrap_or(Probability::ALWAYS), knobs: knobs.collect() }
     }
 
@@ -51,7 +51,7 @@ impl ConfigVariations {
     pub(super) fn set(&self, combination: usize) -> Node {
         let mut rest = combination;
         let mut entries = Vec::new();
-        for VariableSetting { key, values } in &self.knobs {
+        for RandomizedSetting { key, values } in &self.knobs {
             let pick_value = rest % (values.len() + 1);
             rest /= values.len() + 1;
             let value = pick_value.checked_sub(1).map(|place| values[place].clone());
@@ -80,7 +80,7 @@ impl ConfigVariations {
     pub(crate) fn combination(&self, seed: u64) -> usize {
         let keys = RootRngKeys::new(seed).swarm.about(content("config"));
         let (mut combination, mut place) = (0, 1);
-        for VariableSetting { key, values } in &self.knobs {
+        for RandomizedSetting { key, values } in &self.knobs {
             combination += place
                 * pick_value(keys.about(content(key.text().unwrap_or_default())), self, values);
             place *= values.len() + 1;

@@ -11,7 +11,7 @@ use sim_yaml::{Node, document, list, map, scalar};
 
 use super::schedule_entry::{as_node, entry_of, mid_step_crash, step_name};
 use super::{key_order, tree_of};
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// Builds a scenario that reproduces the counterexample. It is a modified copy of `text`, the scenario in which the
 /// search found the counterexample.
@@ -20,7 +20,7 @@ use sim_text::names::Names;
 /// If the text is not a valid scenario.
 pub fn counterexample_scenario(
     text: &str,
-    names: &Names,
+    names: &NodeNames,
     messages: &[&'static str],
     found: &Counterexample,
 ) -> String {
@@ -74,14 +74,14 @@ fn script(tree: &Node, found: &Counterexample) -> Vec<Node> {
     begun.collect()
 }
 
-fn crash(fault: &Fault, names: &Names) -> Node {
+fn crash(fault: &Fault, names: &NodeNames) -> Node {
     let seats = fault.kind.seats();
     let node = seats.iter().map(|seat| names.node(NodeId(seat.0))).collect::<Vec<_>>().join(",");
     let until = fault.until.map(|until| ("until", since_start(until)));
     map([("crash", scalar(node)), ("at", since_start(fault.at))].into_iter().chain(until))
 }
 
-fn decision(chosen: &ScheduledDecision, names: &Names, messages: &[&'static str]) -> Node {
+fn decision(chosen: &ScheduledDecision, names: &NodeNames, messages: &[&'static str]) -> Node {
     if let ScheduledDecision::Crash { seat: MachineId(seat), step, nth, crash } = chosen {
         let step = format!("{}#{nth}", step_name(step, messages));
         let node = names.node(NodeId(*seat));

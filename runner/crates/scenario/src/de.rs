@@ -142,7 +142,7 @@ impl<'de> NodeDeserializer<'de, '_> {
     }
 
     fn list<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {
-        let items = ListAccess { items: self.items(&visitor)?.iter(), parent: self };
+        let items = YamlSeqAccess { items: self.items(&visitor)?.iter(), parent: self };
         visitor.visit_seq(items).map_err(|error| self.located(error))
     }
 
@@ -162,7 +162,7 @@ impl<'de> NodeDeserializer<'de, '_> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         let entries = self.entries(known, &visitor)?.iter();
-        let fields = FieldAccess { entries, value: None, known, parent: self };
+        let fields = YamlMapAccess { entries, value: None, known, parent: self };
         visitor.visit_map(fields).map_err(|error| self.located(error))
     }
 
@@ -258,7 +258,7 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
             SPANNED => visitor.visit_seq(SpannedAccess { reader: self, step: 0 }),
             ONE_OR_MORE if !matches!(self.node.value, Value::List(_) | Value::Null) => {
                 let items =
-                    ListAccess { items: std::slice::from_ref(self.node).iter(), parent: self };
+                    YamlSeqAccess { items: std::slice::from_ref(self.node).iter(), parent: self };
                 visitor.visit_seq(items)
             }
             ONE_OR_MORE => self.list(visitor),
@@ -328,12 +328,12 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
 }
 
 /// Gives serde access to the items of a YAML list.
-struct ListAccess<'de, 's> {
+struct YamlSeqAccess<'de, 's> {
     items: std::slice::Iter<'de, Node>,
     parent: NodeDeserializer<'de, 's>,
 }
 
-impl<'de> SeqAccess<'de> for ListAccess<'de, '_> {
+impl<'de> SeqAccess<'de> for YamlSeqAccess<'de, '_> {
     type Error = ReadError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(
@@ -351,14 +351,14 @@ impl<'de> SeqAccess<'de> for ListAccess<'de, '_> {
 }
 
 /// Gives serde access to the entries of a YAML map. Unknown keys are reported and skipped.
-struct FieldAccess<'de, 's> {
+struct YamlMapAccess<'de, 's> {
     entries: std::slice::Iter<'de, (Node, Node)>,
     value: Option<NodeDeserializer<'de, 's>>,
     known: Option<&'static [&'static str]>,
     parent: NodeDeserializer<'de, 's>,
 }
 
-impl<'de, 's> FieldAccess<'de, 's> {
+impl<'de, 's> YamlMapAccess<'de, 's> {
     /// Advances to the next known key, and saves its value for `next_value_seed`.
     fn next_known(&mut self) -> Option<NodeDeserializer<'de, 's>> {
         while let Some((key, value)) = self.entries.next() {
@@ -434,7 +434,7 @@ impl<'de, 's> FieldAccess<'de, 's> {
     }
 }
 
-impl<'de> MapAccess<'de> for FieldAccess<'de, '_> {
+impl<'de> MapAccess<'de> for YamlMapAccess<'de, '_> {
     type Error = ReadError;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(

@@ -15,11 +15,11 @@ use sim_core::trap::{MessageTampering, Trigger, TriggeredAction, TriggeredFault}
 use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 use sim_yaml::{Node, Value, document, list, map, scalar};
 
-use super::compile::{FaultDefinition, merged};
+use super::compile::{FaultTypeDefinition, merged};
 use super::config_variations::ConfigVariations;
 use super::schedule_entry::{ScheduleEntryFields, step_name};
 use super::{swarm_all, yaml};
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// Rewrites the scenario in `text` so that it explicitly lists the faults and settings that were randomly generated for
 /// one run. Also adds `decisions` to the scenario's schedule.
@@ -28,7 +28,7 @@ use sim_text::names::Names;
 /// If the text is not a valid scenario.
 pub fn explicit(
     text: &str,
-    (names, facts): (&Names, &ProtocolMetadata),
+    (names, facts): (&NodeNames, &ProtocolMetadata),
     (base, world): (&EnvironmentSettings, &EnvironmentSettings),
     seed: u64,
     decisions: &[ScheduleEntryFields],
@@ -72,7 +72,11 @@ pub fn explicit(
 }
 
 /// Converts the faults of a run into scenario entries.
-pub fn fault_entries(names: &Names, world: &EnvironmentSettings, faults: &[Fault]) -> Vec<Node> {
+pub fn fault_entries(
+    names: &NodeNames,
+    world: &EnvironmentSettings,
+    faults: &[Fault],
+) -> Vec<Node> {
     let builder = ScenarioBuilder { tree: map([]), names, world };
     let spell = |fault: &Fault| {
         let mut node = builder.fault(fault);
@@ -98,7 +102,7 @@ const ORDER: [&str; 18] = [
 pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
     for fault in faults {
         let mut kinds =
-            fault.entries().iter().filter_map(|(key, _)| FaultDefinition::called(key.text()?));
+            fault.entries().iter().filter_map(|(key, _)| FaultTypeDefinition::called(key.text()?));
         // A triggered fault (one with a `when` key) does not need `regardless`, because it is always allowed to overlap
         // other faults.
         let is_set = fault.get("regardless").or_else(|| fault.get("when")).is_some();
@@ -111,7 +115,7 @@ pub(super) fn allow_overlapping_outages(faults: &mut [Node]) {
 /// A scenario under construction.
 struct ScenarioBuilder<'a> {
     tree: Node,
-    names: &'a Names,
+    names: &'a NodeNames,
     world: &'a EnvironmentSettings,
 }
 

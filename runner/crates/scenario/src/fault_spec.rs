@@ -9,7 +9,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Deserialize, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, Visitor};
 use sim_core::chance::DelayDistribution;
 
-use super::compile::{FaultDefinition, FaultOperandKind, KINDS};
+use super::compile::{FaultOperandKind, FaultTypeDefinition, KINDS};
 use super::de::{OneOrMore, Spanned};
 use super::schema::{
     AllKeyword, FaultOptions, LinkEndpoints, NodeList, OptionalField, PartitionGroups,
@@ -25,13 +25,13 @@ pub(super) struct FaultSpec {
 
 /// A fault type and its operand, such as `crash: A`, with the operand's source position.
 pub(super) struct FaultClause {
-    pub(super) kind: &'static FaultDefinition,
+    pub(super) kind: &'static FaultTypeDefinition,
     pub(super) span: Range<usize>,
-    pub(super) value: OperandValue,
+    pub(super) value: FaultOperand,
 }
 
 /// The parsed operand of a fault, such as the `A` in `crash: A`. There is one variant for each [`FaultOperandKind`].
-pub(super) enum OperandValue {
+pub(super) enum FaultOperand {
     Sides(OptionalField<PartitionGroups>),
     Link(OptionalField<LinkEndpoints>),
     Nodes(OptionalField<NodeList>),
@@ -50,6 +50,7 @@ impl<'de> Deserialize<'de> for FaultSpec {
     }
 }
 
+/// The serde visitor for [`FaultSpec`].
 struct FaultVisitor;
 
 impl<'de> Visitor<'de> for FaultVisitor {
@@ -76,8 +77,8 @@ struct FaultTypeExtractor<A> {
 impl<'de, A: MapAccess<'de>> FaultTypeExtractor<A> {
     fn keep<T: Deserialize<'de>>(
         &mut self,
-        kind: &'static FaultDefinition,
-        given: fn(OptionalField<T>) -> OperandValue,
+        kind: &'static FaultTypeDefinition,
+        given: fn(OptionalField<T>) -> FaultOperand,
     ) -> Result<(), A::Error> {
         if let Some(at) = self.map.next_value::<OptionalField<T>>()? {
             self.kinds.push(FaultClause { kind, span: at.span.clone(), value: given(Some(at)) });
@@ -94,17 +95,17 @@ impl<'de, A: MapAccess<'de>> MapAccess<'de> for FaultTypeExtractor<A> {
         seed: K,
     ) -> Result<Option<K::Value>, A::Error> {
         while let Some(key) = self.map.next_key::<String>()? {
-            let Some(kind) = FaultDefinition::called(&key) else {
+            let Some(kind) = FaultTypeDefinition::called(&key) else {
                 return seed.deserialize(key.into_deserializer()).map(Some);
             };
             match kind.operand {
-                FaultOperandKind::Sides => self.keep(kind, OperandValue::Sides),
-                FaultOperandKind::Link => self.keep(kind, OperandValue::Link),
-                FaultOperandKind::Nodes => self.keep(kind, OperandValue::Nodes),
-                FaultOperandKind::Sites => self.keep(kind, OperandValue::Sites),
-                FaultOperandKind::All => self.keep::<AllKeyword>(kind, |_| OperandValue::All),
-                FaultOperandKind::Truth => self.keep(kind, OperandValue::Truth),
-                FaultOperandKind::Length => self.keep(kind, OperandValue::Length),
+                FaultOperandKind::Sides => self.keep(kind, FaultOperand::Sides),
+                FaultOperandKind::Link => self.keep(kind, FaultOperand::Link),
+                FaultOperandKind::Nodes => self.keep(kind, FaultOperand::Nodes),
+                FaultOperandKind::Sites => self.keep(kind, FaultOperand::Sites),
+                FaultOperandKind::All => self.keep::<AllKeyword>(kind, |_| FaultOperand::All),
+                FaultOperandKind::Truth => self.keep(kind, FaultOperand::Truth),
+                FaultOperandKind::Length => self.keep(kind, FaultOperand::Length),
             }?;
         }
         Ok(None)

@@ -61,9 +61,9 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::{EnvironmentSettings, TrafficLimits};
 use sim_yaml::{Node, Value};
 
-pub use self::added_entries::{AddedEntry, LISTS};
+pub use self::added_entries::{AddedScenarioEntry, LISTS};
 pub use self::built_in::BuiltInScenarios;
-pub use self::compile::{FaultDefinition, FaultOperandKind, InitialRoles};
+pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};
 pub use self::config_variations::{ConfigVariations, Knobs};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
@@ -71,16 +71,16 @@ pub use self::counterexample::counterexample_scenario;
 pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
-pub use self::matrix::{Cell as MatrixCell, Matrix};
+pub use self::matrix::{Matrix, MatrixCell};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
 pub use self::seeds::{SeedRange, Seeds};
-pub use self::source::Source;
 pub use self::source::files_below;
+pub use self::source::{ScenarioSource, Source};
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
-use self::tactics::RunRandomiser;
-use sim_text::names::Names;
+use self::tactics::SwarmRandomizer;
+use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_text::words::many;
 
@@ -132,7 +132,7 @@ pub struct CompiledScenario {
     /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
     pub unvaried: Vec<String>,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
-    pub(crate) tactics: Option<RunRandomiser>,
+    pub(crate) tactics: Option<SwarmRandomizer>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -141,7 +141,7 @@ pub struct ScenarioSettings {
     /// The author's description; may be empty.
     pub about: String,
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
-    pub names: Names,
+    pub names: NodeNames,
     /// The base environment, before any randomly generated faults or settings are added.
     pub world: EnvironmentSettings,
     /// The ranges from which each run's random faults and settings are chosen, if the scenario has a `swarm` section.
@@ -227,7 +227,7 @@ pub struct ExpectedProperties {
     /// Coverage points that at least one run must reach.
     pub sometimes: Vec<&'static str>,
     /// Coverage points that a minimum number or percentage of runs must reach.
-    pub often: Vec<(&'static str, MinimumRuns)>,
+    pub often: Vec<(&'static str, CoverageThreshold)>,
     /// Properties that must be violated in at least one run. This is for scenarios that demonstrate a failure.
     pub violated: Vec<&'static str>,
 }
@@ -237,14 +237,14 @@ pub use self::ExpectedProperties as Expect;
 
 /// How many runs of a sweep must reach a coverage point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum MinimumRuns {
+pub enum CoverageThreshold {
     /// A minimum number of runs.
     Runs(u32),
     /// A minimum fraction of the runs.
     Share(Probability),
 }
 
-impl MinimumRuns {
+impl CoverageThreshold {
     /// Returns whether the minimum is met. `runs` is the number of runs that reached the coverage point, and `of` is
     /// the total number of runs.
     #[must_use]
@@ -259,7 +259,7 @@ impl MinimumRuns {
     }
 }
 
-impl fmt::Display for MinimumRuns {
+impl fmt::Display for CoverageThreshold {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Runs(least) => f.write_str(&many(u64::from(*least), "run")),
@@ -382,13 +382,13 @@ impl<S: Subject> fmt::Debug for Scenario<S> {
 
 /// A scenario that has been parsed as YAML but not yet compiled.
 pub struct ParsedScenario<'s> {
-    source: &'s Source,
+    source: &'s ScenarioSource,
     tree: Node,
 }
 
 impl<'s> ParsedScenario<'s> {
     /// Parses a scenario and checks that its top level is a map.
-    pub fn new(source: &'s Source) -> Result<Self, ScenarioErrors> {
+    pub fn new(source: &'s ScenarioSource) -> Result<Self, ScenarioErrors> {
         let tree = yaml::parse(&source.text).map_err(|problem| source.errors(vec![problem]))?;
         let problem = match tree.value {
             Value::Map(_) => return Ok(Self { source, tree }),
@@ -455,7 +455,7 @@ impl<'s> ParsedScenario<'s> {
 /// # Errors
 ///
 /// Returns an error if the text is not valid YAML or does not name one of the protocols in `known`.
-pub fn protocol_of(source: &Source, known: &[&str]) -> Result<String, ScenarioErrors> {
+pub fn protocol_of(source: &ScenarioSource, known: &[&str]) -> Result<String, ScenarioErrors> {
     ParsedScenario::new(source)?
         .protocol(known, released::shipped_or(BuiltInScenarios::NONE))
         .map(String::from)
@@ -472,7 +472,7 @@ fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
 /// # Errors
 ///
 /// Returns all errors in the scenario.
-pub fn load<S>(source: &Source) -> Result<Scenario<S>, ScenarioErrors>
+pub fn load<S>(source: &ScenarioSource) -> Result<Scenario<S>, ScenarioErrors>
 where
     S: Subject,
     ConfigOf<S>: DeserializeOwned + Default,

@@ -8,13 +8,13 @@ use std::ops::Range;
 use sim_yaml::{Node, Value, in_brackets};
 
 use super::error::{ScenarioDiagnostic, ScenarioErrors};
-use super::source::Source;
+use super::source::ScenarioSource;
 use super::splice::{self, TextReplacement};
 use super::{overrides, yaml};
 
 /// One combination of values in a matrix.
 #[derive(Clone, Debug)]
-pub struct Cell {
+pub struct MatrixCell {
     /// The cell's label on each axis.
     pub labels: Vec<String>,
     /// The cell's overrides, as `key=value`.
@@ -29,7 +29,7 @@ pub struct Matrix {
     /// The names of the axes.
     pub axes: Vec<String>,
     /// All cells, with the last axis varying fastest.
-    pub cells: Vec<Cell>,
+    pub cells: Vec<MatrixCell>,
 }
 
 impl Matrix {
@@ -39,7 +39,7 @@ impl Matrix {
     ///
     /// If the `matrix` section is malformed, returns all of its errors. The values in the cells are not validated until
     /// later.
-    pub fn of(source: &Source) -> Result<Option<Self>, ScenarioErrors> {
+    pub fn of(source: &ScenarioSource) -> Result<Option<Self>, ScenarioErrors> {
         // Leave syntax errors to the scenario parser, which reports them in more detail.
         let Ok(tree) = yaml::parse(&source.text) else { return Ok(None) };
         let Some(grid) = tree.get("matrix").filter(|grid| grid.value != Value::Null) else {
@@ -55,14 +55,21 @@ impl Matrix {
     ///
     /// # Errors
     /// Fails if a value cannot be inserted at its path.
-    pub fn scenarios(&self, source: &Source) -> Result<Vec<Source>, ScenarioErrors> {
-        let plain = Source { text: without_grid(&source.text), ..source.clone() };
+    pub fn scenarios(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Vec<ScenarioSource>, ScenarioErrors> {
+        let plain = ScenarioSource { text: without_grid(&source.text), ..source.clone() };
         self.cells.iter().map(|cell| cell.scenario(source, plain.clone())).collect()
     }
 }
 
-impl Cell {
-    fn scenario(&self, written: &Source, plain: Source) -> Result<Source, ScenarioErrors> {
+impl MatrixCell {
+    fn scenario(
+        &self,
+        written: &ScenarioSource,
+        plain: ScenarioSource,
+    ) -> Result<ScenarioSource, ScenarioErrors> {
         let mut source = plain;
         for (given, place) in self.overrides.iter().zip(&self.places) {
             source.text = overrides::apply(&source.text, given).map_err(|refusal| {
@@ -88,7 +95,7 @@ fn without_grid(text: &str) -> String {
 fn matrix(grid: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Matrix {
     let mut matrix = Matrix {
         axes: Vec::new(),
-        cells: vec![Cell { labels: Vec::new(), overrides: Vec::new(), places: Vec::new() }],
+        cells: vec![MatrixCell { labels: Vec::new(), overrides: Vec::new(), places: Vec::new() }],
     };
     if grid.entries().is_empty() {
         problems.push(
@@ -105,7 +112,7 @@ fn matrix(grid: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Matrix {
                 .push(ScenarioDiagnostic::at(grid.span.clone(), what).help("the limit is 1_000"));
             return matrix;
         }
-        let with = |cell: &Cell, choice: &Cell| Cell {
+        let with = |cell: &MatrixCell, choice: &MatrixCell| MatrixCell {
             labels: [&cell.labels[..], &choice.labels].concat(),
             overrides: [&cell.overrides[..], &choice.overrides].concat(),
             places: [&cell.places[..], &choice.places].concat(),
@@ -120,8 +127,8 @@ fn matrix(grid: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Matrix {
 
 /// Parses the alternatives for one axis of the matrix. An axis is either a list of values for a single setting, or a
 /// map from labels to groups of overrides.
-fn choices(axis: &str, values: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Vec<Cell> {
-    let choices: Vec<Cell> = match &values.value {
+fn choices(axis: &str, values: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Vec<MatrixCell> {
+    let choices: Vec<MatrixCell> = match &values.value {
         Value::List(values) => values.iter().map(|value| plain(axis, value)).collect(),
         Value::Map(named) => {
             named.iter().map(|(name, keys)| together(name, keys, problems)).collect()
@@ -135,12 +142,16 @@ fn choices(axis: &str, values: &Node, problems: &mut Vec<ScenarioDiagnostic>) ->
     choices
 }
 
-fn plain(key: &str, value: &Node) -> Cell {
+fn plain(key: &str, value: &Node) -> MatrixCell {
     let (place, value) = (value.span.clone(), in_brackets(value));
-    Cell { overrides: vec![format!("{key}={value}")], labels: vec![value], places: vec![place] }
+    MatrixCell {
+        overrides: vec![format!("{key}={value}")],
+        labels: vec![value],
+        places: vec![place],
+    }
 }
 
-fn together(name: &Node, keys: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> Cell {
+fn together(name: &Node, keys: &Node, problems: &mut Vec<ScenarioDiagnostic>) -> MatrixCell {
     let label = name.text().unwrap_or_default();
     if !matches!(keys.value, Value::Map(_) | Value::Null) {
         let what = format!("`{label}` must set at least one key");
@@ -150,7 +161,7 @@ fn together(name: &Node, keys: &Node, problems: &mut Vec<ScenarioDiagnostic>) ->
     let set = |(key, value): &(Node, Node)| {
         format!("{}={}", key.text().unwrap_or_default(), in_brackets(value))
     };
-    Cell {
+    MatrixCell {
         labels: vec![label.into()],
         overrides: keys.entries().iter().map(set).collect(),
         places: keys.entries().iter().map(|(key, _)| key.span.clone()).collect(),
@@ -165,7 +176,7 @@ mod tests {
     use super::*;
 
     fn cells(grid: &str) -> Result<Vec<String>, String> {
-        let source = Source::new("x.yaml", format!("protocol: raft\nmatrix: {grid}\n"));
+        let source = ScenarioSource::new("x.yaml", format!("protocol: raft\nmatrix: {grid}\n"));
         let matrix = Matrix::of(&source).map_err(|errors| errors.to_string())?;
         let cells = matrix.expect("the scenario has a matrix").cells.into_iter();
         Ok(cells
@@ -191,7 +202,7 @@ mod tests {
     #[test]
     fn a_cell_has_its_values_and_no_grid() {
         let text = "a: 1\nmatrix:\n  # both\n  a: [2, \"x\\ny\"]\nb: 2\n";
-        let source = Source::new("x.yaml", text);
+        let source = ScenarioSource::new("x.yaml", text);
         let matrix =
             Matrix::of(&source).expect("the matrix is valid").expect("the scenario has a matrix");
         let scenarios = matrix.scenarios(&source).unwrap_or_else(|errors| panic!("{errors}"));
@@ -201,7 +212,7 @@ mod tests {
 
     #[test]
     fn an_invalid_path_is_reported_in_the_matrix() {
-        let source = Source::new("x.yaml", "a: 1\nmatrix: { a.b: [2] }\n");
+        let source = ScenarioSource::new("x.yaml", "a: 1\nmatrix: { a.b: [2] }\n");
         let matrix =
             Matrix::of(&source).expect("the matrix is valid").expect("the scenario has a matrix");
         let errors = matrix.scenarios(&source).expect_err("`a` has no keys").to_string();

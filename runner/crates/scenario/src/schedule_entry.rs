@@ -7,7 +7,7 @@ use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use sim_core::world::Endpoint;
 use sim_yaml::{Node, map, scalar};
 
-use sim_text::names::{self, Names};
+use sim_text::names::{self, NodeNames};
 
 /// The keys and values of a schedule entry, such as `message: A -> B Vote#3` and `delay: 5ms`.
 pub type ScheduleEntryFields = Vec<(&'static str, String)>;
@@ -21,7 +21,7 @@ fn left(left: &Left) -> ScheduleEntryFields {
 /// Converts a decision into a schedule entry.
 pub fn entry_of(
     chosen: &ScheduledDecision,
-    names: &Names,
+    names: &NodeNames,
     messages: &[&'static str],
 ) -> ScheduleEntryFields {
     let node = |seat: &MachineId| names.node(NodeId(seat.0));

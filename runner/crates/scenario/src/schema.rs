@@ -34,16 +34,16 @@ pub(super) struct ScenarioDocument {
     pub(super) disk: OptionalField<DiskSpec>,
     pub(super) clock: OptionalField<ClockSpec>,
     pub(super) clients: OptionalField<ClientsSpec>,
-    pub(super) script: OptionalField<Vec<Spanned<ScriptLine>>>,
+    pub(super) script: OptionalField<Vec<Spanned<ScriptedRequestSpec>>>,
     pub(super) faults: OptionalField<Vec<Spanned<FaultSpec>>>,
     pub(super) schedule: OptionalField<Vec<Spanned<DecisionSpec>>>,
     pub(super) swarm: OptionalField<SwarmSpec>,
-    pub(super) explore: OptionalField<ExploreSpec>,
+    pub(super) explore: OptionalField<ExplorationSpec>,
     pub(super) run: OptionalField<RunSpec>,
     pub(super) measure: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) ties: OptionalField<String>,
     pub(super) limits: OptionalField<LimitsSpec>,
-    pub(super) expect: OptionalField<ExpectSpec>,
+    pub(super) expect: OptionalField<ExpectationsSpec>,
     /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.
     #[serde(rename = "matrix")]
     _matrix: Option<IgnoredAny>,
@@ -76,6 +76,7 @@ pub(super) struct NodeSettings {
     pub(super) spared: OptionalField<bool>,
 }
 
+/// The clock skew and drift of one node.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NodeClockSpec {
@@ -83,6 +84,7 @@ pub(super) struct NodeClockSpec {
     pub(super) drift: OptionalField<ClockDrift>,
 }
 
+/// The `network` section of a scenario.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NetworkSpec {
@@ -100,6 +102,7 @@ pub(super) struct NetworkSpec {
     pub(super) processing: OptionalField<DelayDistribution>,
 }
 
+/// An entry of `network.links`, which overrides the network settings for some links.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LinkSpec {
@@ -109,6 +112,7 @@ pub(super) struct LinkSpec {
     pub(super) reorder: OptionalField<Probability>,
 }
 
+/// The `disk` section of a scenario.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskSpec {
@@ -117,6 +121,7 @@ pub(super) struct DiskSpec {
     pub(super) torn_write: OptionalField<Probability>,
 }
 
+/// The ranges from which each node's clock skew and drift are drawn.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClockSpec {
@@ -124,6 +129,7 @@ pub(super) struct ClockSpec {
     pub(super) drift: OptionalField<InclusiveRange<PartsPerMillion>>,
 }
 
+/// The `clients` section, which describes the generated workload.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClientsSpec {
@@ -146,9 +152,10 @@ pub(super) enum PercentOrWeight {
     Weight(u32),
 }
 
+/// A client request in the scenario's script, with its expected result.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct ScriptLine {
+pub(super) struct ScriptedRequestSpec {
     pub(super) at: OptionalField<Duration>,
     pub(super) through: OptionalField<String>,
     pub(super) by: OptionalField<String>,
@@ -249,41 +256,45 @@ pub(super) struct SwarmSpec {
     /// The protocol settings to vary by seed. They are parsed separately, using the protocol's config type.
     pub(super) config: Option<IgnoredAny>,
     pub(super) node_count: OptionalField<OneOrMore<Spanned<u32>>>,
-    pub(super) network: OptionalField<RandomNetworkSpec>,
-    pub(super) disk: OptionalField<RandomDiskSpec>,
+    pub(super) network: OptionalField<NetworkParameterRanges>,
+    pub(super) disk: OptionalField<DiskParameterRanges>,
     pub(super) clock: OptionalField<ClockSpec>,
-    pub(super) clients: OptionalField<RandomWorkloadSpec>,
+    pub(super) clients: OptionalField<WorkloadParameterRanges>,
     pub(super) priorities: OptionalField<MessagePrioritiesSpec>,
     pub(super) faults: OptionalField<RandomFaultsSpec>,
     pub(super) majority_remains: OptionalField<Probability>,
     pub(super) beyond_budget: OptionalField<Probability>,
 }
 
+/// The ranges from which each seed draws its network parameters (`swarm.network`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RandomNetworkSpec {
+pub(super) struct NetworkParameterRanges {
     pub(super) latency: OptionalField<InclusiveRange<Duration>>,
     pub(super) loss: OptionalField<InclusiveRange<Probability>>,
     pub(super) duplicate: OptionalField<InclusiveRange<Probability>>,
     pub(super) reorder: OptionalField<InclusiveRange<Probability>>,
 }
 
+/// The ranges from which each seed draws its disk parameters (`swarm.disk`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RandomDiskSpec {
+pub(super) struct DiskParameterRanges {
     pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
     pub(super) lose_unsynced: OptionalField<InclusiveRange<Probability>>,
     pub(super) torn_write: OptionalField<InclusiveRange<Probability>>,
 }
 
+/// The ranges from which each seed draws its workload parameters (`swarm.clients`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RandomWorkloadSpec {
+pub(super) struct WorkloadParameterRanges {
     pub(super) think: OptionalField<InclusiveRange<Duration>>,
     pub(super) keys: OptionalField<OneOrMore<Spanned<u32>>>,
     pub(super) mix: OptionalField<String>,
 }
 
+/// The `swarm.priorities` section, which reorders messages by slowing down a node or link.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct MessagePrioritiesSpec {
@@ -291,6 +302,7 @@ pub(super) struct MessagePrioritiesSpec {
     pub(super) changes: OptionalField<u32>,
 }
 
+/// The settings for random faults that are triggered by events in a run (`traps`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TriggeredFaultsSpec {
@@ -300,6 +312,7 @@ pub(super) struct TriggeredFaultsSpec {
     pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
 }
 
+/// The `swarm.faults` section, which selects the faults to inject at random.
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomFaultsSpec {
@@ -310,23 +323,25 @@ pub(super) struct RandomFaultsSpec {
     pub(super) clock_stops: OptionalField<RandomOutageSpec>,
     pub(super) disk_fails: OptionalField<RandomOutageSpec>,
     pub(super) disk_full: OptionalField<RandomOutageSpec>,
-    pub(super) disk_slow: OptionalField<RandomSlowDiskSpec>,
+    pub(super) disk_slow: OptionalField<DiskSlowdownSpec>,
     pub(super) disk_rots: OptionalField<RandomDataLossSpec>,
     pub(super) disk_forgets: OptionalField<RandomDataLossSpec>,
     pub(super) buggify: OptionalField<OneOrMore<Spanned<String>>>,
-    pub(super) corrupt: OptionalField<RandomByzantineSpec>,
+    pub(super) corrupt: OptionalField<ByzantineFaultSpec>,
     pub(super) traps: OptionalField<TriggeredFaultsSpec>,
 }
 
+/// The settings for randomly injected disk slowdowns (`disk_slow`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RandomSlowDiskSpec {
+pub(super) struct DiskSlowdownSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
     pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
     pub(super) at_most: OptionalField<String>,
     pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
 }
 
+/// The settings for randomly injected data loss (`disk_rots` and `disk_forgets`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomDataLossSpec {
@@ -334,14 +349,16 @@ pub(super) struct RandomDataLossSpec {
     pub(super) at_most: OptionalField<String>,
 }
 
+/// The settings for randomly injected Byzantine faults (`corrupt`).
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct RandomByzantineSpec {
+pub(super) struct ByzantineFaultSpec {
     pub(super) at_most: OptionalField<String>,
     pub(super) how: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) late: OptionalField<InclusiveRange<Duration>>,
 }
 
+/// The settings for randomly injected network partitions.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomPartitionSpec {
@@ -350,6 +367,7 @@ pub(super) struct RandomPartitionSpec {
     pub(super) shape: OptionalField<OneOrMore<Spanned<String>>>,
 }
 
+/// The settings for randomly injected crashes.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomCrashSpec {
@@ -382,13 +400,14 @@ pub(super) struct RandomOutageSpec {
 /// The limits of an exhaustive search.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct ExploreSpec {
+pub(super) struct ExplorationSpec {
     pub(super) crashes: OptionalField<u8>,
     pub(super) copies: OptionalField<u8>,
     pub(super) timers: OptionalField<MapEntries<u8>>,
     pub(super) depth: OptionalField<u32>,
 }
 
+/// The `run` section, which sets the length of a run and the seeds.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RunSpec {
@@ -400,6 +419,7 @@ pub(super) struct RunSpec {
     pub(super) seeds: OptionalField<SeedRange>,
 }
 
+/// The `limits` section, which caps the number of events in a run.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct LimitsSpec {
@@ -407,9 +427,10 @@ pub(super) struct LimitsSpec {
     pub(super) events_at_one_instant: OptionalField<u32>,
 }
 
+/// The `expect` section, which lists the properties and coverage points to check.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct ExpectSpec {
+pub(super) struct ExpectationsSpec {
     pub(super) always: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) eventually: OptionalField<MapEntries<Duration>>,
     pub(super) sometimes: OptionalField<OneOrMore<Spanned<String>>>,
@@ -417,12 +438,12 @@ pub(super) struct ExpectSpec {
     pub(super) violated: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) core: OptionalField<NodeList>,
     pub(super) answered_within: OptionalField<Duration>,
-    pub(super) measured: OptionalField<MapEntries<ValueRange>>,
+    pub(super) measured: OptionalField<MapEntries<UnparsedRange>>,
     pub(super) schedule: OptionalField<String>,
 }
 
 /// The unparsed range of expected values for a quantity, such as `30%..45%` or `4..8`.
-pub(super) struct ValueRange(pub(super) String);
+pub(super) struct UnparsedRange(pub(super) String);
 
 /// Comma-separated node or group names, such as `A,B`.
 pub(super) struct CommaSeparatedNames(pub(super) String);
@@ -436,7 +457,7 @@ pub(super) struct PartitionGroups(pub(super) String);
 /// The keyword `all`. An empty value is also accepted.
 pub(super) struct AllKeyword;
 
-impl<'de> Deserialize<'de> for ValueRange {
+impl<'de> Deserialize<'de> for UnparsedRange {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let values = "a value or a range of values: `30%..45%`, `4..8`, `10ms..20ms`";
         deserializer.deserialize_str(StringVisitor(values)).map(Self)
@@ -473,6 +494,7 @@ impl<'de> Deserialize<'de> for AllKeyword {
     }
 }
 
+/// The serde visitor for [`AllKeyword`].
 struct AllKeywordVisitor;
 
 impl Visitor<'_> for AllKeywordVisitor {
@@ -538,6 +560,7 @@ impl<'de> Deserialize<'de> for NodesSpec {
     }
 }
 
+/// The serde visitor for [`NodesSpec`].
 struct NodesVisitor;
 
 impl<'de> Visitor<'de> for NodesVisitor {
@@ -566,6 +589,7 @@ impl<'de> Deserialize<'de> for NodeSpec {
     }
 }
 
+/// The serde visitor for [`NodeSpec`].
 struct NodeVisitor;
 
 impl<'de> Visitor<'de> for NodeVisitor {

@@ -112,8 +112,8 @@ impl<'s> ProbingDeserializer<'s> {
         self.shape.about.get_or_insert_with(|| expected.to_string());
     }
 
-    fn keys(self) -> KeyAccess<'s> {
-        KeyAccess {
+    fn keys(self) -> ProbingMapAccess<'s> {
+        ProbingMapAccess {
             shape: self.shape,
             kinds: self.kinds,
             next: self.only.unwrap_or(0),
@@ -164,7 +164,9 @@ impl<'de> de::Deserializer<'de> for ProbingDeserializer<'_> {
                 self.shape.is_whole_number |= read.is_ok();
                 read
             }
-            ValueKind::List => visitor.visit_seq(ListAccess { shape: self.shape, kinds, left: 1 }),
+            ValueKind::List => {
+                visitor.visit_seq(ProbingSeqAccess { shape: self.shape, kinds, left: 1 })
+            }
             ValueKind::Map => visitor.visit_map(Self { kinds, ..self }.keys()),
         }
     }
@@ -210,16 +212,18 @@ impl<'de> de::Deserializer<'de> for ProbingDeserializer<'_> {
         visitor: V,
     ) -> Result<V::Value, ProbeError> {
         match name {
-            SPANNED => visitor.visit_seq(SpannedAccess { offer: Some(self), step: 0 }),
-            ONE_OR_MORE => {
-                visitor.visit_seq(ListAccess { shape: self.shape, kinds: self.kinds, left: 2 })
-            }
+            SPANNED => visitor.visit_seq(ProbingSpannedAccess { offer: Some(self), step: 0 }),
+            ONE_OR_MORE => visitor.visit_seq(ProbingSeqAccess {
+                shape: self.shape,
+                kinds: self.kinds,
+                left: 2,
+            }),
             _ => visitor.visit_newtype_struct(self),
         }
     }
 
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ProbeError> {
-        visitor.visit_seq(ListAccess { shape: self.shape, kinds: self.kinds, left: 1 })
+        visitor.visit_seq(ProbingSeqAccess { shape: self.shape, kinds: self.kinds, left: 1 })
     }
 
     fn deserialize_tuple<V: Visitor<'de>>(
@@ -281,13 +285,13 @@ impl InferredSchema {
 
 /// Supplies sample list items to the type being probed. Some types accept either a list or a single value. For these
 /// types, `left` starts at 2, and the first sample is used to probe the single-value form.
-struct ListAccess<'s> {
+struct ProbingSeqAccess<'s> {
     shape: &'s mut InferredSchema,
     kinds: &'s [ValueKind],
     left: usize,
 }
 
-impl<'de> SeqAccess<'de> for ListAccess<'_> {
+impl<'de> SeqAccess<'de> for ProbingSeqAccess<'_> {
     type Error = ProbeError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(
@@ -306,14 +310,14 @@ impl<'de> SeqAccess<'de> for ListAccess<'_> {
 }
 
 /// Supplies each known key of a map to the type being probed, or a dummy key if none is known yet.
-struct KeyAccess<'s> {
+struct ProbingMapAccess<'s> {
     shape: &'s mut InferredSchema,
     kinds: &'s [ValueKind],
     next: usize,
     only: Option<usize>,
 }
 
-impl<'de> MapAccess<'de> for KeyAccess<'_> {
+impl<'de> MapAccess<'de> for ProbingMapAccess<'_> {
     type Error = ProbeError;
 
     fn next_key_seed<K: DeserializeSeed<'de>>(
@@ -348,12 +352,12 @@ impl<'de> MapAccess<'de> for KeyAccess<'_> {
 }
 
 /// Supplies the fields of a `Spanned`: the start and end of its span, then the value.
-struct SpannedAccess<'s> {
+struct ProbingSpannedAccess<'s> {
     offer: Option<ProbingDeserializer<'s>>,
     step: usize,
 }
 
-impl<'de> SeqAccess<'de> for SpannedAccess<'_> {
+impl<'de> SeqAccess<'de> for ProbingSpannedAccess<'_> {
     type Error = ProbeError;
 
     fn next_element_seed<T: DeserializeSeed<'de>>(

@@ -15,7 +15,7 @@ use sim_text::{paths, suggest};
 
 /// The source text of a scenario, with all overrides applied.
 #[derive(Clone, Debug)]
-pub struct Source {
+pub struct ScenarioSource {
     /// The path of the scenario file.
     pub path: PathBuf,
     /// The scenario's name, such as `raft/swarm`. This is its path relative to the enclosing `scenarios` folder,
@@ -27,7 +27,10 @@ pub struct Source {
     pub overrides: Vec<String>,
 }
 
-impl Source {
+/// The former name of [`ScenarioSource`], kept for backward compatibility.
+pub use self::ScenarioSource as Source;
+
+impl ScenarioSource {
     /// Creates a scenario from a string, without reading a file.
     #[must_use]
     pub fn new(path: impl Into<PathBuf>, text: impl Into<String>) -> Self {
@@ -452,7 +455,7 @@ mod tests {
     fn a_scenario_that_comes_with_the_tool_needs_no_file() {
         released::ship(&[("raft/figure_8", "protocol: raft\n")]);
         for typed in ["raft/figure_8", "scenarios/raft/figure_8.yaml", "./raft/figure_8.yaml"] {
-            let source = Source::read(typed).unwrap_or_else(|errors| panic!("{errors}"));
+            let source = ScenarioSource::read(typed).unwrap_or_else(|errors| panic!("{errors}"));
             assert_eq!(source.name, "raft/figure_8");
             assert!(source.text.contains("protocol: raft"));
             let without = super::super::protocol_of(&source, &["bracha"])
@@ -462,7 +465,7 @@ mod tests {
     }
 
     fn refused(path: &Path) -> String {
-        Source::read(path).map_or_else(|errors| errors.to_string(), |source| source.text)
+        ScenarioSource::read(path).map_or_else(|errors| errors.to_string(), |source| source.text)
     }
 
     #[test]

@@ -34,7 +34,7 @@ pub(crate) fn requested(tree: &Node) -> Option<&Node> {
 /// preset.
 pub(crate) fn expanded(tree: &Node, facts: &ProtocolMetadata) -> Option<Node> {
     let span = &requested(tree)?.span;
-    let defaults = ScenarioDefaults { written: tree, facts, model: &facts.fault_model };
+    let defaults = SwarmDefaultsBuilder { written: tree, facts, model: &facts.fault_model };
     let mut expanded = tree.clone();
     if tree.get("swarm").is_some_and(|swarm| swarm.text().is_some()) {
         expanded.set("swarm", None);
@@ -105,13 +105,13 @@ pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
 }
 
 /// Computes the default scenario keys that `swarm: all` stands for, based on the protocol's fault model.
-struct ScenarioDefaults<'a> {
+struct SwarmDefaultsBuilder<'a> {
     written: &'a Node,
     facts: &'a ProtocolMetadata,
     model: &'a FaultModel,
 }
 
-impl ScenarioDefaults<'_> {
+impl SwarmDefaultsBuilder<'_> {
     fn scenario(&self) -> Node {
         let (chaos, calm) = self.phases();
         let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);

@@ -36,7 +36,7 @@ const THINK_TIMES: [u64; 3] = [100, 100, 20];
 
 /// Generates a different mix of fault density, triggered faults and workload for each seed of a `swarm: all` scenario.
 #[derive(Clone, Debug)]
-pub(crate) struct RunRandomiser {
+pub(crate) struct SwarmRandomizer {
     /// The longest normal message latency in the protocol's fault model. Generated durations are scaled by it.
     latency: Duration,
     /// The time that a node needs to start.
@@ -63,7 +63,7 @@ pub(crate) struct RunRandomiser {
     may_silence_clients: bool,
 }
 
-impl RunRandomiser {
+impl SwarmRandomizer {
     /// Derives the settings from the scenario as its author wrote it, before the defaults of `swarm: all` were added.
     pub(crate) fn new(
         written: &Node,

@@ -6,7 +6,7 @@ use sim_text::words::many;
 use sim_yaml::Node;
 
 use crate::ScenarioSettings;
-use crate::tactics::RunRandomiser;
+use crate::tactics::SwarmRandomizer;
 
 /// The maximum number of unused request types to list by name. A limit is needed because the protocol that runs
 /// external programs defines dozens of request types, and most are irrelevant to any given workload.
@@ -17,7 +17,7 @@ pub(crate) fn unvaried(
     tree: &Node,
     facts: &ProtocolMetadata,
     outline: &ScenarioSettings,
-    tactics: Option<&RunRandomiser>,
+    tactics: Option<&SwarmRandomizer>,
 ) -> Vec<String> {
     let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
         return Vec::new();

@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_yaml::Node;
 
-use super::Source;
+use super::ScenarioSource;
 use super::error::ScenarioDiagnostic;
 
 /// The files that have been read but not yet compiled.
@@ -22,7 +22,7 @@ pub(super) fn mark_as_read(path: &Path) {
 }
 
 /// Prints a scenario's warnings to standard error, but only on the first call since its file was read.
-pub(super) fn print(source: &Source, warnings: Vec<ScenarioDiagnostic>) {
+pub(super) fn print(source: &ScenarioSource, warnings: Vec<ScenarioDiagnostic>) {
     let is_first_time = READ.lock().unwrap_or_else(PoisonError::into_inner).remove(&source.path);
     if is_first_time && !warnings.is_empty() {
         // Ignore write errors, since there is nowhere else to print the warning.

@@ -21,15 +21,15 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::progress::Spinner;
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::{EventId, EventKind, RunTrace};
 use sim_record::variation::{RandomDecision, RunVariation};
 
 pub use self::event_summary::EventSummary;
 use self::evidence::EvidenceSelector;
-pub use self::evidence::{EvidenceStep, StateAboutPeer};
-use self::passing::PassingRuns;
+pub use self::evidence::{EvidenceStep, PeerRelatedState};
+use self::passing::PassingRunCoverage;
 use self::recorded::RecordedRun;
 use self::workers::VariationRunner;
 
@@ -44,7 +44,7 @@ pub struct ExplainOptions<'a> {
     /// The violated property.
     pub property: &'static str,
     /// The outcome of the failing run.
-    pub outcome: Outcome,
+    pub outcome: RunOutcome,
     /// The number of threads.
     pub jobs: usize,
     /// The wall-clock time limit.
@@ -136,7 +136,7 @@ pub struct FailureRateCurve {
     /// The measured points, in chronological order.
     pub points: Vec<FailureRateSample>,
     /// The interval with the largest increase in the failure rate, or `None` if there is no significant increase.
-    pub lost: Option<SteepestRiseInterval>,
+    pub lost: Option<FailureRateJump>,
 }
 
 impl FailureRateCurve {
@@ -157,7 +157,7 @@ pub struct FailureRateSample {
 
 /// The interval between the two adjacent points of the failure rate curve that show the largest increase.
 #[derive(Clone, Debug, Serialize)]
-pub struct SteepestRiseInterval {
+pub struct FailureRateJump {
     /// The index in [`FailureRateCurve::points`] of the point at which the interval ends.
     pub point: usize,
     /// The events in this interval that may have caused the violation.
@@ -226,10 +226,10 @@ pub fn explain(
         divergence::first_difference(&run, &other)
     });
     explanation.first_difference = difference.map(|id| EventSummary::of(&run, id));
-    let steps = |passing: &PassingRuns| {
+    let steps = |passing: &PassingRunCoverage| {
         evidence.iter().flat_map(|selector| selector.steps(passing, difference)).collect()
     };
-    let mut passing = PassingRuns::default();
+    let mut passing = PassingRunCoverage::default();
     explanation.evidence = steps(&passing);
     explanation.chains = chains(&run);
     explanation.faults = faults(&run, seen);

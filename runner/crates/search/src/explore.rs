@@ -6,9 +6,9 @@ use std::thread;
 use sim_core::explore::WorkerPool;
 
 /// Distributes the work of an exhaustive search across threads. The field is the number of threads to use.
-pub struct WorkerThreads(pub usize);
+pub struct ThreadedExecutor(pub usize);
 
-impl WorkerPool for WorkerThreads {
+impl WorkerPool for ThreadedExecutor {
     fn share<T: Send, R: Send>(&self, work: Vec<T>, run: impl Fn(T) -> R + Sync) -> Vec<R> {
         let threads = self.0.min(work.len());
         if threads < 2 {
@@ -44,7 +44,7 @@ mod tests {
     fn results_come_in_the_order_of_the_work() {
         for threads in 1..5 {
             let squares =
-                WorkerThreads(threads).share((0..100).collect(), |number: u64| number * number);
+                ThreadedExecutor(threads).share((0..100).collect(), |number: u64| number * number);
             assert_eq!(squares, (0..100).map(|number| number * number).collect::<Vec<_>>());
         }
     }

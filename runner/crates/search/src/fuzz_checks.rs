@@ -7,7 +7,7 @@ use sim_core::check::builtin;
 
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
-use sim_scenario::{ScenarioErrors, Source};
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 /// How the loader handled an input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,7 +24,7 @@ pub enum LoadOutcome {
 /// # Errors
 /// Returns a description of the problem if the loader reports a malformed error, or the run panics.
 pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<LoadOutcome, String> {
-    let source = match Source::from_bytes(Path::new("x.yaml"), bytes.to_vec()) {
+    let source = match ScenarioSource::from_bytes(Path::new("x.yaml"), bytes.to_vec()) {
         Ok(source) => source,
         Err(errors) => return refused(&errors),
     };

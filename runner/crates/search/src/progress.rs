@@ -8,9 +8,9 @@ use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use sim_core::Duration;
 
 use crate::budget::TimeBudget;
-use crate::sweep::{RunningSeed, SweepEvent, describe_slow_seeds};
+use crate::sweep::{SeedProgress, SweepEvent, describe_slow_seeds};
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::durations::spent;
 use sim_text::words::{grouped, many};
 
@@ -87,7 +87,7 @@ impl SweepProgress {
     }
 
     /// Updates the display after a seed has finished, or while the sweep waits for slow seeds.
-    pub fn update(&mut self, summary: &Summary, event: &SweepEvent<'_>) {
+    pub fn update(&mut self, summary: &SweepSummary, event: &SweepEvent<'_>) {
         match event {
             SweepEvent::Counted(_) => self.seen(summary, &[]),
             SweepEvent::Waits(under_way) => self.seen(summary, under_way),
@@ -96,7 +96,7 @@ impl SweepProgress {
     }
 
     /// Shows the progress, including any slow seeds.
-    fn seen(&mut self, summary: &Summary, under_way: &[RunningSeed]) {
+    fn seen(&mut self, summary: &SweepSummary, under_way: &[SeedProgress]) {
         let Some(now) = self.line.due() else { return };
         let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);
         let failed = failed(summary);
@@ -250,7 +250,7 @@ fn bar(seeds: u64) -> ProgressBar {
 }
 
 /// Formats the number of seeds that have been run so far, such as `120 of 500 seeds`.
-pub fn so_far(summary: &Summary) -> String {
+pub fn so_far(summary: &SweepSummary) -> String {
     if summary.is_endless() {
         return many(summary.ran, "seed");
     }
@@ -258,7 +258,7 @@ pub fn so_far(summary: &Summary) -> String {
     format!("{} of {}", grouped(summary.ran), many(all, "seed"))
 }
 
-fn failed(summary: &Summary) -> String {
+fn failed(summary: &SweepSummary) -> String {
     let failed = summary.failures.iter().filter(|(property, _)| !summary.is_lesson(property));
     format!("{} failed", grouped(failed.map(|(_, failures)| failures.count).sum()))
 }

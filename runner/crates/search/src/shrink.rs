@@ -42,16 +42,16 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
-use sim_record::outcome::Outcome;
+use sim_record::outcome::RunOutcome;
 use sim_record::run::catalogue::Catalogue;
 
 use self::budget::ShrinkBudget;
 use self::draft::CandidateScenario;
-use self::nodes::RemovalMode;
+use self::nodes::NodeRemovalMode;
 use self::oracle::{CandidateTester, SeedPolicy};
-use self::preconditions::Preconditions;
+use self::preconditions::ShrinkConstraints;
 use self::search::Shrinker;
-use self::signature::{FailureMatcher, MatchStrictness};
+use self::signature::{FailureFingerprint, MatchStrictness};
 
 pub use self::control::{ReferenceImplementation, ReferenceRunResult};
 pub use self::header::{FailureOrigin, ScenarioHeader};
@@ -67,7 +67,7 @@ pub struct ShrinkOptions<'a> {
     /// The seed of the failing run.
     pub seed: u64,
     /// The outcome of the failing run.
-    pub outcome: Outcome,
+    pub outcome: RunOutcome,
     /// The violated property.
     pub property: &'a str,
     /// Whether the faults were generated from the seed rather than written by the user.
@@ -140,7 +140,7 @@ const ROUNDING_ENDS: u64 = 95;
 struct Counterexample {
     draft: CandidateScenario,
     /// The outcome of the scenario's failing run.
-    outcome: Outcome,
+    outcome: RunOutcome,
     size: CounterexampleSize,
     /// Whether the scenario failed on every seed that was tried.
     fails_on_every_seed: bool,
@@ -237,9 +237,9 @@ impl<'a> Shrinker<'a> {
         // candidates can instead be tested against the same code with the bug disabled. Always keep them for real
         // servers, whose config must not be simplified.
         let preconditions = match options.control.is_same_code() && !servers::are_used_by(&first) {
-            true => Preconditions::waived(property),
+            true => ShrinkConstraints::waived(property),
             false => {
-                Preconditions::of(&mut first, property, options.outcome.ended, has_drawn_faults)
+                ShrinkConstraints::of(&mut first, property, options.outcome.ended, has_drawn_faults)
             }
         };
         let is_liveness =
@@ -253,7 +253,7 @@ impl<'a> Shrinker<'a> {
         let oracle = CandidateTester {
             catalogue: options.catalogue,
             property: options.property,
-            signature: FailureMatcher::of(&options.outcome, strictness),
+            signature: FailureFingerprint::of(&options.outcome, strictness),
             control: options.control,
             preconditions,
             fault_free_attempts: 0,
@@ -409,7 +409,7 @@ impl Counterexample {
         Self::new(&search.best, &search.outcome, search.seeds)
     }
 
-    fn new(draft: &CandidateScenario, outcome: &Outcome, seeds: SeedPolicy) -> Self {
+    fn new(draft: &CandidateScenario, outcome: &RunOutcome, seeds: SeedPolicy) -> Self {
         Self {
             draft: draft.clone(),
             outcome: outcome.clone(),
@@ -432,7 +432,7 @@ impl ShrinkResult {
     }
 
     /// The outcome of the shrunk run.
-    pub const fn outcome(&self) -> &Outcome {
+    pub const fn outcome(&self) -> &RunOutcome {
         &self.found.outcome
     }
 
@@ -493,7 +493,7 @@ fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
         changed |= lists::drop_entries(search, "schedule");
         changed |= times::end_sooner(search);
         changed |= settings::drop_settings(search);
-        changed |= nodes::drop_nodes(search, RemovalMode::AlsoInPairs);
+        changed |= nodes::drop_nodes(search, NodeRemovalMode::AlsoInPairs);
         changed |= requests::convert_to_script(search);
         changed |= requests::drop_requests(search);
         changed |= requests::move_to_local_clients(search);
@@ -524,7 +524,7 @@ fn pin_random_choices(search: &mut Shrinker<'_>) {
         changed |= lists::drop_entries(search, "faults");
         changed |= requests::drop_requests(search);
         changed |= requests::move_to_local_clients(search);
-        changed |= nodes::drop_nodes(search, RemovalMode::AlsoInPairs);
+        changed |= nodes::drop_nodes(search, NodeRemovalMode::AlsoInPairs);
         changed |= settings::drop_settings(search);
         changed |= settings::fix_ranges(search);
         changed |= settings::lower_numbers(search);

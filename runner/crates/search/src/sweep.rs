@@ -15,12 +15,12 @@ use sim_core::{Duration, Time};
 
 use crate::budget::TimeBudget;
 use crate::unfinished::UnfinishedSeeds;
-use sim_record::outcome::{Outcome, Verdict};
-use sim_record::run::prepared::{PreparedScenario, Worker, WorkerOptions};
+use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
-use sim_record::run::watch::{self, ProgressInterval, RunProgress};
-use sim_record::summary::Summary;
+use sim_record::run::watch::{self, AdaptiveProgressInterval, RunProgress};
+use sim_record::summary::SweepSummary;
 use sim_record::summary::over_time::RunTimeSeries;
 use sim_text::durations::rough;
 use sim_text::words::{listed, many};
@@ -76,8 +76,8 @@ const LONG: Duration = Duration::from_secs(1);
 pub fn sweep(
     scenario: &dyn PreparedScenario,
     plan: &SweepSettings<'_>,
-    mut seen: impl FnMut(&Summary, &Outcome) -> ControlFlow<()>,
-) -> Summary {
+    mut seen: impl FnMut(&SweepSummary, &RunOutcome) -> ControlFlow<()>,
+) -> SweepSummary {
     watched(scenario, plan, SummaryDetail::Totals, |summary, event| match event {
         SweepEvent::Counted(outcome) => seen(summary, outcome),
         SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
@@ -88,18 +88,18 @@ pub fn sweep(
 #[doc(hidden)]
 pub enum SweepEvent<'a> {
     /// A seed's outcome was added to the summary.
-    Counted(&'a Outcome),
+    Counted(&'a RunOutcome),
     /// No outcome has been added to the summary for a while. Holds the seeds that are still running.
-    Waits(&'a [RunningSeed]),
+    Waits(&'a [SeedProgress]),
     /// These seeds are still running several seconds after an interrupt. Unless the callback exits the process, the
     /// sweep keeps waiting for them.
-    Overdue(&'a [RunningSeed]),
+    Overdue(&'a [SeedProgress]),
 }
 
 /// The progress of a seed that is still running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[doc(hidden)]
-pub struct RunningSeed {
+pub struct SeedProgress {
     pub(crate) seed: u64,
     /// The wall-clock time since the run started.
     pub(crate) elapsed: Duration,
@@ -111,9 +111,9 @@ pub struct RunningSeed {
 /// Describes the slow seeds, as in `seed 3, 24s elapsed (1.2s simulated, 3,120,000 events)`. Returns an empty string if
 /// there are none.
 #[doc(hidden)]
-pub fn describe_slow_seeds(under_way: &[RunningSeed]) -> String {
+pub fn describe_slow_seeds(under_way: &[SeedProgress]) -> String {
     const NAMED: usize = 8;
-    let long: Vec<&RunningSeed> =
+    let long: Vec<&SeedProgress> =
         under_way.iter().filter(|running| running.elapsed >= LONG).collect();
     let Some(longest) = long.first() else { return String::new() };
     let mut seeds: Vec<String> =
@@ -123,7 +123,7 @@ pub fn describe_slow_seeds(under_way: &[RunningSeed]) -> String {
     }
     let elapsed = in_seconds(longest.elapsed);
     match &long[..] {
-        [RunningSeed { at, events, .. }] => {
+        [SeedProgress { at, events, .. }] => {
             let at = rough(at.since(Time::ZERO));
             format!(
                 "seed {}, {elapsed} elapsed ({at} simulated, {})",
@@ -141,8 +141,8 @@ pub fn watched(
     scenario: &dyn PreparedScenario,
     plan: &SweepSettings<'_>,
     detail: SummaryDetail,
-    on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
-) -> Summary {
+    on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
+) -> SweepSummary {
     collect_outcomes(scenario, &SharedSweepState::new(plan, detail, false), on_event)
 }
 
@@ -154,8 +154,8 @@ pub fn within(
     scenario: &dyn PreparedScenario,
     plan: &SweepSettings<'_>,
     detail: SummaryDetail,
-    mut on_event: impl FnMut(&Summary, SweepEvent<'_>),
-) -> (Summary, UnfinishedSeeds) {
+    mut on_event: impl FnMut(&SweepSummary, SweepEvent<'_>),
+) -> (SweepSummary, UnfinishedSeeds) {
     let work = SharedSweepState::new(plan, detail, budget.left().is_some());
     let mut summary = collect_outcomes(scenario, &work, |summary, event| {
         on_event(summary, event);
@@ -178,8 +178,8 @@ pub fn within(
 fn collect_outcomes(
     scenario: &dyn PreparedScenario,
     work: &SharedSweepState<'_>,
-    mut on_event: impl FnMut(&Summary, SweepEvent<'_>) -> ControlFlow<()>,
-) -> Summary {
+    mut on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
+) -> SweepSummary {
     let plan = work.plan;
     let mut summary = scenario.summary(plan.seeds.clone(), plan.remembered);
     thread::scope(|threads| {
@@ -301,7 +301,7 @@ impl ThreadStatus {
 struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
-    outcomes: Vec<(Outcome, Option<RunTimeSeries>)>,
+    outcomes: Vec<(RunOutcome, Option<RunTimeSeries>)>,
     /// False if the sweep was stopped during this batch.
     complete: bool,
 }
@@ -340,7 +340,7 @@ impl<'a> SharedSweepState<'a> {
         // outcomes.
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
-        let mut pace = ProgressInterval::SLOWEST;
+        let mut pace = AdaptiveProgressInterval::SLOWEST;
         'blocks: loop {
             let block = self.next.fetch_add(1, Ordering::Relaxed);
             if block >= self.blocks {
@@ -386,10 +386,10 @@ impl<'a> SharedSweepState<'a> {
     /// budget expires during the run.
     fn run_seed(
         &self,
-        worker: &mut dyn Worker,
+        worker: &mut dyn SimulationWorker,
         seed: u64,
-        pace: &mut ProgressInterval,
-    ) -> Option<Outcome> {
+        pace: &mut AdaptiveProgressInterval,
+    ) -> Option<RunOutcome> {
         if !self.should_continue() {
             return None;
         }
@@ -417,7 +417,7 @@ impl<'a> SharedSweepState<'a> {
     }
 
     /// Returns the seeds that are running, longest-running first.
-    fn under_way(&self) -> Vec<RunningSeed> {
+    fn under_way(&self) -> Vec<SeedProgress> {
         let now = self.clock.elapsed().as_nanos();
         let under_way = |running: &ThreadStatus| {
             let since = running.since.load(Ordering::Relaxed);
@@ -425,9 +425,9 @@ impl<'a> SharedSweepState<'a> {
             let elapsed = Duration::from_nanos(now.saturating_sub(since));
             let at = Time::from_nanos(running.position.nanos.load(Ordering::Relaxed));
             let events = running.position.events.load(Ordering::Relaxed);
-            (seed != ThreadStatus::NONE).then_some(RunningSeed { seed, elapsed, at, events })
+            (seed != ThreadStatus::NONE).then_some(SeedProgress { seed, elapsed, at, events })
         };
-        let mut seeds: Vec<RunningSeed> = self.running.iter().filter_map(under_way).collect();
+        let mut seeds: Vec<SeedProgress> = self.running.iter().filter_map(under_way).collect();
         seeds.sort_by_key(|running| (std::cmp::Reverse(running.elapsed), running.seed));
         seeds
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::words::listed;
 
 /// The seeds that a sweep started running but did not include in its summary.
@@ -26,7 +26,7 @@ impl UnfinishedSeeds {
 
     /// Removes the violations of properties that `summary` already reports as violated, or that are expected to be
     /// violated.
-    pub(crate) fn beyond(mut self, summary: &Summary) -> Self {
+    pub(crate) fn beyond(mut self, summary: &SweepSummary) -> Self {
         self.violated.retain(|property, _| {
             !summary.failures.contains_key(property) && !summary.is_lesson(property)
         });

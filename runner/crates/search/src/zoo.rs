@@ -21,10 +21,10 @@ use crate::progress::TaskProgress;
 use crate::threads::in_parallel;
 use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
-use sim_scenario::{ScenarioErrors, Source};
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_text::{paths, suggest};
 
-pub use replies::{ReplySwapResult, ReplySwapTarget, swap, swaps};
+pub use replies::{ReplySwapResult, ReplySwapScenario, swap, swaps};
 pub use search::{DetectedViolation, SearchResult};
 pub use strategy::SearchStrategy;
 
@@ -97,7 +97,7 @@ impl FlawSearchTarget {
             catalogue.prepare(&source)
         };
         let hunted_in = path_of(folder, flaw.scenario);
-        if !Source::exists(&hunted_in, catalogue.scenarios()) {
+        if !ScenarioSource::exists(&hunted_in, catalogue.scenarios()) {
             bail!(
                 "the scenario of the flaw {} is missing: {}. Specify its folder with --scenarios DIR",
                 flaw.name,

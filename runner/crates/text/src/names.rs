@@ -34,14 +34,17 @@ const PLACEHOLDERS: [(MachineId, &str); 4] = [
 
 /// The display names of a cluster's nodes, as used in traces, errors and results.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Names {
+pub struct NodeNames {
     nodes: Vec<String>,
     /// The nodes whose ID, such as `n1`, also appears as a data value in the scenario's requests. These IDs are not
     /// replaced with names in plain text.
     in_data: Vec<NodeId>,
 }
 
-impl Names {
+/// The former name of [`NodeNames`], kept for backward compatibility.
+pub use self::NodeNames as Names;
+
+impl NodeNames {
     /// Creates default names for `nodes` nodes: A, B, …, Z, then n26 and so on.
     #[must_use]
     pub fn letters(nodes: u32) -> Self {
@@ -197,7 +200,7 @@ mod tests {
 
     #[test]
     fn letters_then_numbers() {
-        let names = Names::letters(28);
+        let names = NodeNames::letters(28);
         assert_eq!(names.node(NodeId(0)), "A");
         assert_eq!(names.node(NodeId(25)), "Z");
         assert_eq!(names.node(NodeId(26)), "n26");
@@ -207,22 +210,22 @@ mod tests {
 
     #[test]
     fn default_names_avoid_duplicates() {
-        let names = Names::new(vec!["D".into(), "pool1".into()]).continued(5);
+        let names = NodeNames::new(vec!["D".into(), "pool1".into()]).continued(5);
         assert_eq!(names.iter().collect::<Vec<_>>(), ["D", "pool1", "C", "n3", "E"]);
     }
 
     #[test]
     fn node_ids_are_replaced_with_scenario_names() {
-        let names = Names::letters(3);
+        let names = NodeNames::letters(3);
         assert_eq!(names.rename("n0 and n2 both lead; {n1}"), "A and C both lead; {B}");
         assert_eq!(names.rename("n7, n01, in0, n0x and others"), "n7, n01, in0, n0x and others");
-        let numbered = Names::new(vec!["n1".into(), "n0".into()]);
+        let numbered = NodeNames::new(vec!["n1".into(), "n0".into()]);
         assert_eq!(numbered.rename("n0 leads, not n1"), "n1 leads, not n0");
     }
 
     #[test]
     fn data_that_looks_like_a_node_is_left_alone() {
-        let names = Names::letters(3);
+        let names = NodeNames::letters(3);
         assert_eq!(names.format(format_args!("{} types n1", NodeId(1))), "B types n1");
         assert_eq!(names.rename("n0 read \"n1\" from n2"), "A read \"n1\" from C");
         assert_eq!(names.with_data("type n1 at 0").rename("n0 shows n1"), "A shows n1");
@@ -234,7 +237,7 @@ mod tests {
             twins: vec![NodeId(1)],
             ..EnvironmentSettings::calm(3, Time::ZERO)
         };
-        assert_eq!(Names::letters(3).seat(MachineId(3), &world), "B'");
-        assert_eq!(Names::letters(3).client(ClientId(0)), "c1");
+        assert_eq!(NodeNames::letters(3).seat(MachineId(3), &world), "B'");
+        assert_eq!(NodeNames::letters(3).client(ClientId(0)), "c1");
     }
 }

@@ -7,8 +7,8 @@ mod wording;
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
 use sim_histories::{
-    Assumption, DependencyEdge, Explanation, FormattedOperation, Guarantee, Model, RecordedHistory,
-    Verdict,
+    Assumption, ConsistencyGuarantee, DependencyEdge, FormattedOperation, Model, RecordedHistory,
+    Verdict, ViolationExplanation,
 };
 
 use self::wording::{capitalised, explanation_heading, title, weaker};
@@ -28,7 +28,7 @@ pub struct CheckedHistory {
     pub model: Model,
     /// The consistency model that was checked. This is unused for workloads such as `bank`, which have a fixed
     /// guarantee.
-    pub consistency: Guarantee,
+    pub consistency: ConsistencyGuarantee,
     /// The result of the check.
     pub verdict: Verdict,
     /// If the check was inconclusive, the reason for that.
@@ -36,12 +36,12 @@ pub struct CheckedHistory {
     /// The assumptions that the verdict depends on.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, but that a user may want to know about.
-    pub notes: Vec<Explanation>,
+    pub notes: Vec<ViolationExplanation>,
     /// If the check found a violation, this is the strongest of the commonly used consistency models that the history
     /// still satisfies.
-    pub keeps: Option<Guarantee>,
+    pub keeps: Option<ConsistencyGuarantee>,
     /// All anomalies, if `--anomalies` was passed.
-    pub anomalies: Vec<Explanation>,
+    pub anomalies: Vec<ViolationExplanation>,
     /// The verdicts for all consistency models, if `--anomalies` was passed.
     pub promises: ModelsByVerdict,
 }
@@ -125,9 +125,9 @@ pub fn text(checked: &CheckedHistory) -> String {
 
 /// Groups anomalies by kind. For each kind, returns its name, the number of occurrences, and the explanation of the
 /// first occurrence.
-fn kinds(found: &[Explanation]) -> Vec<(&str, usize, &str)> {
+fn kinds(found: &[ViolationExplanation]) -> Vec<(&str, usize, &str)> {
     let mut kinds: Vec<(&str, usize, &str)> = Vec::new();
-    for Explanation { anomaly, because, .. } in found {
+    for ViolationExplanation { anomaly, because, .. } in found {
         match kinds.iter_mut().find(|(kind, ..)| kind == anomaly) {
             Some((_, count, _)) => *count += 1,
             None => kinds.push((anomaly, 1, because.first().map_or("", |first| first))),
@@ -154,14 +154,14 @@ fn headline(style: Style, word: &str, text: &str) -> Vec<String> {
 }
 
 /// Formats the list of all anomalies, with the location and explanation of each.
-fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
+fn all(anomalies: &[ViolationExplanation], place: &str) -> Vec<String> {
     // Omit the list if there is only one anomaly, because that anomaly has already been shown with the verdict.
     if anomalies.len() < 2 {
         return Vec::new();
     }
     let mut lines =
         vec![String::new(), format!("All {} anomalies:", grouped(anomalies.len() as u64))];
-    for Explanation { anomaly, object, operations, because, .. } in anomalies {
+    for ViolationExplanation { anomaly, object, operations, because, .. } in anomalies {
         let on = object.as_ref().map_or_else(String::new, |object| format!(" on key {object}"));
         let places: Vec<String> =
             operations.iter().map(|operation| format!("{place} {}", operation.line)).collect();
@@ -175,7 +175,7 @@ fn all(anomalies: &[Explanation], place: &str) -> Vec<String> {
 }
 
 /// Formats the operations as a table, with a bar showing when each was in progress.
-fn table(found: &Explanation, place: &str) -> Vec<String> {
+fn table(found: &ViolationExplanation, place: &str) -> Vec<String> {
     let hidden = found.operations.len().saturating_sub(SHOWN);
     let operations = &found.operations[..found.operations.len() - hidden];
     let mut moments: Vec<u64> = operations
@@ -261,14 +261,14 @@ pub fn json(checked: &CheckedHistory) -> Json {
                 object["ruled_out"] = json!(checked.promises.ruled_out);
                 object["holds"] = json!(checked.promises.kept);
             }
-            object["keeps"] = json!(keeps.map(Guarantee::name));
+            object["keeps"] = json!(keeps.map(ConsistencyGuarantee::name));
         }
     }
     object
 }
 
 /// Adds fields to `object` that describe an anomaly and the operations that demonstrate it.
-fn evidence(object: &mut Json, found: &Explanation) {
+fn evidence(object: &mut Json, found: &ViolationExplanation) {
     let operation =
         |FormattedOperation { process, line, returned, words, .. }: &FormattedOperation| json!({ "process": process, "line": line, "returned": returned, "operation": words });
     object["anomaly"] = json!(found.anomaly);

@@ -10,11 +10,11 @@ use sim_text::paths::is_invisible;
 
 /// The command that starts this program, without its arguments.
 #[derive(Clone, Debug)]
-pub struct SimCommandLine {
+pub struct CommandPrefix {
     words: Vec<String>,
 }
 
-impl SimCommandLine {
+impl CommandPrefix {
     /// The command that started this process.
     pub fn of_this_process() -> Self {
         let typed = std::env::args_os().next().unwrap_or_else(|| "sim".into());
@@ -158,14 +158,14 @@ mod tests {
     #[test]
     #[cfg(not(windows))]
     fn a_replay_line_can_be_pasted() {
-        let sim = SimCommandLine { words: words("cargo run --release --") };
+        let sim = CommandPrefix { words: words("cargo run --release --") };
         let overrides = ["config.flaw=half_quorum".into(), "faults=[{ crash: 'B' }]".into()];
         assert_eq!(
             sim.replay("my scenarios/a.yaml", 48_213, &overrides),
             r"cargo run --release -- replay 'my scenarios/a.yaml' --seed 48213 --set config.flaw=half_quorum --set 'faults=[{ crash: '\''B'\'' }]'"
         );
         assert_eq!(
-            SimCommandLine::installed().replay("-a.yaml", 7, &[]),
+            CommandPrefix::installed().replay("-a.yaml", 7, &[]),
             "sim replay ./-a.yaml --seed 7"
         );
         assert_eq!(quoted("a\u{1b}'\u{200f}.yaml"), r"$'a\x1b\'\xe2\x80\x8f.yaml'");

@@ -36,7 +36,7 @@ pub struct RunMetadata<'a> {
     /// The version of `sim` that generated the HTML file.
     pub(crate) build: String,
     /// The interactive state, if the user can modify the run.
-    pub(crate) play: Option<InteractiveState>,
+    pub(crate) play: Option<InteractiveTimelineState>,
     /// The options that select which part of the run the page shows.
     #[serde(skip)]
     pub(crate) excerpt: TraceCaptureOptions,
@@ -44,7 +44,7 @@ pub struct RunMetadata<'a> {
 
 /// The state of an interactive timeline.
 #[derive(Serialize)]
-pub(crate) struct InteractiveState {
+pub(crate) struct InteractiveTimelineState {
     /// The changes that the user has made. Each is a pair: the name of a scenario section, such as `faults`, and the
     /// entry that was added to that section.
     pub(crate) changes: Vec<(&'static str, String)>,

@@ -21,11 +21,11 @@ use std::path::{Path, PathBuf};
 use sim_core::Duration;
 
 pub use self::verdict::{FinalVerdict, VerdictKind};
-use crate::invocation::SimCommandLine;
+use crate::invocation::CommandPrefix;
 use sim_record::file_parts::ScenarioIdentity;
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::summary::Summary;
-use sim_scenario::Source;
+use sim_record::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 use sim_search::determinism::{RunDivergence, parting};
 use sim_text::paths;
 
@@ -46,7 +46,7 @@ pub struct SweepReport<'a> {
     /// The scenario, ready to run.
     pub prepared: &'a dyn PreparedScenario,
     /// The aggregated results of all runs.
-    pub summary: &'a Summary,
+    pub summary: &'a SweepSummary,
     /// The result of the determinism check, or `None` if the check was not requested. The check runs seeds twice and
     /// compares the two runs.
     pub determinism: Option<DeterminismResult>,
@@ -58,9 +58,9 @@ impl<'a> SweepReport<'a> {
     /// Creates a report without a determinism check. `path` is the scenario's path as the user typed it.
     pub fn new(
         path: &'a str,
-        source: &'a Source,
+        source: &'a ScenarioSource,
         scenario: &'a dyn PreparedScenario,
-        summary: &'a Summary,
+        summary: &'a SweepSummary,
     ) -> Self {
         let ending = FinalVerdict::of(summary, None, false);
         Self {
@@ -97,7 +97,7 @@ impl<'a> SweepReport<'a> {
     /// the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
         let path = paths::anywhere(Path::new(self.path));
-        SimCommandLine::installed().replay(&path, seed, self.overrides)
+        CommandPrefix::installed().replay(&path, seed, self.overrides)
     }
 }
 
@@ -108,7 +108,7 @@ pub struct ExecutionDetails<'a> {
     /// The number of threads.
     pub jobs: usize,
     /// The command that started `sim`, used to print commands that the user can copy.
-    pub invocation: &'a SimCommandLine,
+    pub invocation: &'a CommandPrefix,
     /// The results folder and the number of failures saved in it, or `None` if the results could not be written.
     pub results: Option<(PathBuf, usize)>,
 }

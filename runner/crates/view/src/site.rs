@@ -8,7 +8,7 @@ use anyhow::bail;
 use super::page::editor::{SaveMethod, TimelineEditor};
 use super::page::query::PageQuery;
 use sim_record::run::catalogue::Catalogue;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 
 /// Renders the timeline of the run that a URL query string describes. The query gives the seed and any changes that the
 /// user made to the run. It must also contain either `scenario` (the name of a built-in scenario) or `yaml` (a
@@ -29,7 +29,9 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
     let name = all("scenario").pop();
     let source = match (&name, all("yaml").pop()) {
         (Some(name), None) => catalogue.read(name)?,
-        (None, Some(text)) => Source::from_bytes(Path::new("mine.yaml"), text.into_bytes())?,
+        (None, Some(text)) => {
+            ScenarioSource::from_bytes(Path::new("mine.yaml"), text.into_bytes())?
+        }
         _ => bail!(
             "the URL must specify one scenario, either by name (?scenario=partition) or as text (?yaml=…)"
         ),

@@ -11,7 +11,7 @@ use sim_text::table::{Cell, aligned};
 use sim_text::words::grouped;
 
 /// Formatted statistics on how much effort it took to find one deliberately injected bug.
-struct FlawStatistics {
+struct FlawSearchStatistics {
     median: String,
     most: String,
     simulated: String,
@@ -38,7 +38,7 @@ fn median<T: Ord>(values: impl Iterator<Item = T>) -> Option<T> {
     values.into_iter().nth(middle)
 }
 
-impl FlawStatistics {
+impl FlawSearchStatistics {
     fn of(results: &FlawSearchResults, options: &FlawSearchOptions<'_>) -> Self {
         let seeds =
             |searches: &[&SearchResult], percent, most| match at_percentile(searches, percent) {
@@ -74,10 +74,10 @@ pub fn terminal_report(
 ) -> Vec<String> {
     let mut rows = vec![["flaw", "seeds p50", "p95", "simulated time", "events"].map(Cell::from)];
     for one in results {
-        let figures = FlawStatistics::of(one, options);
+        let figures = FlawSearchStatistics::of(one, options);
         let style = if one.wrong().is_empty() { Style::new() } else { BAD };
         let name = Cell::styled(one.flaw.name, style);
-        let FlawStatistics { median, most, simulated, events, .. } = figures;
+        let FlawSearchStatistics { median, most, simulated, events, .. } = figures;
         rows.push([name, median.into(), most.into(), simulated.into(), events.into()]);
     }
     let mut rows = aligned(&rows).into_iter();
@@ -107,7 +107,9 @@ fn by_strategy(results: &[FlawSearchResults], options: &FlawSearchOptions<'_>) -
     let names = SearchStrategy::ALL.map(|strategy| strategy.name().to_owned());
     let mut rows = vec![row("seeds needed with random faults", names)];
     let searched = results.iter().filter(|one| !one.swarms.is_empty());
-    rows.extend(searched.map(|one| row(one.flaw.name, FlawStatistics::of(one, options).swarms)));
+    rows.extend(
+        searched.map(|one| row(one.flaw.name, FlawSearchStatistics::of(one, options).swarms)),
+    );
     if rows.len() > 1 { aligned(&rows) } else { Vec::new() }
 }
 
@@ -128,9 +130,9 @@ pub fn replies(swapped: &[ReplySwapResult]) -> Vec<String> {
 pub fn markdown(results: &[FlawSearchResults], options: &FlawSearchOptions<'_>) -> String {
     let mut text = heading(options);
     for one in results {
-        let figures = FlawStatistics::of(one, options);
+        let figures = FlawSearchStatistics::of(one, options);
         let (flaw, found) = (one.flaw, one.finds().count());
-        let FlawStatistics { median, most, simulated, events, triggered, swarms } = figures;
+        let FlawSearchStatistics { median, most, simulated, events, triggered, swarms } = figures;
         let swarms = swarms.join(" | ");
         let mut broke = vec![(flaw.breaks, one.as_named())];
         for found in one.finds().filter(|found| found.property != flaw.breaks) {

@@ -19,7 +19,7 @@ use crate::commands::play::PlayArgs;
 use sim_view::terminal::ColorMode;
 
 pub(crate) use check::CheckArgs;
-pub(crate) use failure::{ControlArgs, ExplainArgs, ShrinkArgs};
+pub(crate) use failure::{ExplainArgs, ReferenceImplementationArgs, ShrinkArgs};
 pub(crate) use list::{ListArgs, ListTopic};
 pub(crate) use new::{NewArgs, Workload};
 pub(crate) use replay::ReplayArgs;

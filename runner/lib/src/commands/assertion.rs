@@ -8,7 +8,7 @@ use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::text_trace_options::TextTraceOptions;
-use sim_scenario::{ScenarioErrors, Source};
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::sweep::{SweepSettings, sweep};
 use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, VerdictKind};
 
@@ -38,7 +38,7 @@ fn failure(
     set: &[&str],
 ) -> Result<Option<String>, ScenarioErrors> {
     let set: Vec<String> = set.iter().map(ToString::to_string).collect();
-    for cell in cells(Source::read(scenario)?.with_overrides(&set)?)? {
+    for cell in cells(ScenarioSource::read(scenario)?.with_overrides(&set)?)? {
         if let Some(report) = failure_of(&*catalogue.prepare(&cell)?) {
             return Ok(Some(match &cell.overrides[set.len()..] {
                 [] => report,

@@ -15,7 +15,7 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run_trace::TraceCaptureOptions;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::explain::{self, ExplainOptions, Explanation};
 use sim_search::progress::Spinner;
 use sim_search::shrink::{
@@ -23,7 +23,7 @@ use sim_search::shrink::{
 };
 use sim_text::{files, paths};
 use sim_view::explanation;
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::page::origin::{self, RunOrigin};
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
@@ -59,7 +59,8 @@ pub(super) fn explain(
     let (run, path) = shrunk.as_ref().map_or((&original, named), |(run, path)| (run, path));
     // Use the standalone scenario that reproduces this run, because the search needs to override individual random
     // decisions in it.
-    let prepare = |text: String| catalogue.prepare(&Source::new(run.source.path.clone(), text));
+    let prepare =
+        |text: String| catalogue.prepare(&ScenarioSource::new(run.source.path.clone(), text));
     let scenario = prepare(run.text.clone())?;
     // `control` is a correct implementation to compare the failing run against. Use it only if it is the same code with
     // the bug disabled, because a different program would diverge from the failing run at the very first step.
@@ -105,7 +106,7 @@ pub(super) fn explain(
             shrunk_from: shrunk.is_some().then_some(original.seed),
             promise: origin::property_description(catalogue, &*scenario, run.property),
             flaw: run.flaw,
-            replay: &SimCommandLine::of_this_process().replay(
+            replay: &CommandPrefix::of_this_process().replay(
                 &path,
                 run.seed,
                 &run.source.overrides,

@@ -26,8 +26,8 @@ use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::per_second;
 use sim_record::run::{panics, signals};
 use sim_record::text_trace_options::TextTraceOptions;
-use sim_scenario::Source;
-use sim_search::explore::WorkerThreads;
+use sim_scenario::ScenarioSource;
+use sim_search::explore::ThreadedExecutor;
 use sim_search::progress::{Spinner, StatusLine};
 use sim_search::shrink::{
     self, FailureOrigin, ReferenceImplementation, ScenarioHeader, SharedBestResult, ShrinkOptions,
@@ -35,7 +35,7 @@ use sim_search::shrink::{
 use sim_text::durations::spent;
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
 pub(super) fn explore(
@@ -62,7 +62,7 @@ pub(super) fn explore(
 fn explore_one(
     catalogue: &Catalogue,
     args: &ExploreArgs,
-    source: &Source,
+    source: &ScenarioSource,
     out: &mut BufferedStdout,
 ) -> anyhow::Result<u8> {
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
@@ -93,7 +93,7 @@ fn explore_one(
 /// Returns hints that tell the user why the search may have failed to find a violation.
 fn no_violation_hints(
     catalogue: &Catalogue,
-    source: &Source,
+    source: &ScenarioSource,
     scenario: &dyn PreparedScenario,
     ending: &StopReason,
 ) -> Vec<String> {
@@ -127,7 +127,7 @@ fn search(
     // much memory the process is using.
     let (before, mut is_full) = (used(), false);
     let run = || {
-        exploration.explore(limits, &WorkerThreads(jobs), |at| {
+        exploration.explore(limits, &ThreadedExecutor(jobs), |at| {
             line.update(|elapsed| progress(at, elapsed));
             is_full = used().saturating_sub(before) as u64 > limits.memory;
             if is_full || stop.load(Ordering::Relaxed) {
@@ -159,7 +159,7 @@ fn progress(at: &SearchProgress, elapsed: Duration) -> String {
 struct CounterexampleWriter<'a> {
     catalogue: &'a Catalogue,
     args: &'a ExploreArgs,
-    source: &'a Source,
+    source: &'a ScenarioSource,
     counterexample: &'a Counterexample,
     jobs: usize,
 }
@@ -176,7 +176,7 @@ impl CounterexampleWriter<'_> {
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
         files::ensure_file_writable(&path)?;
-        let retold = self.catalogue.prepare(&Source::new(path.clone(), text.clone()))?;
+        let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().run(0);
         if !matches!(&outcome.verdict, Verdict::Violated(it) if it.property == *property) {
             bail!(
@@ -212,12 +212,12 @@ impl CounterexampleWriter<'_> {
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: FailureOrigin::Search { steps },
-            replay: &SimCommandLine::installed().replay(&paths::anywhere(&path), seed, &[]),
+            replay: &CommandPrefix::installed().replay(&paths::anywhere(&path), seed, &[]),
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
         let text = tidied.text(&opening.about(), is_lesson);
         files::write_atomically(&path, &format!("{}{text}", opening.comment(&tidied)))?;
-        let written = self.catalogue.prepare(&Source::read(&path)?)?;
+        let written = self.catalogue.prepare(&ScenarioSource::read(&path)?)?;
         let width = columns().unwrap_or(WIDTH);
         let options = TextTraceOptions {
             everything: true,
@@ -226,7 +226,7 @@ impl CounterexampleWriter<'_> {
             ..TextTraceOptions::default()
         };
         written.replay(seed, None, &options, out)?;
-        let replay = SimCommandLine::of_this_process().replay(&shown, seed, &[]);
+        let replay = CommandPrefix::of_this_process().replay(&shown, seed, &[]);
         writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
         Ok(())
     }

@@ -7,12 +7,12 @@ use sim_core::subject::Flaw;
 
 use super::{INCONCLUSIVE, apply_overrides, prepare, seed_or_only};
 use crate::commands::args;
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::WorkerOptions;
 use sim_record::run::saved_failure::{self, SavedFailure};
 use sim_record::run::signals;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
 use sim_text::paths;
@@ -21,12 +21,12 @@ use sim_view::terminal::{ColorMode, print_error};
 
 /// A run that failed.
 pub(super) struct FailingRun {
-    pub(super) source: Source,
+    pub(super) source: ScenarioSource,
     pub(super) seed: u64,
     /// A standalone scenario that reproduces this run.
     pub(super) text: String,
     /// The outcome of the run, including the data that is used to recognise the same failure in other runs.
-    pub(super) outcome: Outcome,
+    pub(super) outcome: RunOutcome,
     pub(super) property: &'static str,
     pub(super) message: String,
     /// Whether the scenario expects the violation.
@@ -123,11 +123,11 @@ impl FailingRun {
     pub(super) fn control(
         &self,
         catalogue: &Catalogue,
-        args: &args::ControlArgs,
+        args: &args::ReferenceImplementationArgs,
     ) -> anyhow::Result<ReferenceImplementation> {
         let control = args.of(&self.text);
         if let ReferenceImplementation::Overrides(overrides) = &control {
-            let source = Source::new(self.source.path.clone(), self.text.clone());
+            let source = ScenarioSource::new(self.source.path.clone(), self.text.clone());
             let prepared =
                 source.with_overrides(overrides).and_then(|source| catalogue.prepare(&source));
             if let Err(errors) = prepared {
@@ -173,11 +173,11 @@ impl FailingRun {
     /// Runs the scenario in `text` with the given seed. Returns `None` if the run does not fail.
     pub(super) fn of(
         catalogue: &Catalogue,
-        source: Source,
+        source: ScenarioSource,
         seed: u64,
         text: String,
     ) -> anyhow::Result<Option<Self>> {
-        let explicit = Source::new(source.path.clone(), text);
+        let explicit = ScenarioSource::new(source.path.clone(), text);
         let scenario = catalogue.prepare(&explicit)?;
         let notes = WorkerOptions { signatures: true, ..WorkerOptions::default() };
         let outcome = scenario.worker_noting(notes).run(seed);

@@ -34,7 +34,7 @@ use super::{args, threads};
 use crate::assets::Assets;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::table::{Cell, aligned};
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, GOOD};
 
 #[derive(Args, Debug)]
@@ -195,7 +195,7 @@ impl LearnArgs {
 
     /// Returns the command line that a learner can run to start or resume `exercise`.
     fn command(&self, exercise: &str) -> String {
-        let line = SimCommandLine::of_this_process().learn(exercise, self.course.as_deref());
+        let line = CommandPrefix::of_this_process().learn(exercise, self.course.as_deref());
         if self.python == Some(PythonRuntime::Wasi) { line + " --python wasi" } else { line }
     }
 }

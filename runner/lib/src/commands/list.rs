@@ -16,7 +16,7 @@ use sim_core::subject::CoveragePoint;
 use crate::commands::args::{ListArgs, ListTopic};
 use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_scenario::vocabulary::COMMON;
-use sim_scenario::{Source, files_below, protocol_of};
+use sim_scenario::{ScenarioSource, files_below, protocol_of};
 use sim_text::paths::shown;
 use sim_text::suggest;
 use sim_text::table::{Cell, aligned};
@@ -218,7 +218,7 @@ impl ListFormatter<'_> {
         let is_a_file = |name: &str| Path::new(FOLDER).join(format!("{name}.yaml")).exists();
         let can_run = |name: &str, text: &str| match name.split_once('/') {
             Some((protocol, _)) => known.contains(&protocol),
-            None => protocol_of(&Source::new(name, text), &known).is_ok(),
+            None => protocol_of(&ScenarioSource::new(name, text), &known).is_ok(),
         };
         let built_in = self
             .catalogue

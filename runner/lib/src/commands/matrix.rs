@@ -12,10 +12,10 @@ use crate::commands::args::RunArgs;
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::summary::Summary;
-use sim_scenario::{Matrix, Source};
+use sim_record::summary::SweepSummary;
+use sim_scenario::{Matrix, ScenarioSource};
 use sim_search::progress::{TaskProgress, so_far};
-use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, describe_slow_seeds, within};
+use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds, within};
 use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
 use sim_text::words::{listed, many};
@@ -40,7 +40,7 @@ pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
 pub(super) fn run(
     task: &ScenarioJob<'_>,
     matrix: &Matrix,
-    cells: &[(Source, Box<dyn PreparedScenario>)],
+    cells: &[(ScenarioSource, Box<dyn PreparedScenario>)],
 ) -> anyhow::Result<()> {
     let ScenarioJob {
         args,
@@ -74,37 +74,38 @@ pub(super) fn run(
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = grid::folder(name, place, cell);
-        let ended = |summary: &Summary, unfinished: &UnfinishedSeeds, overdue: &[RunningSeed]| {
-            let interrupted =
-                stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
-            let mut ending = FinalVerdict::of(summary, None, interrupted);
-            ending.why.extend(describe_overdue(overdue));
-            account_for_unfinished(&mut ending, summary, unfinished);
-            let mut report = SweepReport {
-                name: &folder,
-                ending,
-                ..SweepReport::new(&path, source, scenario, summary)
+        let ended =
+            |summary: &SweepSummary, unfinished: &UnfinishedSeeds, overdue: &[SeedProgress]| {
+                let interrupted =
+                    stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
+                let mut ending = FinalVerdict::of(summary, None, interrupted);
+                ending.why.extend(describe_overdue(overdue));
+                account_for_unfinished(&mut ending, summary, unfinished);
+                let mut report = SweepReport {
+                    name: &folder,
+                    ending,
+                    ..SweepReport::new(&path, source, scenario, summary)
+                };
+                let results = results::write(&args.out, &report, scenario, args.max_failures)?;
+                report.ending.why.extend(stopped(unfinished));
+                let word = report.ending.word;
+                let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
+                let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
+                let cell_reports = (word != VerdictKind::Passed)
+                    .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
+                let broken = scenario_report::broken(&report, &session, written);
+                let seeds =
+                    |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
+                let requested = summary.expectations.sometimes.iter();
+                let reached = requested.map(|point| (*point, seeds(point))).collect();
+                let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
+                let figures = summary.estimates.iter().map(EstimateReport::of).collect();
+                anyhow::Ok((
+                    MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
+                    cell_reports,
+                    broken,
+                ))
             };
-            let results = results::write(&args.out, &report, scenario, args.max_failures)?;
-            report.ending.why.extend(stopped(unfinished));
-            let word = report.ending.word;
-            let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
-            let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
-            let cell_reports = (word != VerdictKind::Passed)
-                .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
-            let broken = scenario_report::broken(&report, &session, written);
-            let seeds =
-                |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
-            let requested = summary.expectations.sometimes.iter();
-            let reached = requested.map(|point| (*point, seeds(point))).collect();
-            let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
-            let figures = summary.estimates.iter().map(EstimateReport::of).collect();
-            anyhow::Ok((
-                MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
-                cell_reports,
-                broken,
-            ))
-        };
         let mut so_far = SaveThrottle::default();
         let (summary, unfinished) =
             within(budget, scenario, &plan, SummaryDetail::Totals, |summary, event| match event {
@@ -138,7 +139,7 @@ pub(super) fn run(
 }
 
 /// Formats the progress message for the current matrix cell: its labels, its finished seeds, and any slow seeds.
-fn about(labels: &str, summary: &Summary, running: &[RunningSeed]) -> String {
+fn about(labels: &str, summary: &SweepSummary, running: &[SeedProgress]) -> String {
     let long = describe_slow_seeds(running);
     let long = if long.is_empty() { long } else { format!(", still running {long}") };
     format!("now running ({labels}): {}{long}", so_far(summary))
@@ -147,7 +148,7 @@ fn about(labels: &str, summary: &Summary, running: &[RunningSeed]) -> String {
 /// The results of the matrix cells so far, with the context needed to report them.
 struct MatrixResults<'a> {
     args: &'a RunArgs,
-    source: &'a Source,
+    source: &'a ScenarioSource,
     /// The description of the scenario.
     about: &'a str,
     matrix: &'a Matrix,

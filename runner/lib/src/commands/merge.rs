@@ -17,9 +17,9 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
-use sim_record::summary::Summary;
-use sim_scenario::Source;
-use sim_view::invocation::{SimCommandLine, quoted};
+use sim_record::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
+use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
@@ -56,7 +56,7 @@ pub(super) fn merge(
     let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = ReportWriter::new(&args.formats, false, color, 1)?;
     let (sweep, files) = collect(args)?;
-    let invocation = SimCommandLine::of_this_process();
+    let invocation = CommandPrefix::of_this_process();
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
         BufferedStdout::new(color).print(describe_missing_shards(
@@ -68,7 +68,7 @@ pub(super) fn merge(
         return Ok(VerdictKind::Inconclusive.exit_code());
     }
     results::ensure_writable(&args.out, &sweep.scenario.name)?;
-    let source = Source {
+    let source = ScenarioSource {
         path: PathBuf::from(&sweep.scenario.path),
         name: sweep.scenario.name.clone(),
         text: sweep.text.clone(),
@@ -139,7 +139,7 @@ fn compare(one: &Path, other: &Path) -> anyhow::Result<()> {
 fn describe_missing_shards(
     sweep: &SweepParameters,
     missing: &[u64],
-    sim: &SimCommandLine,
+    sim: &CommandPrefix,
     folder: &Path,
 ) -> Vec<String> {
     let scenario = &sweep.scenario;
@@ -172,7 +172,7 @@ fn ranges(numbers: &[u64]) -> String {
 
 /// The combined result of all shards.
 struct MergedShards {
-    summary: Summary,
+    summary: SweepSummary,
     /// The fingerprint of the first run.
     first: Option<u64>,
     /// The total wall-clock time of all shards.
@@ -207,7 +207,7 @@ fn merge_shards<'a>(
 /// run.
 fn rerun_first_seed(
     scenario: &dyn PreparedScenario,
-    summary: &Summary,
+    summary: &SweepSummary,
     fingerprint: u64,
 ) -> Option<DeterminismResult> {
     if summary.ran < MIN_SEEDS_FOR_REPEAT {

@@ -35,7 +35,7 @@ use crate::assets::Assets;
 use crate::commands::args::{Cli, Command, FormatArg, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
-use sim_scenario::{Matrix, ScenarioErrors, Source};
+use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
 use sim_text::{files, paths};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
@@ -81,7 +81,7 @@ const INCONCLUSIVE: u8 = 3;
 fn prepare(
     catalogue: &Catalogue,
     scenario: &ScenarioArgs,
-) -> Result<(Source, Box<dyn PreparedScenario>), ScenarioErrors> {
+) -> Result<(ScenarioSource, Box<dyn PreparedScenario>), ScenarioErrors> {
     let source = read(catalogue, scenario)?;
     let prepared = catalogue.prepare(&source)?;
     Ok((source, prepared))
@@ -89,7 +89,7 @@ fn prepare(
 
 /// Expands a scenario's `matrix` into one scenario per combination of settings. A scenario without a matrix is returned
 /// unchanged.
-fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
+fn cells(source: ScenarioSource) -> Result<Vec<ScenarioSource>, ScenarioErrors> {
     match Matrix::of(&source)? {
         Some(matrix) => matrix.scenarios(&source),
         None => Ok(vec![source]),
@@ -97,7 +97,7 @@ fn cells(source: Source) -> Result<Vec<Source>, ScenarioErrors> {
 }
 
 /// Reads a scenario's source, and applies the command-line overrides.
-fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<Source, ScenarioErrors> {
+fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<ScenarioSource, ScenarioErrors> {
     apply_overrides(catalogue.read(scenario.path())?, &scenario.changes)
 }
 
@@ -116,7 +116,10 @@ fn threads(jobs: Option<NonZeroUsize>) -> usize {
 }
 
 /// Applies `--set`, `--program` and `--for` to a scenario.
-fn apply_overrides(source: Source, changes: &OverrideArgs) -> Result<Source, ScenarioErrors> {
+fn apply_overrides(
+    source: ScenarioSource,
+    changes: &OverrideArgs,
+) -> Result<ScenarioSource, ScenarioErrors> {
     let mut source = source.with_overrides(changes.set())?;
     if let Some(program) = changes.program() {
         source = source.with_overrides(&[format!("config.program={program}")])?;

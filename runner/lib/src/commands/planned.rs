@@ -11,14 +11,14 @@ use super::{apply_overrides, report_error};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
-use sim_scenario::{BuiltInScenarios, Matrix, ScenarioErrors, Source, files_below};
+use sim_scenario::{BuiltInScenarios, Matrix, ScenarioErrors, ScenarioSource, files_below};
 use sim_text::paths;
 use sim_view::terminal::ColorMode;
 
 /// A scenario that is ready to run.
 pub(super) struct PlannedScenario {
     /// The source, with the overrides applied.
-    pub(super) source: Source,
+    pub(super) source: ScenarioSource,
     /// The text of the file, without overrides.
     pub(super) written: String,
     pub(super) work: SweepPlan,
@@ -29,7 +29,7 @@ pub(super) struct PlannedScenario {
 /// The work to do for a scenario: either run its seeds once, or run them for each configuration in its `matrix`.
 pub(super) enum SweepPlan {
     Sweep(Box<dyn PreparedScenario>),
-    Grid(Matrix, Vec<(Source, Box<dyn PreparedScenario>)>),
+    Grid(Matrix, Vec<(ScenarioSource, Box<dyn PreparedScenario>)>),
 }
 
 impl PlannedScenario {
@@ -110,7 +110,8 @@ fn files(path: &Path, built_in: BuiltInScenarios) -> anyhow::Result<Vec<(PathBuf
         }
         return Ok(files.into_iter().map(|file| (file, Some(path))).collect());
     }
-    let built_in = if Source::exists(path, built_in) { Vec::new() } else { built_in.below(path) };
+    let built_in =
+        if ScenarioSource::exists(path, built_in) { Vec::new() } else { built_in.below(path) };
     if built_in.is_empty() {
         return Ok(vec![(path.into(), None)]);
     }
@@ -120,7 +121,7 @@ fn files(path: &Path, built_in: BuiltInScenarios) -> anyhow::Result<Vec<(PathBuf
 fn plan(
     catalogue: &Catalogue,
     args: &RunArgs,
-    source: Source,
+    source: ScenarioSource,
 ) -> Result<PlannedScenario, ScenarioErrors> {
     let written = source.text.clone();
     let source = apply_overrides(source, &args.changes)?;

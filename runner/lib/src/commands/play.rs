@@ -12,7 +12,7 @@ use anyhow::anyhow;
 use clap::Args;
 use tiny_http::Server;
 
-use self::guard::AccessGuard;
+use self::guard::RequestAuthorizer;
 use super::args::{self, ScenarioArgs};
 use super::replay;
 use sim_record::run::catalogue::Catalogue;
@@ -59,7 +59,7 @@ pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> 
         anyhow!("cannot listen on port {}: {error}. Omit --port to use any free port", args.port)
     })?;
     let port = server.server_addr().to_ip().map_or(args.port, |address| address.port());
-    let guard = AccessGuard::new(port)?;
+    let guard = RequestAuthorizer::new(port)?;
     let stop = signals::install_handlers();
     let mut out = BufferedStdout::new(color);
     writeln!(out, "{}", guard.address())?;

@@ -12,14 +12,14 @@ use sim_core::{Duration, Time};
 
 use super::{apply_overrides, drawing, prepare};
 use crate::commands::args::{ReplayArgs, ScenarioArgs};
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::recording::{EventLogEntry, Recording, ReplayDivergence, ReplayResult};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::saved_failure::{self, SavedFailure};
 use sim_record::run::signals;
 use sim_record::text_trace_options::{StateFilter, TextTraceOptions};
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 use sim_text::{PROGRAM, files, inputs};
 use sim_view::page::origin::RunOrigin;
@@ -78,7 +78,7 @@ const INCONCLUSIVE: u8 = 3;
 /// The run to replay, from either a seed or a saved failure.
 pub(super) struct ReplayTarget {
     pub(super) scenario: Box<dyn PreparedScenario>,
-    pub(super) source: Source,
+    pub(super) source: ScenarioSource,
     pub(super) seed: u64,
     /// The saved failure, if the run comes from one.
     pub(super) kept: Option<SavedFailure>,
@@ -221,7 +221,7 @@ fn write_timeline(
     args: &ReplayArgs,
     file: &Path,
     out: &mut BufferedStdout,
-) -> anyhow::Result<(Outcome, Option<String>)> {
+) -> anyhow::Result<(RunOutcome, Option<String>)> {
     files::ensure_file_writable(file)?;
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let mut excerpt = excerpt::excerpt(args, true);
@@ -250,7 +250,7 @@ fn print_trace(
     run: &ReplayTarget,
     options: TextTraceOptions,
     out: &mut dyn io::Write,
-) -> anyhow::Result<(Outcome, Option<String>)> {
+) -> anyhow::Result<(RunOutcome, Option<String>)> {
     match &run.kept {
         Some(kept) => print_saved_failure(run, kept, options, out),
         None => Ok((run.scenario.replay(run.seed, None, &options, out)?, None)),
@@ -263,7 +263,7 @@ fn print_saved_failure(
     kept: &SavedFailure,
     mut options: TextTraceOptions,
     out: &mut dyn io::Write,
-) -> anyhow::Result<(Outcome, Option<String>)> {
+) -> anyhow::Result<(RunOutcome, Option<String>)> {
     let Some((_, recording)) = &kept.run else {
         let outcome = run.scenario.replay(run.seed, None, &options, out)?;
         let is_other = kept.fingerprint != hex(outcome.fingerprint);
@@ -347,7 +347,7 @@ fn describe_divergence(departure: &ReplayDivergence) -> String {
     )
 }
 
-fn describe_fingerprint_mismatch(kept: &SavedFailure, outcome: &Outcome) -> String {
+fn describe_fingerprint_mismatch(kept: &SavedFailure, outcome: &RunOutcome) -> String {
     format!(
         "{} This run's fingerprint is {}, but the saved failure's is {}. A schema 1 file does \
          not record the run's decisions, so its seed may give a different run in a different \
@@ -360,7 +360,7 @@ fn describe_fingerprint_mismatch(kept: &SavedFailure, outcome: &Outcome) -> Stri
 
 /// Returns a message that lists the entries in the scenario's `schedule` section that never took effect in this run, if
 /// there are any.
-fn unapplied(run: &ReplayTarget, outcome: &Outcome) -> Option<String> {
+fn unapplied(run: &ReplayTarget, outcome: &RunOutcome) -> Option<String> {
     let schedule = run.scenario.expectations().schedule;
     let unapplied = schedule.iter().zip(&outcome.taken).filter(|(_, taken)| !**taken);
     let unapplied: Vec<String> =

@@ -15,17 +15,17 @@ use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::{panics, signals};
-use sim_record::summary::Summary;
-use sim_scenario::Source;
+use sim_record::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::determinism::parting;
 use sim_search::progress::SweepProgress;
 use sim_search::sweep::{
-    RunningSeed, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, watched, within,
+    SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, watched, within,
 };
 use sim_search::unfinished::UnfinishedSeeds;
 use sim_text::paths;
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
     DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
@@ -59,7 +59,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
     let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len())?;
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), TimeBudget::new(args.budget));
-    let invocation = SimCommandLine::of_this_process();
+    let invocation = CommandPrefix::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
         let budget = budget.share(rest.count());
@@ -91,7 +91,7 @@ pub(super) struct ScenarioJob<'a> {
     pub(super) reports: &'a ReportWriter<'a>,
     pub(super) budget: TimeBudget,
     pub(super) stop: &'static AtomicBool,
-    pub(super) invocation: &'a SimCommandLine,
+    pub(super) invocation: &'a CommandPrefix,
 }
 
 impl ScenarioJob<'_> {
@@ -124,8 +124,8 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
 }
 
 /// Makes internal panics print the command that replays the current seed.
-pub(super) fn install_panic_hint(invocation: &SimCommandLine, source: &Source) {
-    let (invocation, Source { path, overrides, .. }) = (invocation.clone(), source.clone());
+pub(super) fn install_panic_hint(invocation: &CommandPrefix, source: &ScenarioSource) {
+    let (invocation, ScenarioSource { path, overrides, .. }) = (invocation.clone(), source.clone());
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
 
@@ -143,7 +143,7 @@ struct SweepRunner<'a> {
 impl SweepRunner<'_> {
     /// Runs each seed once. Returns the summary, the seeds that were stopped because the time budget expired, the run
     /// fingerprints for the determinism check, and the elapsed time.
-    fn first_pass(&self) -> (Summary, UnfinishedSeeds, Vec<u64>, Duration) {
+    fn first_pass(&self) -> (SweepSummary, UnfinishedSeeds, Vec<u64>, Duration) {
         let ScenarioJob { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
             *self.task;
         let what = match reports.is_single_scenario() {
@@ -254,7 +254,11 @@ impl SweepRunner<'_> {
 
 /// If all runs passed even though a deliberate bug is enabled, returns a hint that names a scenario that does expose
 /// the bug.
-fn undetected_flaw_hint(flaw: &Flaw, summary: &Summary, ending: &FinalVerdict) -> Option<String> {
+fn undetected_flaw_hint(
+    flaw: &Flaw,
+    summary: &SweepSummary,
+    ending: &FinalVerdict,
+) -> Option<String> {
     let is_hidden = ending.word == VerdictKind::Passed && summary.broken_runs() == 0;
     let Flaw { name, scenario, .. } = flaw;
     is_hidden.then(|| {
@@ -268,15 +272,15 @@ pub(super) const MIN_SEEDS_FOR_REPEAT: u64 = 100;
 
 /// The result of a sweep, which may have ended before all its seeds had run.
 struct SweepResult<'a> {
-    summary: &'a Summary,
+    summary: &'a SweepSummary,
     unfinished: &'a UnfinishedSeeds,
     /// If the sweep was interrupted, the seeds that were still running when it gave up waiting for them.
-    overdue: &'a [RunningSeed],
+    overdue: &'a [SeedProgress],
     elapsed: Duration,
 }
 
 /// Returns a message that lists the seeds that were still running when an interrupted sweep ended, if there were any.
-pub(super) fn describe_overdue(overdue: &[RunningSeed]) -> Option<String> {
+pub(super) fn describe_overdue(overdue: &[SeedProgress]) -> Option<String> {
     let seeds = describe_slow_seeds(overdue);
     (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
 }
@@ -290,7 +294,7 @@ pub(super) fn stopped(unfinished: &UnfinishedSeeds) -> Option<String> {
 /// too late to be included in the summary.
 pub(super) fn account_for_unfinished(
     ending: &mut FinalVerdict,
-    summary: &Summary,
+    summary: &SweepSummary,
     unfinished: &UnfinishedSeeds,
 ) {
     if summary.ran == 0 && ending.word != VerdictKind::Interrupted && unfinished.stopped().is_some()

@@ -10,16 +10,16 @@ use sim_record::file_parts::BuildInfo;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::shards::{Shard, ShardWriter, SweepParameters, program};
 use sim_record::run::signals;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_record::summary::shard::ShardSummary;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::progress::SweepProgress;
-use sim_search::sweep::{RunningSeed, SummaryDetail, SweepEvent, SweepSettings, watched};
+use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, SweepSettings, watched};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, human};
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
@@ -28,18 +28,18 @@ use sim_view::terminal::{BufferedStdout, ColorMode};
 pub(super) fn run(
     args: &RunArgs,
     shard: Shard,
-    (source, scenario): (&Source, &dyn PreparedScenario),
+    (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let whole = plan(args, scenario, signals::install_handlers());
     let path = paths::shown(&source.path);
-    let invocation = SimCommandLine::of_this_process();
+    let invocation = CommandPrefix::of_this_process();
     install_panic_hint(&invocation, source);
     let plan = SweepSettings { seeds: shard.seeds(&whole.seeds), ..whole };
     let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
     let mut writer = ShardWriter::new(&folder, shard)?;
     let program = program();
-    let interrupted = |summary: &Summary, overdue: &[RunningSeed]| {
+    let interrupted = |summary: &SweepSummary, overdue: &[SeedProgress]| {
         let mut ending = FinalVerdict::of(summary, None, true);
         ending.why.extend(describe_overdue(overdue));
         ending.why.push(format!("shard {shard} is incomplete and must be run again"));

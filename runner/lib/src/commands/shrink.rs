@@ -14,7 +14,7 @@ use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::{saved_failure, signals, watch};
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{
     self, FailureOrigin, ReferenceImplementation, ReferenceRunResult, ScenarioHeader,
@@ -24,7 +24,7 @@ use sim_text::durations::spent;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
 use sim_text::{files, paths};
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
 pub(super) fn shrink(
@@ -65,7 +65,7 @@ pub(super) fn shrink(
             written = checked.transpose()?;
         }
         let shown = paths::shown(&path);
-        let replay = SimCommandLine::of_this_process().replay(&shown, shrunk.seed(), &[]);
+        let replay = CommandPrefix::of_this_process().replay(&shown, shrunk.seed(), &[]);
         let lines = summary(&run, (shrunk, &control), written.as_ref(), jobs, (&shown, &replay));
         anyhow::Ok(BufferedStdout::new(color).print(lines)?)
     };
@@ -112,7 +112,7 @@ pub(super) fn write(
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
         origin: FailureOrigin::Seed(run.seed),
-        replay: &SimCommandLine::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
+        replay: &CommandPrefix::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
     files::write_atomically(path, &format!("{}{body}", opening.comment(shrunk)))
@@ -125,7 +125,7 @@ pub(super) fn check(
     shrunk: &ShrinkResult,
     path: &Path,
 ) -> anyhow::Result<FailingRun> {
-    let source = Source::read(path)?;
+    let source = ScenarioSource::read(path)?;
     let text = source.text.clone();
     match FailingRun::of(catalogue, source, shrunk.seed(), text)? {
         Some(written) if written.property == run.property => Ok(written),

@@ -7,7 +7,7 @@ use clap::Error;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 
 use sim_scenario::BuiltInScenarios;
-use sim_view::invocation::SimCommandLine;
+use sim_view::invocation::CommandPrefix;
 
 /// Returns the introduction that `sim` prints when it is run without arguments.
 pub(crate) fn first_steps(built_in: BuiltInScenarios) -> String {
@@ -23,7 +23,7 @@ pub(crate) fn first_steps(built_in: BuiltInScenarios) -> String {
             ("Shrink a failing seed", "shrink SCENARIO --seed N"),
         ],
     };
-    let sim = SimCommandLine::of_this_process().program();
+    let sim = CommandPrefix::of_this_process().program();
     let steps = steps.map(|(what, arguments)| format!("{what}:\n  {sim} {arguments}\n"));
     format!(
         "A deterministic simulator for testing distributed systems.\n\n{}\n\
@@ -41,7 +41,7 @@ pub(crate) fn with_tip(mut error: Error, built_in: BuiltInScenarios) -> Error {
 }
 
 fn tip(error: &Error, built_in: BuiltInScenarios) -> Option<String> {
-    let sim = SimCommandLine::of_this_process();
+    let sim = CommandPrefix::of_this_process();
     match (
         error.kind(),
         error.get(ContextKind::InvalidSubcommand),

@@ -19,7 +19,7 @@ use std::process::ExitCode;
 
 use sim_core::process::Process;
 use sim_runner::Catalogue;
-use sim_runner::scenario::Source;
+use sim_runner::scenario::ScenarioSource;
 use subject::WorkloadSubject;
 
 #[expect(clippy::disallowed_methods, reason = "it chooses the program, before any run")]
@@ -50,7 +50,7 @@ fn warm_up(catalogue: &Catalogue) {
             "{{ protocol: {protocol}, nodes: 2, config: {{ messages: 1 }}, network: {{ latency: 10ms }}, \
              run: {{ for: 1ms, seeds: 0..1 }}, expect: {{ always: [no_panic] }} }}"
         );
-        let prepared = catalogue.prepare(&Source::new("warm_up.yaml", scenario));
+        let prepared = catalogue.prepare(&ScenarioSource::new("warm_up.yaml", scenario));
         prepared.expect("the scenario is valid").worker().run(0);
     }
 }

@@ -5,7 +5,7 @@ use sim_core::process::{Either, Node, Process, Program, race};
 use sim_core::protocol::{MessageKindId, Never};
 use sim_core::{Duration, NodeId};
 
-use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, NodeCountersGuard, PING, REPLY};
 
 macro_rules! programs {
     ($($program:ident $name:literal $run:ident),+) => {
@@ -38,7 +38,7 @@ macro_rules! programs {
 programs!(PingPong "ping_pong" ping_pong, Storm "storm" storm, Heartbeat "heartbeat" heartbeat);
 
 async fn ping_pong(node: Node<PingPong>) {
-    let (last, mut tally) = (node.config().messages - 1, Tally::default());
+    let (last, mut tally) = (node.config().messages - 1, NodeCountersGuard::default());
     if node.me() == NodeId(0) {
         node.send(NodeId(1), Message::new(PING, 0));
     }
@@ -94,7 +94,7 @@ async fn lead(node: Node<Heartbeat>) {
 }
 
 async fn follow(node: Node<Heartbeat>) {
-    let mut tally = Tally::default();
+    let mut tally = NodeCountersGuard::default();
     let (from, to) = (Duration::from_millis(150), Duration::from_millis(300));
     loop {
         let message = node.timeout(DelayDistribution::Uniform { from, to }, node.receive()).await;

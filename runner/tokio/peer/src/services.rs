@@ -12,7 +12,7 @@ use sim_tokio::{Packet, address};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep_until};
 
-use crate::subject::{APPEND, Config, Message, NamedProtocol, PING, REPLY, Tally};
+use crate::subject::{APPEND, Config, Message, NamedProtocol, NodeCountersGuard, PING, REPLY};
 
 macro_rules! programs {
     ($($program:ident $name:literal $run:ident),+) => {
@@ -74,7 +74,7 @@ async fn receive(socket: &UdpSocket) -> (Message, SocketAddr) {
 }
 
 async fn run_ping_pong(node: Node<PingPong>) {
-    let (last, mut tally) = (node.config().messages - 1, Tally::default());
+    let (last, mut tally) = (node.config().messages - 1, NodeCountersGuard::default());
     let socket = bind().await;
     if node.me() == NodeId(0) {
         send(&socket, at(NodeId(1)), Message::new(PING, 0)).await;
@@ -137,7 +137,7 @@ async fn lead(node: Node<Heartbeat>, socket: UdpSocket) {
 }
 
 async fn follow(node: Node<Heartbeat>, socket: UdpSocket) {
-    let mut tally = Tally::default();
+    let mut tally = NodeCountersGuard::default();
     let next = || Instant::now() + Duration::from_nanos(150_000_000 + node.choose(150_000_000));
     let election = sleep_until(next());
     tokio::pin!(election);

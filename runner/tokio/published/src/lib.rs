@@ -28,11 +28,11 @@ pub trait Store: Sized + 'static {
     const FLAWS: &'static [Flaw];
 
     /// Runs one node.
-    fn run(node: Node<SimulatedStore<Self>>) -> impl Future<Output = ()> + 'static;
+    fn run(node: Node<StoreSubject<Self>>) -> impl Future<Output = ()> + 'static;
 }
 
 /// Adapts a [`Store`] so that scenarios can run it.
-pub struct SimulatedStore<S>(PhantomData<S>);
+pub struct StoreSubject<S>(PhantomData<S>);
 
 /// The keys that a scenario can set under `config:`.
 #[derive(Clone, Debug, Deserialize)]
@@ -47,7 +47,7 @@ impl<F> Default for Config<F> {
     }
 }
 
-impl<S: Store> Program for SimulatedStore<S> {
+impl<S: Store> Program for StoreSubject<S> {
     type Config = Config<S::Flaw>;
     type Message = Packet;
     type Request = Command;
@@ -65,7 +65,7 @@ impl<S: Store> Program for SimulatedStore<S> {
     }
 }
 
-impl<S: Store> Subject for SimulatedStore<S> {
+impl<S: Store> Subject for StoreSubject<S> {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -82,12 +82,12 @@ impl<S: Store> Subject for SimulatedStore<S> {
 
 /// Runs the `sim` command line with this store as the only protocol.
 pub fn main<S: Store>() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<SimulatedStore<S>>())
+    sim_runner::main(Catalogue::empty().with::<StoreSubject<S>>())
 }
 
 /// Runs a scenario and panics if it does not pass. The path `scenario` is relative to this package's directory.
 #[track_caller]
 pub fn assert_passes<S: Store>(scenario: &str, set: &[&str]) {
     let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join(scenario);
-    sim_runner::assert_passes(&Catalogue::empty().with::<SimulatedStore<S>>(), scenario, set);
+    sim_runner::assert_passes(&Catalogue::empty().with::<StoreSubject<S>>(), scenario, set);
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::task::{Context, Poll, Wake, Waker};
 use std::thread::{self, Thread};
 
-use super::{EscapeKind, TaskStopPayload};
+use super::{SimulationEscapeKind, TaskUnwindPayload};
 use crate::kernel::try_with;
 
 /// Blocks until a future completes. `function` is the name of the calling tokio function, for error messages. Inside a
@@ -22,10 +22,10 @@ pub(crate) fn block_on<F: Future>(function: &str, future: F) -> F::Output {
             let escape_monitor = &kernel.escape_monitor;
             if !escape_monitor.may_wait_for_thread() {
                 escape_monitor.refuse(|| {
-                    EscapeKind::Blocking
+                    SimulationEscapeKind::Blocking
                         .describe(&escape_monitor.node, format_args!("`{function}`"))
                 });
-                resume_unwind(Box::new(TaskStopPayload));
+                resume_unwind(Box::new(TaskUnwindPayload));
             }
         });
         thread::park();

@@ -13,7 +13,7 @@ pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `Uni
 
 /// The kinds of calls with which a service can bypass the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum EscapeKind {
+pub(crate) enum SimulationEscapeKind {
     File,
     Listener,
     Socket,
@@ -24,7 +24,7 @@ pub(crate) enum EscapeKind {
     FatalExit,
 }
 
-impl EscapeKind {
+impl SimulationEscapeKind {
     /// Formats a message that names the calling crate, the node and the offending call, and suggests a fix.
     pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> String {
         let (action, fix) = match self {

@@ -9,7 +9,7 @@ use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use sim_core::files::FileOperation;
 use sim_os::{
-    BuiltinEntry, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId, Machine,
+    BuiltinFsEntry, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId, Machine,
     OpenOptions,
 };
 
@@ -26,7 +26,7 @@ pub(crate) fn mount(disk: &[FileOperation], date: SystemTime) -> Machine {
     };
     let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
     fs.set_date(nanos(date));
-    let mounted = fs.install("tmp", BuiltinEntry::Directory).and_then(|()| fs.mount(disk));
+    let mounted = fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount(disk));
     mounted.expect("only a limit can make mounting fail");
     // A fixed seed is fine, because this generator is only used for the random device, and this file system has no such
     // device.

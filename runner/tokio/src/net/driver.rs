@@ -11,17 +11,17 @@ use sim_core::Time;
 use sim_core::files::FileOperation;
 use sim_core::process::{Node, Program};
 use sim_os::Errno;
-use sim_os::net::{Event, Network, Packet, Socket};
+use sim_os::net::{NetworkEvent, NetworkStack, Packet, SocketId};
 
 use crate::error::io_error;
 use crate::kernel::{BoxedFuture, Kernel};
 
 /// A node's network stack, and the tasks that are waiting on its sockets.
 pub(crate) struct NetworkDriver {
-    pub(crate) network: RefCell<Network>,
+    pub(crate) network: RefCell<NetworkStack>,
     /// For each socket, the wakers of the tasks that are waiting to read and to write, indexed by [`IoDirection`]. The
     /// list is sorted by socket.
-    waiting: RefCell<Vec<(Socket, [Vec<Waker>; 2])>>,
+    waiting: RefCell<Vec<(SocketId, [Vec<Waker>; 2])>>,
     /// The waker of the background task that runs [`network_task`], and the deadline of that task's current timer.
     network_task: RefCell<Option<(Waker, Option<Time>)>>,
 }
@@ -34,7 +34,7 @@ pub(super) enum IoDirection {
 }
 
 impl NetworkDriver {
-    pub(crate) fn new(network: Network) -> Self {
+    pub(crate) fn new(network: NetworkStack) -> Self {
         Self {
             network: network.into(),
             waiting: RefCell::default(),
@@ -43,23 +43,23 @@ impl NetworkDriver {
     }
 
     #[inline]
-    fn search(&self, socket: Socket) -> Result<usize, usize> {
+    fn search(&self, socket: SocketId) -> Result<usize, usize> {
         self.waiting.borrow().binary_search_by_key(&socket, |(socket, _)| *socket)
     }
 
-    fn wake(&self, socket: Socket, direction: IoDirection) {
+    fn wake(&self, socket: SocketId, direction: IoDirection) {
         if let Ok(index) = self.search(socket) {
             self.waiting.borrow_mut()[index].1[direction as usize].drain(..).for_each(Waker::wake);
         }
     }
 
-    fn forget(&self, socket: Socket) {
+    fn forget(&self, socket: SocketId) {
         if let Ok(index) = self.search(socket) {
             self.waiting.borrow_mut().remove(index);
         }
     }
 
-    pub(super) fn register(&self, socket: Socket, direction: IoDirection, waker: &Waker) {
+    pub(super) fn register(&self, socket: SocketId, direction: IoDirection, waker: &Waker) {
         let index = self.search(socket).unwrap_or_else(|index| {
             self.waiting.borrow_mut().insert(index, (socket, Default::default()));
             index
@@ -75,7 +75,7 @@ impl Kernel {
     /// Runs a network operation on behalf of the program. If the operation changes the network stack's timer or queues
     /// a loopback packet, wakes the background network task to handle it.
     #[inline]
-    pub(super) fn net<T>(&self, operation: impl FnOnce(&mut Network) -> T) -> T {
+    pub(super) fn net<T>(&self, operation: impl FnOnce(&mut NetworkStack) -> T) -> T {
         let mut network = self.driver.network.borrow_mut();
         let result = self.drive(&mut network, self.now(), operation);
         if let Some((waker, timer)) = &*self.driver.network_task.borrow()
@@ -91,8 +91,8 @@ impl Kernel {
     pub(super) fn poll_net<T>(
         &self,
         cx: &Context<'_>,
-        (socket, direction): (Socket, IoDirection),
-        operation: impl FnOnce(&mut Network) -> sim_os::Result<T>,
+        (socket, direction): (SocketId, IoDirection),
+        operation: impl FnOnce(&mut NetworkStack) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
         match self.net(operation) {
             Err(sim_os::Error::Errno(Errno::Again)) => {
@@ -107,9 +107,9 @@ impl Kernel {
     #[inline]
     fn drive<T>(
         &self,
-        network: &mut Network,
+        network: &mut NetworkStack,
         now: Time,
-        operation: impl FnOnce(&mut Network) -> T,
+        operation: impl FnOnce(&mut NetworkStack) -> T,
     ) -> T {
         network.set_time(now);
         let result = operation(network);
@@ -119,13 +119,13 @@ impl Kernel {
         result
     }
 
-    fn handle_events(&self, network: &mut Network) {
+    fn handle_events(&self, network: &mut NetworkStack) {
         while let Some(event) = network.next_event() {
             match event {
-                Event::Send(to, packet) => self.machine.send(to, packet),
-                Event::Readable(socket) => self.driver.wake(socket, IoDirection::Read),
-                Event::Writable(socket) => self.driver.wake(socket, IoDirection::Write),
-                Event::Gone(socket) => self.driver.forget(socket),
+                NetworkEvent::Send(to, packet) => self.machine.send(to, packet),
+                NetworkEvent::Readable(socket) => self.driver.wake(socket, IoDirection::Read),
+                NetworkEvent::Writable(socket) => self.driver.wake(socket, IoDirection::Write),
+                NetworkEvent::Gone(socket) => self.driver.forget(socket),
             }
         }
     }
@@ -153,7 +153,7 @@ where
                 continue;
             }
             if network.has_local_packet() {
-                kernel.drive(network, now, Network::deliver_local_packet);
+                kernel.drive(network, now, NetworkStack::deliver_local_packet);
                 continue;
             }
             has_yielded = !has_yielded && network.has_pending_acks();

@@ -5,18 +5,18 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
 
 use sim_core::NodeId;
-use sim_os::net::{Network, Peer, address};
+use sim_os::net::{NetworkStack, PeerAddress, address};
 
 use crate::kernel::with;
 
 /// Finds the peer with this address.
 #[inline]
-pub(super) fn route(network: &Network, to: SocketAddr) -> io::Result<Peer> {
+pub(super) fn route(network: &NetworkStack, to: SocketAddr) -> io::Result<PeerAddress> {
     network.route(to).map_err(|_| no_route(network, to))
 }
 
 #[cold]
-fn no_route(network: &Network, to: SocketAddr) -> io::Error {
+fn no_route(network: &NetworkStack, to: SocketAddr) -> io::Error {
     let last = address(NodeId(network.nodes() - 1));
     let text = format!("{to} is not a simulated node: the nodes are 10.0.0.1 to {last}");
     io::Error::new(io::ErrorKind::HostUnreachable, text)
@@ -33,7 +33,7 @@ pub(super) fn check_local(at: SocketAddr) -> io::Result<()> {
     })
 }
 
-fn lookup(network: &Network, host: &str) -> io::Result<IpAddr> {
+fn lookup(network: &NetworkStack, host: &str) -> io::Result<IpAddr> {
     network.lookup(host).ok_or_else(|| {
         let text = format!("unknown host {host:?}: the nodes are {}", network.hosts().join(", "));
         io::Error::new(io::ErrorKind::NotFound, text)

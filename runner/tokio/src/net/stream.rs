@@ -12,7 +12,7 @@ use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use bytes::BufMut;
-use sim_os::net::{self, Connection, Network, Peer, PortBinding, Stream};
+use sim_os::net::{self, Connection, NetworkStack, PeerAddress, PortBinding, StreamId};
 #[cfg(unix)]
 use socket2::{Domain, Socket, Type};
 use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
@@ -26,7 +26,7 @@ use crate::kernel::{ResourceHandle, with};
 #[derive(Debug)]
 pub struct TcpStream {
     handle: ResourceHandle,
-    id: Stream,
+    id: StreamId,
 }
 
 impl TcpStream {
@@ -51,7 +51,7 @@ impl TcpStream {
         Self::open(port, with(|kernel| route(&kernel.driver.network.borrow(), to))?).await
     }
 
-    pub(super) async fn open(port: u16, to: Peer) -> io::Result<Self> {
+    pub(super) async fn open(port: u16, to: PeerAddress) -> io::Result<Self> {
         let stream = with(|kernel| {
             let id = kernel.net(|network| network.connect(port, to));
             id.map(|id| Self { handle: ResourceHandle::new(kernel, 0), id }).map_err(io_error)
@@ -66,7 +66,7 @@ impl TcpStream {
         /// The path of a temporary listener. It cannot collide with a program's socket, because real paths contain no
         /// NUL bytes.
         const PATH: &str = "pair\0";
-        let connect = |network: &mut Network| -> sim_os::Result<[Stream; 2]> {
+        let connect = |network: &mut NetworkStack| -> sim_os::Result<[StreamId; 2]> {
             let listener = network.listen_at_path(PATH)?;
             let one = network.route_to_path(PATH).and_then(|peer| network.connect(0, peer));
             while network.deliver_local_packet() {}
@@ -86,12 +86,12 @@ impl TcpStream {
         listener: PortBinding,
         cx: &Context<'_>,
     ) -> Poll<io::Result<Self>> {
-        let awaited = (net::Socket::Listener(listener), IoDirection::Read);
+        let awaited = (net::SocketId::Listener(listener), IoDirection::Read);
         let id = handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| it.accept(listener)));
         id.map_ok(|id| Self { handle, id })
     }
 
-    fn call<T>(&self, operation: impl FnOnce(&mut Network, Stream) -> T) -> T {
+    fn call<T>(&self, operation: impl FnOnce(&mut NetworkStack, StreamId) -> T) -> T {
         self.handle.with(|kernel, _| kernel.net(|network| operation(network, self.id)))
     }
 
@@ -99,9 +99,9 @@ impl TcpStream {
         &self,
         cx: &Context<'_>,
         direction: IoDirection,
-        operation: impl FnOnce(&mut Network, Stream) -> sim_os::Result<T>,
+        operation: impl FnOnce(&mut NetworkStack, StreamId) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
-        let awaited = (net::Socket::Stream(self.id), direction);
+        let awaited = (net::SocketId::Stream(self.id), direction);
         self.handle.with(|kernel, _| kernel.poll_net(cx, awaited, |it| operation(it, self.id)))
     }
 
@@ -130,7 +130,7 @@ impl TcpStream {
     /// # Errors
     /// Never fails.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
-        Ok(self.call(Network::take_error).map(io_error))
+        Ok(self.call(NetworkStack::take_error).map(io_error))
     }
 
     /// Waits until data, EOF or an error can be read.
@@ -263,7 +263,7 @@ impl TcpStream {
     }
 
     fn end(&self) {
-        self.call(Network::shut_down);
+        self.call(NetworkStack::shut_down);
     }
 
     /// Always returns `true`, because Nagle's algorithm is not simulated.

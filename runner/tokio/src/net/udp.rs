@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::task::{Context, Poll, Waker};
 
 use bytes::BufMut;
-use sim_os::net::{MAX_DATAGRAM, Network, Peer, PortBinding, Socket};
+use sim_os::net::{MAX_DATAGRAM, NetworkStack, PeerAddress, PortBinding, SocketId};
 use sim_os::{Errno, Error};
 use tokio::io::{Interest, ReadBuf, Ready};
 
@@ -58,14 +58,14 @@ impl UdpSocket {
         Err(io::Error::new(io::ErrorKind::Unsupported, text))
     }
 
-    fn call<T>(&self, operation: impl FnOnce(&mut Network, PortBinding) -> T) -> T {
+    fn call<T>(&self, operation: impl FnOnce(&mut NetworkStack, PortBinding) -> T) -> T {
         self.handle.with(|kernel, _| kernel.net(|network| operation(network, self.binding)))
     }
 
     fn poll_read<T>(
         &self,
         cx: &Context<'_>,
-        operation: impl FnOnce(&mut Network, PortBinding) -> sim_os::Result<T>,
+        operation: impl FnOnce(&mut NetworkStack, PortBinding) -> sim_os::Result<T>,
     ) -> Poll<io::Result<T>> {
         // Unlike a TCP read, a UDP read sends no packet and sets no timer, so it does not need to go through
         // `Kernel::poll_net`.
@@ -73,7 +73,7 @@ impl UdpSocket {
             match operation(&mut kernel.driver.network.borrow_mut(), self.binding) {
                 Err(Error::Errno(Errno::Again)) => {
                     kernel.driver.register(
-                        Socket::Datagram(self.binding),
+                        SocketId::Datagram(self.binding),
                         IoDirection::Read,
                         cx.waker(),
                     );
@@ -109,10 +109,10 @@ impl UdpSocket {
     /// # Errors
     /// Returns `NotConnected` if the socket has no peer.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        self.peer().map(Peer::address)
+        self.peer().map(PeerAddress::address)
     }
 
-    fn peer(&self) -> io::Result<Peer> {
+    fn peer(&self) -> io::Result<PeerAddress> {
         self.call(|network, socket| network.udp_peer(socket)).map_err(io_error)
     }
 
@@ -155,10 +155,10 @@ impl UdpSocket {
 
     #[inline]
     fn deliver(
-        network: &mut Network,
+        network: &mut NetworkStack,
         socket: PortBinding,
         bytes: &[u8],
-        to: Peer,
+        to: PeerAddress,
     ) -> io::Result<usize> {
         let length = bytes.len();
         if length > MAX_DATAGRAM {
@@ -186,7 +186,7 @@ impl UdpSocket {
             into.put_slice(&bytes[..bytes.len().min(into.remaining())]);
             Ok(sender)
         });
-        sender.map_ok(Peer::address)
+        sender.map_ok(PeerAddress::address)
     }
 
     async fn take(&self, into: &mut [u8], mode: ReceiveMode) -> io::Result<(usize, SocketAddr)> {
@@ -411,7 +411,7 @@ impl UdpSocket {
     /// # Errors
     /// Never fails.
     pub fn take_error(&self) -> io::Result<Option<io::Error>> {
-        Ok(self.call(Network::take_udp_error).err().map(io_error))
+        Ok(self.call(NetworkStack::take_udp_error).err().map(io_error))
     }
 
     /// Polls for the sender of the next datagram. The datagram stays in the queue.

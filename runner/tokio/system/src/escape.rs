@@ -6,15 +6,15 @@ use std::path::Path;
 /// What a call would do on the real machine.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub enum Escape<'a> {
+pub enum SimulationEscape<'a> {
     /// Open a file for reading.
     Read(&'a Path),
     /// Create, change or remove a file or directory.
     Write(&'a Path),
     /// Bind a socket to a local address.
-    Bind(&'a Address),
+    Bind(&'a RealSocketAddress),
     /// Connect or send to an address.
-    Send(&'a Address),
+    Send(&'a RealSocketAddress),
     /// Start a thread.
     Thread,
     /// Start a process. Contains the path of the program, if the call specifies it.
@@ -26,14 +26,14 @@ pub enum Escape<'a> {
 /// The address of a real socket.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub enum Address {
+pub enum RealSocketAddress {
     /// An IP address and a port.
     Internet(SocketAddr),
     /// The path of a Unix socket, or a description of another kind of address.
     Other(String),
 }
 
-impl std::fmt::Display for Address {
+impl std::fmt::Display for RealSocketAddress {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Internet(address) => address.fmt(f),

@@ -1,7 +1,7 @@
 //! Lets a simulation intercept a program's requests for the time, random bytes and host addresses.
 //!
 //! The standard library and nearly every crate get these from `libc`. This crate defines functions of the same names,
-//! which the linker prefers to those in a shared library. Each function consults the [`System`] installed by
+//! which the linker prefers to those in a shared library. Each function consults the [`LibcCallHandler`] installed by
 //! [`answer_with`], and falls back to `libc`. One thread can therefore run in simulated time while another shows a
 //! progress bar in real time.
 //!
@@ -12,7 +12,7 @@
 //! | `clock_gettime` | `Instant`, `SystemTime`, `chrono`, `jiff`, `time` | both |
 //! | `getaddrinfo` | `ToSocketAddrs`, HTTP clients | both |
 //!
-//! On Linux, the crate also reports each [`Escape`] to the [`System`] before it happens, and intercepts standard
+//! On Linux, the crate also reports each [`SimulationEscape`] to the [`LibcCallHandler`] before it happens, and intercepts standard
 //! output, `std::process::exit`, `time`, `gettimeofday` and the processor count.
 //!
 //! On other platforms, and where `libc` is statically linked as with musl, [`answer_with`] has no effect. Processor
@@ -29,20 +29,20 @@ mod escape;
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
 mod libc_functions;
 
-pub use self::escape::{Address, Escape, FatalCall};
+pub use self::escape::{FatalCall, RealSocketAddress, SimulationEscape};
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 pub use self::libc_functions::linux::metadata;
 
-/// Whether an [`Escape`] is detected on this platform.
+/// Whether a [`SimulationEscape`] is detected on this platform.
 pub const DETECTS_ESCAPES: bool = cfg!(all(target_os = "linux", target_env = "gnu"));
 
 /// Handles intercepted calls. A method returns `None` to pass the call on to the real operating system.
 ///
 /// The methods are called from C functions, so a panic in one aborts the process. Calls that the methods themselves
 /// make are not intercepted.
-pub trait System: Sync {
+pub trait LibcCallHandler: Sync {
     /// Reads a clock.
-    fn clock(&self, clock: Clock) -> Option<Duration>;
+    fn clock(&self, clock: ClockKind) -> Option<Duration>;
     /// Returns the next eight random bytes.
     fn random(&self) -> Option<[u8; 8]>;
     /// Resolves a host name. An empty list means that the host is unknown.
@@ -53,7 +53,7 @@ pub trait System: Sync {
         false
     }
     /// Returns whether a call to this libc function may affect the real machine. If not, the call fails.
-    fn allows(&self, _function: &'static str, _escape: Escape<'_>) -> bool {
+    fn allows(&self, _function: &'static str, _escape: SimulationEscape<'_>) -> bool {
         true
     }
     /// Called when a real sleep or timed wait was not allowed. Advances the simulated clocks as if the wait had taken
@@ -71,16 +71,22 @@ pub trait System: Sync {
     fn fail(&self, _call: FatalCall) {}
 }
 
+/// The former name of [`LibcCallHandler`], kept for backward compatibility.
+pub use self::LibcCallHandler as System;
+
 /// A clock of the operating system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Clock {
+pub enum ClockKind {
     /// The wall clock, which measures the time since 1970 and can jump.
     Wall,
     /// The monotonic clock, which measures the time since an arbitrary starting point and never goes backwards.
     Monotonic,
 }
 
-static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
+/// The former name of [`ClockKind`], kept for backward compatibility.
+pub use self::ClockKind as Clock;
+
+static SYSTEM: OnceLock<&dyn LibcCallHandler> = OnceLock::new();
 
 /// Installs the handler for intercepted calls. Only the first call has an effect.
 ///
@@ -93,14 +99,14 @@ static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
 /// use std::net::{Ipv4Addr, ToSocketAddrs};
 /// use std::time::{Duration, SystemTime};
 ///
-/// use sim_tokio_system::{Clock, System, answer_with};
+/// use sim_tokio_system::{ClockKind, LibcCallHandler, answer_with};
 ///
 /// /// Reports one second after the Unix epoch, on threads that opt in.
 /// struct Early;
 /// thread_local!(static IS_EARLY: Cell<bool> = const { Cell::new(false) });
 ///
-/// impl System for Early {
-///     fn clock(&self, _: Clock) -> Option<Duration> {
+/// impl LibcCallHandler for Early {
+///     fn clock(&self, _: ClockKind) -> Option<Duration> {
 ///         IS_EARLY.get().then_some(Duration::from_secs(1))
 ///     }
 ///     fn random(&self) -> Option<[u8; 8]> {
@@ -122,7 +128,7 @@ static SYSTEM: OnceLock<&dyn System> = OnceLock::new();
 /// assert!(("shed", 80).to_socket_addrs().is_err());
 /// # }
 /// ```
-pub fn answer_with(system: &'static dyn System) {
+pub fn answer_with(system: &'static dyn LibcCallHandler) {
     #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
     libc_functions::link();
     SYSTEM.get_or_init(|| system);
@@ -155,6 +161,7 @@ thread_local! {
 
 /// Runs a closure with interception disabled.
 pub fn unobserved<T>(work: impl FnOnce() -> T) -> T {
+    /// Restores the previous value of `IS_UNOBSERVED` when dropped.
     struct RestoreOnDrop(bool);
     impl Drop for RestoreOnDrop {
         fn drop(&mut self) {
@@ -166,7 +173,7 @@ pub fn unobserved<T>(work: impl FnOnce() -> T) -> T {
 }
 
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
-fn with_system<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> {
+fn with_system<T>(question: impl FnOnce(&dyn LibcCallHandler) -> Option<T>) -> Option<T> {
     let system = *SYSTEM.get().filter(|_| !IS_UNOBSERVED.get())?;
     unobserved(|| question(system))
 }
@@ -191,15 +198,16 @@ fn with_system<T>(question: impl FnOnce(&dyn System) -> Option<T>) -> Option<T> 
 ///
 /// Panics if the closure panics, or if the thread cannot be spawned.
 pub fn on_new_thread(run: &mut dyn FnMut()) {
-    struct SendClosure<'a>(&'a mut dyn FnMut());
+    /// Lets a closure that is not `Send` be lent to another thread.
+    struct AssertSendClosure<'a>(&'a mut dyn FnMut());
     // SAFETY: the calling thread is blocked until the new thread has finished, including its thread-local destructors.
-    unsafe impl Send for SendClosure<'_> {}
+    unsafe impl Send for AssertSendClosure<'_> {}
 
-    let lent = SendClosure(run);
+    let lent = AssertSendClosure(run);
     let run = move || {
         // The braces make the closure capture the whole wrapper. Otherwise it would capture only the inner field, which
         // is not `Send`.
-        let SendClosure(run) = { lent };
+        let AssertSendClosure(run) = { lent };
         run();
     };
     thread::scope(|threads| {

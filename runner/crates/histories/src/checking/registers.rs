@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{CheckReport, CheckSettings, Guarantee, abbreviated_list, uncommitted};
+use super::{CheckReport, CheckSettings, ConsistencyGuarantee, abbreviated_list, uncommitted};
 use crate::initial::{self, InitialValues};
 use crate::symbols::Symbol;
 use crate::{Consistency, Format, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict};
@@ -114,7 +114,7 @@ fn run(
     let CheckSettings { model, budget, lists_anomalies, .. } = *settings;
     let mut checked;
     match settings.guarantee {
-        Guarantee::Consistency(Consistency::Linearizable) => {
+        ConsistencyGuarantee::Consistency(Consistency::Linearizable) => {
             checked = CheckReport::new(linearizability::check(
                 history,
                 model,
@@ -127,7 +127,7 @@ fn run(
                     linearizability::anomalies(history, model, initial, budget, should_continue)?;
             }
         }
-        Guarantee::Consistency(level) => {
+        ConsistencyGuarantee::Consistency(level) => {
             let read = transactions::read(history, model, initial)?;
             checked = CheckReport::new(transactions::check(
                 history,
@@ -141,7 +141,7 @@ fn run(
                     transactions::anomalies(history, &read, level, budget, should_continue);
             }
         }
-        Guarantee::ReadUncommitted => {
+        ConsistencyGuarantee::ReadUncommitted => {
             // Convert the history to transactions only to validate it, and discard the result. The conversion rejects
             // operations that the model does not support.
             transactions::read(history, model, initial)?;

@@ -6,13 +6,13 @@ use crate::calls::SingleObjectCall;
 use crate::symbols::{Symbol, SymbolTable};
 use crate::workloads::Workload;
 use crate::{
-    AccessKind, Call, CallAnnotation, CallBody, CallResult, Explanation, Format, Model,
-    RecordedHistory, Verdict,
+    AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, Model, RecordedHistory,
+    Verdict, ViolationExplanation,
 };
 
 /// How to interpret a `nil` result. Each variant holds a description of the interpretation, which is reported to the
 /// user as an assumption.
-enum NilMeaning {
+enum NilInterpretation {
     /// `nil` is an ordinary result.
     Result(&'static str),
     /// `nil` gives no information about the object's state, so the result is not checked.
@@ -20,36 +20,38 @@ enum NilMeaning {
 }
 
 /// Returns what a `nil` result means for the given function, or `None` if the function has no result.
-fn nil(model: Model, function: &str) -> Option<NilMeaning> {
+fn nil(model: Model, function: &str) -> Option<NilInterpretation> {
     let workload = model.workload_info().map(|info| info.workload);
     Some(match (model, function) {
-        (Model::CasRegister, "read" | "get") => NilMeaning::Unchecked(
+        (Model::CasRegister, "read" | "get") => NilInterpretation::Unchecked(
             "a read that returns nil is not checked, because Jepsen uses nil for an unknown result",
         ),
         (Model::KeyValue, "read" | "get") => {
-            NilMeaning::Result("a read that returns nil means that the string was empty")
+            NilInterpretation::Result("a read that returns nil means that the string was empty")
         }
         (Model::FifoQueue, "dequeue") => {
-            NilMeaning::Result("a dequeue that returns nil means that the queue was empty")
+            NilInterpretation::Result("a dequeue that returns nil means that the queue was empty")
         }
         (_, "dequeue") if model == Model::UnorderedQueue || workload.is_some() => {
-            NilMeaning::Unchecked("a dequeue that returns nil removed nothing, and is not checked")
+            NilInterpretation::Unchecked(
+                "a dequeue that returns nil removed nothing, and is not checked",
+            )
         }
         (_, "read") if workloads::is_counter(model) || model.is_built_in_counter() => {
-            NilMeaning::Result("a read that returns nil means that the counter was 0")
+            NilInterpretation::Result("a read that returns nil means that the counter was 0")
         }
         (_, "read") if workloads::is_bank(model) => {
-            NilMeaning::Result("a read that returns nil means that there were no accounts")
+            NilInterpretation::Result("a read that returns nil means that there were no accounts")
         }
         (_, "read") if workload == Some(Workload::LongFork) => return None,
         (_, "read") if model == Model::Set || workload.is_some() => {
-            NilMeaning::Result("a read that returns nil means that the set was empty")
+            NilInterpretation::Result("a read that returns nil means that the set was empty")
         }
         (_, "generate" | "echo") if workload.is_some() => {
-            NilMeaning::Result("a reply of nil is a real value, and not a missing result")
+            NilInterpretation::Result("a reply of nil is a real value, and not a missing result")
         }
         (Model::Specified(_), "read" | "get") => {
-            NilMeaning::Unchecked("a read that returns nil is not checked")
+            NilInterpretation::Unchecked("a read that returns nil is not checked")
         }
         _ => return None,
     })
@@ -76,8 +78,8 @@ pub(super) fn with_nil_resolved(
             result => result == CallResult::Value(Symbol::NIL),
         };
         let (result, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
-            Some(NilMeaning::Result(text)) => (CallResult::Value(Symbol::NIL), text),
-            Some(NilMeaning::Unchecked(text))
+            Some(NilInterpretation::Result(text)) => (CallResult::Value(Symbol::NIL), text),
+            Some(NilInterpretation::Unchecked(text))
                 if single.result == CallResult::Unknown || single.function == "dequeue" =>
             {
                 (CallResult::Unknown, text)
@@ -103,7 +105,7 @@ pub(super) fn review(
 ) -> CheckReport {
     let successful = || history.calls.iter().enumerate().filter(|(_, call)| call.is_ok());
     let mismatches = successful().filter_map(|(index, call)| mismatch(history, model, index, call));
-    let mismatches: Vec<Explanation> = mismatches.collect();
+    let mismatches: Vec<ViolationExplanation> = mismatches.collect();
     if let Some(first) = mismatches.first() {
         return CheckReport {
             anomalies: mismatches.clone(),
@@ -135,7 +137,7 @@ fn mismatch(
     model: Model,
     index: usize,
     call: &Call,
-) -> Option<Explanation> {
+) -> Option<ViolationExplanation> {
     let symbols = &history.symbols;
     let [request, reply] = match (call.mark, call.body) {
         (CallAnnotation::Mismatched(number), _) => history.mismatches[number as usize].clone(),

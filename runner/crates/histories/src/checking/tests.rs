@@ -44,7 +44,7 @@ fn checked(file: &str, flags: &str) -> Result<CheckReport, HistoryError> {
             ("total", total) => settings.total = total.parse().ok(),
             (name, _) => {
                 settings.guarantee =
-                    Guarantee::all().find(|it| it.name() == name).expect("a guarantee")
+                    ConsistencyGuarantee::all().find(|it| it.name() == name).expect("a guarantee")
             }
         }
     }

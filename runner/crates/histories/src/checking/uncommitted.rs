@@ -12,7 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::initial::InitialValues;
 use crate::symbols::Symbol;
 use crate::{
-    Access, AccessKind, DependencyEdge, Explanation, HistoryError, Model, RecordedHistory, Verdict,
+    AccessKind, DependencyEdge, HistoryError, Model, RecordedHistory, TransactionAccess, Verdict,
+    ViolationExplanation,
 };
 
 /// Maps each transaction to the transactions whose writes it overwrote. Each edge records the key that was written, and
@@ -25,7 +26,7 @@ pub(super) fn check(
     initial: &InitialValues,
 ) -> Result<Verdict, HistoryError> {
     let calls = &history.calls;
-    let mut transactions: Vec<Vec<Access>> = vec![Vec::new(); calls.len()];
+    let mut transactions: Vec<Vec<TransactionAccess>> = vec![Vec::new(); calls.len()];
     let mut writers: BTreeMap<(Symbol, Symbol), Vec<usize>> = BTreeMap::new();
     for (index, (call, accesses)) in calls.iter().zip(&mut transactions).enumerate() {
         history.accesses_of(call, accesses).map_err(|error| call.error(error))?;
@@ -37,7 +38,7 @@ pub(super) fn check(
     let mut is_ambiguous = false;
     let mut lists: BTreeSet<(Symbol, Symbol)> = BTreeSet::new();
     for (reader, accesses) in transactions.iter().enumerate().filter(|(it, _)| calls[*it].is_ok()) {
-        for (step, &Access { kind, key, value }) in accesses.iter().enumerate() {
+        for (step, &TransactionAccess { kind, key, value }) in accesses.iter().enumerate() {
             if kind != AccessKind::Read || value == Symbol::NIL {
                 continue;
             }
@@ -92,7 +93,8 @@ pub(super) fn check(
                 }
                 continue;
             }
-            let is_write = |access: &&Access| access.kind != AccessKind::Read && access.key == key;
+            let is_write =
+                |access: &&TransactionAccess| access.kind != AccessKind::Read && access.key == key;
             let overwrites = accesses[step..].iter().any(|access| is_write(&access));
             let is_initial = value == initial.get(key);
             match writers.get(&(key, value)).map(Vec::as_slice) {
@@ -157,7 +159,7 @@ fn explanation(
     history: &RecordedHistory,
     overwritten: &WriteGraph,
     cycle: &[usize],
-) -> Explanation {
+) -> ViolationExplanation {
     let pairs = || cycle.iter().copied().zip(cycle.iter().copied().cycle().skip(1));
     let indexes = pairs().flat_map(|(from, to)| [from, overwritten[&to][&from].1]);
     let indexes: Vec<usize> = indexes.collect::<BTreeSet<_>>().into_iter().collect();
@@ -170,7 +172,7 @@ fn explanation(
     };
     let shown = |index: usize| indexes.partition_point(|other| *other < index);
     let edge = |(from, to)| DependencyEdge { from: shown(from), to: shown(to), kind: "ww" };
-    Explanation {
+    ViolationExplanation {
         anomaly: "dirty write (G0)".to_owned(),
         object: None,
         because: pairs().map(reason).collect(),

@@ -4,7 +4,7 @@ use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
 use sim_os::{FileHandle, ResourceLimit};
 
 use super::check_flags;
-use crate::abi::{StructBuilder, int};
+use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail, unsupported};
 
@@ -28,7 +28,7 @@ impl Guest {
         array: u64,
     ) -> SyscallResult {
         let (one, other) = (self.add_descriptor(one, flags)?, self.add_descriptor(other, flags)?);
-        self.tracee.write(array, &StructBuilder::default().u32(one as u32).u32(other as u32).0)?;
+        self.tracee.write(array, &CStructBuilder::default().u32(one as u32).u32(other as u32).0)?;
         Ok(0)
     }
 
@@ -150,7 +150,7 @@ impl Guest {
             }
             libc::FIONREAD => {
                 let available = self.sockets.available(&self.machine, handle);
-                self.tracee.put(argument, StructBuilder::default().u32(available as u32))
+                self.tracee.put(argument, CStructBuilder::default().u32(available as u32))
             }
             // Terminal requests always fail, because simulated files are never terminals.
             libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),

@@ -5,8 +5,8 @@ use sim_os::{FileHandle, FileKind, Readiness};
 
 use super::check_flags;
 use super::signals::{UNBLOCKABLE, first};
-use super::timers::Countdown;
-use crate::abi::{StructBuilder, int};
+use super::timers::IntervalTimer;
+use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::Tid;
@@ -14,9 +14,10 @@ use crate::thread::Tid;
 const SIGNAL_SIZE: usize = size_of::<libc::signalfd_siginfo>();
 
 /// An open `signalfd` or `timerfd`.
-pub(crate) struct EventFile(EventSource);
+pub(crate) struct SignalOrTimerFd(SignalOrTimerState);
 
-enum EventSource {
+/// The state of a `signalfd` or `timerfd`.
+enum SignalOrTimerState {
     /// A `signalfd`. On Linux, it reports the signals of whichever thread uses it. The simulator instead treats it as
     /// readable when `reader` has a pending signal. `reader` is the thread that most recently created, changed or read
     /// the file.
@@ -26,16 +27,16 @@ enum EventSource {
     },
     Timer {
         clock: i32,
-        countdown: Countdown,
+        countdown: IntervalTimer,
         expiries: u64,
     },
 }
 
-impl EventFile {
+impl SignalOrTimerFd {
     /// Returns the time at which the timer makes the file readable.
     pub(crate) const fn deadline(&self) -> Option<u64> {
         match &self.0 {
-            EventSource::Timer { countdown, expiries: 0, .. } => countdown.due,
+            SignalOrTimerState::Timer { countdown, expiries: 0, .. } => countdown.due,
             _ => None,
         }
     }
@@ -44,11 +45,12 @@ impl EventFile {
 impl Guest {
     pub(super) fn signalfd(&mut self, descriptor: u64, mask: u64, flags: i32) -> SyscallResult {
         let [mask] = self.tracee.read_words(mask)?;
-        let new = EventSource::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
+        let new = SignalOrTimerState::Signals { mask: mask & !UNBLOCKABLE, reader: self.current };
         if int(descriptor) == -1 {
             return self.add_event_file(new, flags);
         }
-        let old @ EventSource::Signals { .. } = self.source(self.handle(descriptor)?)? else {
+        let old @ SignalOrTimerState::Signals { .. } = self.source(self.handle(descriptor)?)?
+        else {
             return fail(libc::EINVAL);
         };
         *old = new;
@@ -60,7 +62,7 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         self.add_event_file(
-            EventSource::Timer { clock, countdown: Countdown::default(), expiries: 0 },
+            SignalOrTimerState::Timer { clock, countdown: IntervalTimer::default(), expiries: 0 },
             flags,
         )
     }
@@ -75,13 +77,13 @@ impl Guest {
     ) -> SyscallResult {
         check_flags(flags, libc::TFD_TIMER_ABSTIME)?;
         let (handle, now) = (self.handle(descriptor)?, self.clock.now);
-        let EventSource::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
+        let SignalOrTimerState::Timer { clock, ref countdown, .. } = *self.source(handle)? else {
             return fail(libc::EINVAL);
         };
         let before = countdown.describe(now, 1);
         if let Some(new) = new {
             let countdown = self.read_countdown(new, clock, flags)?;
-            *self.source(handle)? = EventSource::Timer { clock, countdown, expiries: 0 };
+            *self.source(handle)? = SignalOrTimerState::Timer { clock, countdown, expiries: 0 };
         }
         self.tracee.put(old, before)
     }
@@ -92,17 +94,17 @@ impl Guest {
         room: usize,
     ) -> SyscallResult<Vec<u8>> {
         match *self.source(handle)? {
-            EventSource::Timer { .. } if room < 8 => fail(libc::EINVAL),
-            EventSource::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
-            EventSource::Timer { ref mut expiries, .. } => {
+            SignalOrTimerState::Timer { .. } if room < 8 => fail(libc::EINVAL),
+            SignalOrTimerState::Timer { expiries: 0, .. } => fail(libc::EAGAIN),
+            SignalOrTimerState::Timer { ref mut expiries, .. } => {
                 Ok(std::mem::take(expiries).to_le_bytes().into())
             }
-            EventSource::Signals { .. } if room < SIGNAL_SIZE => fail(libc::EINVAL),
-            EventSource::Signals { mask, reader } => {
+            SignalOrTimerState::Signals { .. } if room < SIGNAL_SIZE => fail(libc::EINVAL),
+            SignalOrTimerState::Signals { mask, reader } => {
                 if self.threads.get(&reader).is_some_and(|it| it.pid != self.process.pid) {
                     return unsupported("on the `signalfd` of another process");
                 }
-                *self.source(handle)? = EventSource::Signals { mask, reader: self.current };
+                *self.source(handle)? = SignalOrTimerState::Signals { mask, reader: self.current };
                 self.read_signals(mask, room)
             }
         }
@@ -117,7 +119,7 @@ impl Guest {
             // status, but at different offsets.
             let info = self.take_signal(signal).pad_to(28).0;
             let record =
-                StructBuilder::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
+                CStructBuilder::default().bytes(&info[..12]).bytes(&info[16..24]).pad_to(40);
             records.extend(record.bytes(&info[24..]).pad_to(SIGNAL_SIZE).0);
         }
         if records.is_empty() { fail(libc::EAGAIN) } else { Ok(records) }
@@ -126,10 +128,12 @@ impl Guest {
     /// Updates the expiry count of each `timerfd`, and the readiness of each `timerfd` and `signalfd`.
     pub(crate) fn refresh_event_files(&mut self) {
         let mut files = std::mem::take(&mut self.event_files);
-        for (handle, EventFile(source)) in &mut files {
+        for (handle, SignalOrTimerFd(source)) in &mut files {
             let is_readable = match source {
-                EventSource::Signals { mask, reader } => self.pending_signals(*reader) & *mask != 0,
-                EventSource::Timer { countdown, expiries, .. } => {
+                SignalOrTimerState::Signals { mask, reader } => {
+                    self.pending_signals(*reader) & *mask != 0
+                }
+                SignalOrTimerState::Timer { countdown, expiries, .. } => {
                     *expiries += countdown.take_expiries(self.clock.now);
                     *expiries > 0
                 }
@@ -143,17 +147,17 @@ impl Guest {
         self.event_files = files;
     }
 
-    fn add_event_file(&mut self, source: EventSource, flags: i32) -> SyscallResult {
+    fn add_event_file(&mut self, source: SignalOrTimerState, flags: i32) -> SyscallResult {
         check_flags(flags, O_CLOEXEC | O_NONBLOCK)?;
         let handle = self.machine.external(FileKind::Anonymous);
-        self.event_files.insert(handle, EventFile(source));
+        self.event_files.insert(handle, SignalOrTimerFd(source));
         self.add_descriptor(handle, flags)
     }
 
     /// Returns a mutable reference to the file's state. Also marks the file as not ready, so that edge-triggered
     /// pollers are notified the next time it becomes readable.
-    fn source(&mut self, handle: FileHandle) -> SyscallResult<&mut EventSource> {
-        let Some(EventFile(source)) = self.event_files.get_mut(&handle) else {
+    fn source(&mut self, handle: FileHandle) -> SyscallResult<&mut SignalOrTimerState> {
+        let Some(SignalOrTimerFd(source)) = self.event_files.get_mut(&handle) else {
             return fail(libc::EINVAL);
         };
         self.machine.set_readiness(handle, Readiness::NONE, Readiness::NONE);

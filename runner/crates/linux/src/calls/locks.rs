@@ -2,7 +2,7 @@
 
 use sim_os::{Errno, FileHandle, LockMode, LockOwner, RecordLock, SeekOrigin};
 
-use crate::abi::{StructBuilder, field, int};
+use crate::abi::{CStructBuilder, field, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail, unsupported};
 
@@ -89,9 +89,9 @@ impl Guest {
 
 /// Builds the `struct flock` that `F_GETLK` returns. If there is no conflicting lock, only the first field (`l_type`)
 /// is written.
-fn describe(conflict: Option<RecordLock>) -> StructBuilder {
+fn describe(conflict: Option<RecordLock>) -> CStructBuilder {
     let Some(RecordLock { owner, mode, start, end }) = conflict else {
-        return StructBuilder::default().u16(libc::F_UNLCK as u16);
+        return CStructBuilder::default().u16(libc::F_UNLCK as u16);
     };
     let mode = if mode == Some(LockMode::Shared) { libc::F_RDLCK } else { libc::F_WRLCK };
     let length = if end == u64::MAX { 0 } else { end - start };
@@ -99,5 +99,5 @@ fn describe(conflict: Option<RecordLock>) -> StructBuilder {
         LockOwner::Process(pid) => pid,
         LockOwner::File(_) => u32::MAX,
     };
-    StructBuilder::default().u16(mode as u16).pad_to(8).words([start, length]).u32(pid)
+    CStructBuilder::default().u16(mode as u16).pad_to(8).words([start, length]).u32(pid)
 }

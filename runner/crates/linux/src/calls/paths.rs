@@ -4,13 +4,13 @@ use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
     O_NOFOLLOW, O_NONBLOCK, O_SYNC, O_TRUNC,
 };
-use sim_os::{BuiltinEntry, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
+use sim_os::{BuiltinFsEntry, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
 use super::io::non_negative;
 use super::status::file_type;
-use crate::abi::{StructBuilder, int};
+use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail};
 
@@ -69,7 +69,7 @@ impl Guest {
         if path == "/proc/self/exe" {
             self.machine
                 .fs()
-                .install(&path[1..], BuiltinEntry::Symlink(self.process.executable.clone()))?;
+                .install(&path[1..], BuiltinFsEntry::Symlink(self.process.executable.clone()))?;
         }
         Ok(())
     }
@@ -243,7 +243,7 @@ impl Guest {
             }
             position += 1;
             let record =
-                StructBuilder::default().words([entry.number, position]).u16(length as u16);
+                CStructBuilder::default().words([entry.number, position]).u16(length as u16);
             let record = record.bytes(&[(file_type(entry.kind) >> 12) as u8]);
             records.extend(record.bytes(entry.name.as_bytes()).pad_to(length).0);
         }

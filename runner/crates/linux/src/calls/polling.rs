@@ -3,7 +3,7 @@
 use sim_os::{PollInterest, Readiness, ResourceLimit, TriggerMode};
 
 use super::check_flags;
-use crate::abi::{StructBuilder, field, int};
+use crate::abi::{CStructBuilder, field, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, fail};
 
@@ -31,7 +31,7 @@ impl Guest {
         if !matches!(reply, Err(SyscallError::Wait(_)))
             && let Some(left) = self.time_left()
         {
-            self.tracee.put(timeout, StructBuilder::default().time(left, unit))?;
+            self.tracee.put(timeout, CStructBuilder::default().time(left, unit))?;
         }
         reply
     }
@@ -144,8 +144,8 @@ impl Guest {
             self.sleep(self.any_change(), timeout)?;
         }
         let add =
-            |all: StructBuilder, (ready, token): &(Readiness, u64)| all.u32(ready.0).u64(*token);
-        self.tracee.write(array, &events.iter().fold(StructBuilder::default(), add).0)?;
+            |all: CStructBuilder, (ready, token): &(Readiness, u64)| all.u32(ready.0).u64(*token);
+        self.tracee.write(array, &events.iter().fold(CStructBuilder::default(), add).0)?;
         Ok(events.len() as u64)
     }
 }

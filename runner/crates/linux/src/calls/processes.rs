@@ -3,7 +3,7 @@
 use libc::{WEXITED, WNOHANG, WNOWAIT};
 
 use super::check_flags;
-use crate::abi::StructBuilder;
+use crate::abi::CStructBuilder;
 use crate::guest::Guest;
 use crate::process::{INIT, Process, Zombie};
 use crate::termination::{SyscallResult, fail, unsupported};
@@ -50,7 +50,7 @@ impl Guest {
     ) -> SyscallResult {
         check_flags(options, WNOHANG | WITHOUT_EFFECT)?;
         let Some(child) = self.reap(self.selection(which), options, usage)? else { return Ok(0) };
-        self.tracee.put(status, StructBuilder::default().u32(child.status.cast_unsigned()))?;
+        self.tracee.put(status, CStructBuilder::default().u32(child.status.cast_unsigned()))?;
         Ok(child.pid.into())
     }
 

@@ -9,7 +9,7 @@ use sim_os::SharedPages as _;
 use super::check_flags;
 use super::memory::READ_WRITE;
 use super::system::MEMORY;
-use crate::abi::{PAGE, StructBuilder};
+use crate::abi::{CStructBuilder, PAGE};
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, USER};
 use crate::shared_memory::MemfdPages;
@@ -90,7 +90,7 @@ impl Guest {
                 Ok(0)
             }
             libc::IPC_STAT => {
-                let status = StructBuilder::default().u32(segment.key.cast_unsigned());
+                let status = CStructBuilder::default().u32(segment.key.cast_unsigned());
                 let status =
                     status.u32(USER).u32(USER).u32(USER).u32(USER).u32(segment.permissions);
                 let status =

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use libc::{SIGKILL, SIGSEGV, SIGSTOP};
 
-use crate::abi::{StructBuilder, field, int};
+use crate::abi::{CStructBuilder, field, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::{Thread, Tid, WaitCondition};
@@ -85,12 +85,13 @@ impl SignalAction {
     }
 }
 
+/// The signal handlers and pending signals of a process.
 #[derive(Default)]
 pub(crate) struct ProcessSignals {
     actions: BTreeMap<i32, SignalAction>,
     pending: u64,
     /// The `siginfo` of each pending signal.
-    infos: BTreeMap<i32, StructBuilder>,
+    infos: BTreeMap<i32, CStructBuilder>,
 }
 
 impl ProcessSignals {
@@ -113,7 +114,7 @@ impl ProcessSignals {
     }
 
     /// Makes a standard signal pending, unless it already is.
-    pub(crate) fn send(&mut self, signal: i32, info: StructBuilder) {
+    pub(crate) fn send(&mut self, signal: i32, info: CStructBuilder) {
         if self.pending & bit(signal) == 0 {
             self.pending |= bit(signal);
             self.infos.insert(signal, info);
@@ -142,6 +143,7 @@ impl ProcessSignals {
     }
 }
 
+/// The signal mask, pending signals and alternate stack of a thread.
 #[derive(Default)]
 pub(crate) struct ThreadSignals {
     pub(crate) mask: u64,
@@ -265,7 +267,7 @@ impl Guest {
     }
 
     /// Removes a pending signal, and returns its `siginfo`.
-    pub(super) fn take_signal(&mut self, signal: i32) -> StructBuilder {
+    pub(super) fn take_signal(&mut self, signal: i32) -> CStructBuilder {
         let own = &mut self.thread_mut().signals.pending;
         if *own & bit(signal) != 0 {
             *own &= !bit(signal);
@@ -289,7 +291,7 @@ impl Guest {
         threads.for_each(|(_, thread)| thread.signals.pending &= !set);
     }
 
-    fn enter_handler(&mut self, signal: i32, info: StructBuilder) -> Result<(), Termination> {
+    fn enter_handler(&mut self, signal: i32, info: CStructBuilder) -> Result<(), Termination> {
         let action = self.process.signals.action(signal);
         if action.handler <= IGNORE {
             return Err(killed(signal));
@@ -310,7 +312,7 @@ impl Guest {
         };
         // The ABI requires the stack to be 16-byte aligned just before the return address is pushed.
         let address = (top.wrapping_sub(FRAME_SIZE as u64) & !15).wrapping_sub(8);
-        let frame = StructBuilder::default().words([action.restorer, 0, 0]);
+        let frame = CStructBuilder::default().words([action.restorer, 0, 0]);
         let frame = frame.words(signals.describe_stack(registers.rsp));
         let frame = frame.words(saved(registers).map(|register| *register)).u64(registers.cs);
         let frame = frame.pad_to(REGISTERS + 184).u64(address.wrapping_add(FLOATING_POINT as u64));
@@ -355,8 +357,8 @@ impl Guest {
 
 /// Builds the common header of a `siginfo`. The remaining fields depend on `code`, and are left for the caller to
 /// append.
-pub(crate) fn signal_info(signal: i32, code: i32) -> StructBuilder {
-    StructBuilder::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
+pub(crate) fn signal_info(signal: i32, code: i32) -> CStructBuilder {
+    CStructBuilder::default().u32(signal.cast_unsigned()).u32(0).u32(code.cast_unsigned()).u32(0)
 }
 
 fn check_not_queued(pending: u64, signal: i32) -> SyscallResult<()> {
@@ -406,7 +408,7 @@ impl Guest {
                 .insert(signal, SignalAction { handler, flags, restorer, mask });
             self.discard_signals(self.process.signals.ignored(bit(signal)), None);
         }
-        self.tracee.put(old, StructBuilder::default().words([handler, flags, restorer, mask]))
+        self.tracee.put(old, CStructBuilder::default().words([handler, flags, restorer, mask]))
     }
 
     pub(super) fn sigprocmask(&mut self, how: i32, new: u64, old: u64) -> SyscallResult {
@@ -421,12 +423,12 @@ impl Guest {
             };
             self.thread_mut().signals.mask = mask & !UNBLOCKABLE;
         }
-        self.tracee.put(old, StructBuilder::default().u64(before))
+        self.tracee.put(old, CStructBuilder::default().u64(before))
     }
 
     pub(super) fn sigpending(&self, to: u64) -> SyscallResult {
         let blocked = self.pending_signals(self.current) & self.thread().signals.mask;
-        self.tracee.put(to, StructBuilder::default().u64(blocked))
+        self.tracee.put(to, CStructBuilder::default().u64(blocked))
     }
 
     pub(super) fn sigsuspend(&mut self, mask: u64) -> SyscallResult {
@@ -462,6 +464,6 @@ impl Guest {
                 flags => return unsupported(format!("with the flags {flags:#x}")),
             };
         }
-        self.tracee.put(old, StructBuilder::default().words(before))
+        self.tracee.put(old, CStructBuilder::default().words(before))
     }
 }

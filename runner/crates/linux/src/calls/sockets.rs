@@ -9,7 +9,7 @@ use sim_os::FileHandle;
 
 use super::check_flags;
 use super::io::{IoBuffers, TransferOptions};
-use crate::abi::{StructBuilder, int};
+use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::sockets::{SocketAddress, SocketProtocol, UnixSocketName};
 use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
@@ -214,7 +214,7 @@ impl Guest {
         let length =
             self.read_with(handle, to, TransferOptions { flags, ..TransferOptions::default() })?;
         let (address, whole) = datagram.map_or_else(
-            || (StructBuilder::default(), length),
+            || (CStructBuilder::default(), length),
             |(from, whole)| (from.encode(), whole),
         );
         self.put_sized(sender, address)?;
@@ -250,7 +250,7 @@ impl Guest {
         )?;
         // Fill in the `msg_controllen` and `msg_flags` fields of the `msghdr`.
         let flags = if is_truncated { MSG_TRUNC.cast_unsigned() } else { 0 };
-        self.tracee.put(header + 40, StructBuilder::default().u64(0).u32(flags)).map(|_| length)
+        self.tracee.put(header + 40, CStructBuilder::default().u64(0).u32(flags)).map(|_| length)
     }
 }
 
@@ -288,12 +288,12 @@ impl Guest {
 
     /// Copies `value` into the guest buffer at address `to`. `length` is the address of an integer that holds the
     /// buffer's capacity on entry, and is set to the size of `value`. Does nothing if `to` is null.
-    fn put_sized(&self, [to, length]: [u64; 2], value: StructBuilder) -> SyscallResult {
+    fn put_sized(&self, [to, length]: [u64; 2], value: CStructBuilder) -> SyscallResult {
         if to == 0 {
             return Ok(0);
         }
         let room = self.tracee.read_u32(length)? as usize;
         self.tracee.write(to, &value.0[..room.min(value.0.len())])?;
-        self.tracee.put(length, StructBuilder::default().u32(value.0.len() as u32))
+        self.tracee.put(length, CStructBuilder::default().u32(value.0.len() as u32))
     }
 }

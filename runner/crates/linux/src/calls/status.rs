@@ -3,7 +3,7 @@
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
 use sim_os::{FileKind, InodeId, Metadata, ResourceLimit};
 
-use crate::abi::{PAGE, StructBuilder, int};
+use crate::abi::{CStructBuilder, PAGE, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallResult, fail};
 
@@ -49,7 +49,7 @@ impl Guest {
         };
         let Metadata { kind, number, permissions, links, length, modified } = metadata;
         let device = 1;
-        let stat = StructBuilder::default().words([device, number, links]);
+        let stat = CStructBuilder::default().words([device, number, links]);
         let stat = stat.u32(file_type(kind) | permissions).u32(USER).u32(USER).pad_to(48);
         let stat = stat.words([length, PAGE, length.next_multiple_of(PAGE) / 512]);
         let stat = stat.time(modified, 1).time(modified, 1).time(modified, 1);
@@ -63,7 +63,7 @@ impl Guest {
         let (id, longest_name) = (0, 255);
         let fields = [EXT4, PAGE, blocks, blocks, blocks, files, files, id, longest_name, PAGE];
         self.tracee
-            .put(to, StructBuilder::default().words(fields).pad_to(size_of::<libc::statfs>()))
+            .put(to, CStructBuilder::default().words(fields).pad_to(size_of::<libc::statfs>()))
     }
 
     pub(super) fn access(&mut self, directory: u64, path: u64, mode: i32) -> SyscallResult {

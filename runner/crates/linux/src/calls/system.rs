@@ -3,7 +3,7 @@
 
 use sim_os::ResourceLimit;
 
-use crate::abi::{SECOND, StructBuilder};
+use crate::abi::{CStructBuilder, SECOND};
 use crate::address_space::STACK;
 use crate::cpu::PROCESSORS;
 use crate::guest::{Guest, USER};
@@ -18,20 +18,20 @@ const NAME_SIZE: usize = 16;
 impl Guest {
     /// Writes `length` zero bytes to the guest's memory at address `to`. Does nothing if `to` is null.
     pub(super) fn put_zeros(&self, to: u64, length: usize) -> SyscallResult {
-        self.tracee.put(to, StructBuilder::default().pad_to(length))
+        self.tracee.put(to, CStructBuilder::default().pad_to(length))
     }
 
     pub(super) fn user_ids(&self, addresses: [u64; 3]) -> SyscallResult {
         addresses
             .into_iter()
-            .try_fold(0, |_, to| self.tracee.put(to, StructBuilder::default().u32(USER)))
+            .try_fold(0, |_, to| self.tracee.put(to, CStructBuilder::default().u32(USER)))
     }
 
     pub(super) fn affinity(&self, size: u64, to: u64) -> SyscallResult {
         if size == 0 || !size.is_multiple_of(8) {
             return fail(libc::EINVAL);
         }
-        self.tracee.put(to, StructBuilder::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
+        self.tracee.put(to, CStructBuilder::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
     }
 
     /// Implements `capget`, reporting that the process has no capabilities.
@@ -40,7 +40,7 @@ impl Guest {
         if self.tracee.read_u32(header)? == VERSION_3 {
             return self.put_zeros(to, 24);
         }
-        self.tracee.put(header, StructBuilder::default().u32(VERSION_3))?;
+        self.tracee.put(header, CStructBuilder::default().u32(VERSION_3))?;
         if to == 0 { Ok(0) } else { fail(libc::EINVAL) }
     }
 
@@ -63,7 +63,7 @@ impl Guest {
                 _ => return unsupported(format!("to limit the resource {resource}")),
             };
         }
-        self.tracee.put(old, StructBuilder::default().words(before))
+        self.tracee.put(old, CStructBuilder::default().words(before))
     }
 
     pub(super) fn prctl(&mut self, option: i32, argument: u64) -> SyscallResult {
@@ -73,7 +73,7 @@ impl Guest {
                 Ok(0)
             }
             libc::PR_GET_NAME => {
-                let name = StructBuilder::default().bytes(self.thread().name.as_bytes());
+                let name = CStructBuilder::default().bytes(self.thread().name.as_bytes());
                 self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
             }
             // Accept and ignore these options, because they only affect performance and core dumps.
@@ -99,17 +99,17 @@ impl Guest {
     pub(super) fn uname(&self, to: u64) -> SyscallResult {
         const FIELD: usize = 65;
         let fields = ["Linux", self.options.hostname(), "6.1.0", "#1 SMP", "x86_64", "(none)"];
-        let add = |all: StructBuilder, text: &&str| {
+        let add = |all: CStructBuilder, text: &&str| {
             let end = all.0.len() + FIELD;
             all.bytes(text.as_bytes()).pad_to(end - 1).pad_to(end)
         };
-        self.tracee.put(to, fields.iter().fold(StructBuilder::default(), add))
+        self.tracee.put(to, fields.iter().fold(CStructBuilder::default(), add))
     }
 
     pub(super) fn sysinfo(&self, to: u64) -> SyscallResult {
         let (uptime, processes, unit) = (self.clock.monotonic() / SECOND, 1, 1);
         let info =
-            StructBuilder::default().u64(uptime).pad_to(32).words([MEMORY, MEMORY]).pad_to(80);
+            CStructBuilder::default().u64(uptime).pad_to(32).words([MEMORY, MEMORY]).pad_to(80);
         self.tracee.put(to, info.u16(processes).pad_to(104).u32(unit).pad_to(112))
     }
 

@@ -4,7 +4,7 @@ use libc::{CLONE_CHILD_CLEARTID, CLONE_CHILD_SETTID, CLONE_PARENT_SETTID, CLONE_
 
 use super::check_flags;
 use super::futex::ANY;
-use crate::abi::{StructBuilder, int};
+use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::{Thread, WaitCondition};
@@ -66,14 +66,14 @@ impl Guest {
             _ => None,
         };
         if has(CLONE_PARENT_SETTID) {
-            self.tracee.put(parent_tid, StructBuilder::default().u32(tid))?;
+            self.tracee.put(parent_tid, CStructBuilder::default().u32(tid))?;
         }
         if has(CLONE_CHILD_SETTID) {
             process
                 .as_ref()
                 .unwrap_or(&self.process)
                 .tracee
-                .put(child_tid, StructBuilder::default().u32(tid))?;
+                .put(child_tid, CStructBuilder::default().u32(tid))?;
         }
         self.other_processes.extend(process.map(|process| (pid, process)));
         self.threads.insert(tid, child);
@@ -109,7 +109,7 @@ impl Guest {
             ARCH_SET_GS => self.thread_mut().registers.gs_base = segment_base(address)?,
             ARCH_GET_FS => {
                 self.tracee
-                    .put(address, StructBuilder::default().u64(self.thread().registers.fs_base))?;
+                    .put(address, CStructBuilder::default().u64(self.thread().registers.fs_base))?;
             }
             // The remaining operations probe for features that the simulated processor lacks, such as shadow stacks.
             _ => return fail(libc::EINVAL),

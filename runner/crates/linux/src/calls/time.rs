@@ -3,7 +3,7 @@
 use sim_core::Time;
 use sim_os::START_DATE;
 
-use crate::abi::{MICROSECOND, SECOND, StructBuilder};
+use crate::abi::{CStructBuilder, MICROSECOND, SECOND};
 use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, fail};
 use crate::thread::WaitCondition;
@@ -14,6 +14,7 @@ const UPTIME: u64 = 1_000 * SECOND;
 /// The number of clock ticks per second. The `times` system call reports its results in these ticks.
 pub(crate) const TICKS_PER_SECOND: u64 = 100;
 
+/// The simulated clocks that a guest reads.
 #[derive(Default)]
 pub(crate) struct GuestClock {
     /// The node's monotonic time in nanoseconds, including the time that system calls have taken in the current
@@ -55,33 +56,33 @@ impl GuestClock {
 impl Guest {
     pub(super) fn clock_gettime(&self, clock: i32, to: u64) -> SyscallResult {
         self.tracee
-            .write(to, &StructBuilder::default().time(self.clock.read(clock)?, 1).0)
+            .write(to, &CStructBuilder::default().time(self.clock.read(clock)?, 1).0)
             .map(|()| 0)
     }
 
     pub(super) fn clock_getres(&self, clock: i32, to: u64) -> SyscallResult {
         self.clock.read(clock)?;
-        self.tracee.put(to, StructBuilder::default().time(1, 1))
+        self.tracee.put(to, CStructBuilder::default().time(1, 1))
     }
 
     pub(super) fn gettimeofday(&self, to: u64, zone: u64) -> SyscallResult {
         self.put_zeros(zone, 8)?;
-        self.tracee.put(to, StructBuilder::default().time(self.clock.date(), MICROSECOND))
+        self.tracee.put(to, CStructBuilder::default().time(self.clock.date(), MICROSECOND))
     }
 
     pub(super) fn time(&self, to: u64) -> SyscallResult {
         let seconds = self.clock.date() / SECOND;
-        self.tracee.put(to, StructBuilder::default().u64(seconds)).map(|_| seconds)
+        self.tracee.put(to, CStructBuilder::default().u64(seconds)).map(|_| seconds)
     }
 
     pub(super) fn times(&self, to: u64) -> SyscallResult {
         let tick = SECOND / TICKS_PER_SECOND;
-        self.tracee.put(to, StructBuilder::default().words([self.clock.now / tick, 0, 0, 0]))?;
+        self.tracee.put(to, CStructBuilder::default().words([self.clock.now / tick, 0, 0, 0]))?;
         Ok(self.clock.monotonic() / tick)
     }
 
     pub(super) fn getrusage(&self, to: u64) -> SyscallResult {
-        let usage = StructBuilder::default().time(self.clock.now, MICROSECOND);
+        let usage = CStructBuilder::default().time(self.clock.now, MICROSECOND);
         self.tracee.put(to, usage.pad_to(size_of::<libc::rusage>()))
     }
 
@@ -100,7 +101,7 @@ impl Guest {
         if matches!(result, Err(SyscallError::Errno(libc::EINTR))) && !is_absolute {
             self.tracee.put(
                 remaining,
-                StructBuilder::default().time(self.time_left().unwrap_or(time), 1),
+                CStructBuilder::default().time(self.time_left().unwrap_or(time), 1),
             )?;
         }
         result.map(|()| 0)

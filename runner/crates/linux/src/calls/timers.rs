@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
-use crate::abi::{MICROSECOND, MILLISECOND, SECOND, StructBuilder, field, int};
+use crate::abi::{CStructBuilder, MICROSECOND, MILLISECOND, SECOND, field, int};
 use crate::guest::Guest;
 use crate::termination::{SyscallResult, fail, unsupported};
 
@@ -13,13 +13,13 @@ const MAX_TIMERS: usize = 1_000;
 /// The timers of a process.
 #[derive(Default)]
 pub(crate) struct ProcessTimers {
-    alarm: Countdown,
+    alarm: IntervalTimer,
     created: BTreeMap<i32, PosixTimer>,
     next_id: i32,
 }
 
 struct PosixTimer {
-    countdown: Countdown,
+    countdown: IntervalTimer,
     clock: i32,
     signal: i32,
     /// User data that is passed to the signal handler.
@@ -28,14 +28,14 @@ struct PosixTimer {
 
 /// The next expiry and the repeat interval of a timer.
 #[derive(Default)]
-pub(super) struct Countdown {
+pub(super) struct IntervalTimer {
     /// The next expiry time, or `None` if the timer is disarmed.
     pub(super) due: Option<u64>,
     /// The interval at which the timer repeats, or 0 for a one-shot timer.
     interval: u64,
 }
 
-impl Countdown {
+impl IntervalTimer {
     /// Creates a countdown that first expires after `delay`. If `delay` is 0, the timer is disarmed.
     fn new(now: u64, delay: u64, interval: u64) -> Self {
         let due = now.checked_add(delay).filter(|_| delay > 0);
@@ -48,8 +48,8 @@ impl Countdown {
 
     /// Encodes the timer's interval and remaining time. The result is an `itimerspec` if `unit` is one nanosecond, or
     /// an `itimerval` if `unit` is one microsecond.
-    pub(super) fn describe(&self, now: u64, unit: u64) -> StructBuilder {
-        StructBuilder::default().time(self.interval, unit).time(self.left(now), unit)
+    pub(super) fn describe(&self, now: u64, unit: u64) -> CStructBuilder {
+        CStructBuilder::default().time(self.interval, unit).time(self.left(now), unit)
     }
 
     /// Returns how many times the timer has expired since the last call, and schedules its next expiry.
@@ -93,7 +93,7 @@ impl ProcessTimers {
 impl Guest {
     /// Implements `alarm`. Returns the seconds remaining on the previous alarm, or 0 if none was set.
     pub(super) fn alarm(&mut self, seconds: u32) -> u64 {
-        let new = Countdown::new(self.clock.now, u64::from(seconds) * SECOND, 0);
+        let new = IntervalTimer::new(self.clock.now, u64::from(seconds) * SECOND, 0);
         let left = std::mem::replace(&mut self.process.timers.alarm, new).left(self.clock.now);
         ((left + 500 * MILLISECOND) / SECOND).max((left > 0).into())
     }
@@ -104,7 +104,7 @@ impl Guest {
         }
         let before = self.process.timers.alarm.describe(self.clock.now, MICROSECOND);
         if let Some([interval, delay]) = self.read_setting(new, MICROSECOND)? {
-            self.process.timers.alarm = Countdown::new(self.clock.now, delay, interval);
+            self.process.timers.alarm = IntervalTimer::new(self.clock.now, delay, interval);
         }
         self.tracee.put(old, before)
     }
@@ -128,7 +128,7 @@ impl Guest {
             return fail(libc::EAGAIN);
         }
         self.tracee.write(to, &id.to_le_bytes())?;
-        let timer = PosixTimer { countdown: Countdown::default(), clock, signal, value };
+        let timer = PosixTimer { countdown: IntervalTimer::default(), clock, signal, value };
         self.process.timers.created.insert(id, timer);
         self.process.timers.next_id += 1;
         Ok(0)
@@ -147,7 +147,7 @@ impl Guest {
         address: u64,
         clock: i32,
         flags: i32,
-    ) -> SyscallResult<Countdown> {
+    ) -> SyscallResult<IntervalTimer> {
         let Some([interval, mut delay]) = self.read_setting(address, 1)? else {
             return fail(libc::EINVAL);
         };
@@ -155,7 +155,7 @@ impl Guest {
             // If the requested time is already in the past, the timer expires immediately.
             delay = delay.saturating_sub(self.clock.read(clock)?).max(1);
         }
-        Ok(Countdown::new(self.clock.now, delay, interval))
+        Ok(IntervalTimer::new(self.clock.now, delay, interval))
     }
 
     pub(super) fn get_timer(&mut self, id: i32, to: u64) -> SyscallResult {

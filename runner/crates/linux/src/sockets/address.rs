@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use libc::{AF_INET, AF_UNIX};
 use sim_os::InodeId;
 
-use crate::abi::{StructBuilder, field, int};
+use crate::abi::{CStructBuilder, field, int};
 use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The wildcard address, `0.0.0.0:0`.
@@ -49,14 +49,14 @@ impl SocketAddress {
         }
     }
 
-    pub(crate) fn encode(&self) -> StructBuilder {
+    pub(crate) fn encode(&self) -> CStructBuilder {
         match self {
             Self::Internet(at) => {
                 let start =
-                    StructBuilder::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
+                    CStructBuilder::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
                 start.bytes(&at.ip().octets()).pad_to(size_of::<libc::sockaddr_in>())
             }
-            Self::Unix(name) => StructBuilder::default().u16(AF_UNIX as u16).bytes(name),
+            Self::Unix(name) => CStructBuilder::default().u16(AF_UNIX as u16).bytes(name),
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 
-use sim_os::net::{Peer, PortBinding, Stream};
+use sim_os::net::{PeerAddress, PortBinding, StreamId};
 use sim_os::{FileHandle, Machine, Readiness};
 
 use super::address::ANY;
@@ -80,7 +80,7 @@ impl SocketTable {
     }
 
     /// Finds the peer with this address. Only the simulated nodes are reachable.
-    pub(super) fn route(&self, to: SocketAddrV4) -> SyscallResult<Peer> {
+    pub(super) fn route(&self, to: SocketAddrV4) -> SyscallResult<PeerAddress> {
         self.network.route(to.into()).or(fail(libc::ENETUNREACH))
     }
 
@@ -156,7 +156,7 @@ impl SocketTable {
         }
     }
 
-    fn finish_connecting(&mut self, handle: FileHandle, stream: Stream) -> SyscallResult<()> {
+    fn finish_connecting(&mut self, handle: FileHandle, stream: StreamId) -> SyscallResult<()> {
         let connection = self.network.connection(stream);
         let is_established = connection.is_established();
         if !is_established && !connection.is_read_closed() {
@@ -171,7 +171,7 @@ impl SocketTable {
         self.set_state(handle, SocketState::Unconnected).and(error)
     }
 
-    fn set_stream(&mut self, handle: FileHandle, stream: Stream) -> SyscallResult<()> {
+    fn set_stream(&mut self, handle: FileHandle, stream: StreamId) -> SyscallResult<()> {
         let (local, peer) = (self.network.local_address(stream), self.network.peer_address(stream));
         let socket = self.change(handle)?;
         (socket.local, socket.peer) = (Some(local.into()), Some(peer.into()));

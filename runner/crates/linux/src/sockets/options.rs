@@ -8,7 +8,7 @@ use sim_os::FileHandle;
 use sim_os::net::{KeepaliveSettings, TcpTimeouts};
 
 use super::{SocketProtocol, SocketState, SocketTable};
-use crate::abi::{MICROSECOND, SECOND, StructBuilder, field, int};
+use crate::abi::{CStructBuilder, MICROSECOND, SECOND, field, int};
 use crate::guest::USER;
 use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
 
@@ -19,7 +19,7 @@ type OptionName = [i32; 2];
 
 /// The type of an option's value.
 #[derive(Clone, Copy)]
-enum OptionType {
+enum SocketOptionType {
     /// A boolean `int`, which defaults to 0.
     Switch,
     /// An `int` with a default and a minimum.
@@ -33,28 +33,32 @@ enum OptionType {
 }
 
 /// Returns the value type of a settable option.
-fn option_type(name: OptionName) -> SyscallResult<OptionType> {
+fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
     Ok(match name {
         [SOL_SOCKET, libc::SO_REUSEADDR | libc::SO_REUSEPORT | libc::SO_KEEPALIVE] => {
-            OptionType::Switch
+            SocketOptionType::Switch
         }
-        [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => OptionType::Time,
-        [SOL_SOCKET, libc::SO_LINGER] => OptionType::Linger,
-        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => OptionType::Number { default: 7_200, minimum: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => OptionType::Number { default: 75, minimum: 1 },
-        [IPPROTO_TCP, libc::TCP_KEEPCNT] => OptionType::Number { default: 9, minimum: 1 },
-        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => OptionType::Number { default: 0, minimum: 0 },
+        [SOL_SOCKET, libc::SO_RCVTIMEO | libc::SO_SNDTIMEO] => SocketOptionType::Time,
+        [SOL_SOCKET, libc::SO_LINGER] => SocketOptionType::Linger,
+        [IPPROTO_TCP, libc::TCP_KEEPIDLE] => {
+            SocketOptionType::Number { default: 7_200, minimum: 1 }
+        }
+        [IPPROTO_TCP, libc::TCP_KEEPINTVL] => SocketOptionType::Number { default: 75, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_KEEPCNT] => SocketOptionType::Number { default: 9, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => {
+            SocketOptionType::Number { default: 0, minimum: 0 }
+        }
         // The remaining options are stored but have no effect. They either tune performance or enable broadcasts, which
         // are not simulated.
-        [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => OptionType::Size,
+        [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => SocketOptionType::Size,
         [SOL_SOCKET, libc::SO_BROADCAST]
         | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => {
-            OptionType::Switch
+            SocketOptionType::Switch
         }
         [SOL_SOCKET, libc::SO_PRIORITY]
         | [IPPROTO_IP, libc::IP_TOS]
         | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN] => {
-            OptionType::Number { default: 0, minimum: 0 }
+            SocketOptionType::Number { default: 0, minimum: 0 }
         }
         [level, option] => return unsupported(format!("with option {option} of level {level}")),
     })
@@ -67,8 +71,8 @@ pub(crate) struct SocketOptions(BTreeMap<OptionName, u64>);
 impl SocketOptions {
     fn value(&self, name: OptionName) -> u64 {
         self.0.get(&name).copied().unwrap_or_else(|| match option_type(name) {
-            Ok(OptionType::Number { default, .. }) => default,
-            Ok(OptionType::Size) => 128 << 10,
+            Ok(SocketOptionType::Number { default, .. }) => default,
+            Ok(SocketOptionType::Size) => 128 << 10,
             _ => 0,
         })
     }
@@ -102,9 +106,9 @@ impl SocketTable {
         &mut self,
         handle: FileHandle,
         name: OptionName,
-    ) -> SyscallResult<StructBuilder> {
+    ) -> SyscallResult<CStructBuilder> {
         let socket = self.get(handle)?;
-        let (empty, value) = (StructBuilder::default(), socket.options.value(name));
+        let (empty, value) = (CStructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
             ([SOL_SOCKET, libc::SO_TYPE], SocketProtocol::Tcp | SocketProtocol::Unix) => {
                 libc::SOCK_STREAM
@@ -132,8 +136,8 @@ impl SocketTable {
                 return fail(libc::EOPNOTSUPP);
             }
             _ => match option_type(name)? {
-                OptionType::Time => return Ok(empty.time(value, MICROSECOND)),
-                OptionType::Linger => return Ok(empty.u64(value)),
+                SocketOptionType::Time => return Ok(empty.time(value, MICROSECOND)),
+                SocketOptionType::Linger => return Ok(empty.u64(value)),
                 _ => int(value),
             },
         };
@@ -164,17 +168,19 @@ impl SocketTable {
             }
         };
         let value = match option_type(name)? {
-            OptionType::Switch => read(0, 4)?.min(1),
-            OptionType::Number { minimum, .. } if int(read(0, 4)?) < minimum => {
+            SocketOptionType::Switch => read(0, 4)?.min(1),
+            SocketOptionType::Number { minimum, .. } if int(read(0, 4)?) < minimum => {
                 return fail(libc::EINVAL);
             }
-            OptionType::Number { .. } => read(0, 4)?,
-            OptionType::Size => 2 * read(0, 4)?.min(LARGEST_BUFFER),
-            OptionType::Time if read(8, 8)? >= SECOND / MICROSECOND => return fail(libc::EDOM),
-            OptionType::Time => {
+            SocketOptionType::Number { .. } => read(0, 4)?,
+            SocketOptionType::Size => 2 * read(0, 4)?.min(LARGEST_BUFFER),
+            SocketOptionType::Time if read(8, 8)? >= SECOND / MICROSECOND => {
+                return fail(libc::EDOM);
+            }
+            SocketOptionType::Time => {
                 read(0, 8)?.saturating_mul(SECOND).saturating_add(read(8, 8)? * MICROSECOND)
             }
-            OptionType::Linger => read(0, 4)?.min(1) | read(4, 4)? << 32,
+            SocketOptionType::Linger => read(0, 4)?.min(1) | read(4, 4)? << 32,
         };
         socket.options.0.insert(name, value);
         self.apply_options(handle)

@@ -25,6 +25,7 @@ const MAX_TIME: Duration = Duration::from_secs(5);
 /// The resident memory that a guest may use.
 const MAX_MEMORY_MIB: u64 = 2_048;
 
+/// Kills a guest process that uses too much of the host's CPU time or memory.
 pub(super) struct Watchdog {
     has_stopped: Arc<AtomicBool>,
     /// The watchdog's background thread. Dropping the `Sender` tells the thread to exit.

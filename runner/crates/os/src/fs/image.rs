@@ -62,7 +62,7 @@ pub enum ImageEntry {
 
 /// A file, directory or device that the simulator provides itself, such as `/dev/null` or `/etc/hosts`.
 #[derive(Clone, Debug)]
-pub enum BuiltinEntry {
+pub enum BuiltinFsEntry {
     /// A read-only file with these contents.
     File(Vec<u8>),
     /// A directory in which programs can create files.
@@ -87,7 +87,7 @@ pub enum Device {
 impl FileSystem {
     /// Installs a built-in entry at `path`, which must not have a leading slash. Missing parent directories are created
     /// as read-only. An existing entry at `path` is replaced, unless it is a directory.
-    pub fn install(&mut self, path: &str, builtin: BuiltinEntry) -> Result<()> {
+    pub fn install(&mut self, path: &str, builtin: BuiltinFsEntry) -> Result<()> {
         let (parents, name) = path.rsplit_once('/').unwrap_or(("", path));
         let mut parent = InodeId::ROOT;
         for name in parents.split_terminator('/') {
@@ -106,14 +106,14 @@ impl FileSystem {
             self.free_if_unused(old);
         }
         let (body, permissions) = match builtin {
-            BuiltinEntry::File(bytes) => {
+            BuiltinFsEntry::File(bytes) => {
                 let mut contents = SparseFileContents::default();
                 contents.write(0, &bytes);
                 (InodeData::File(contents), 0o444)
             }
-            BuiltinEntry::Directory => (self.subdirectory(parent, name, true)?, 0o755),
-            BuiltinEntry::Symlink(target) => (InodeData::Symlink(target), 0o777),
-            BuiltinEntry::Device(device) => (InodeData::Device(device), 0o666),
+            BuiltinFsEntry::Directory => (self.subdirectory(parent, name, true)?, 0o755),
+            BuiltinFsEntry::Symlink(target) => (InodeData::Symlink(target), 0o777),
+            BuiltinFsEntry::Device(device) => (InodeData::Device(device), 0o666),
         };
         self.add_fixed(parent, name, body, permissions);
         Ok(())

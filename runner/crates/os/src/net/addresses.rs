@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use sim_core::NodeId;
 
-use super::Network;
+use super::NetworkStack;
 use crate::{Errno, Result};
 
 /// A reserved node ID for traffic to `127.0.0.1`.
@@ -22,12 +22,12 @@ pub const fn address(node: NodeId) -> IpAddr {
 
 /// A socket that packets can be sent to, on this node or another.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Peer {
+pub struct PeerAddress {
     pub(super) node: NodeId,
     pub(super) port: u16,
 }
 
-impl Peer {
+impl PeerAddress {
     /// Returns the peer's address as a program sees it.
     #[must_use]
     pub const fn address(self) -> SocketAddr {
@@ -37,7 +37,7 @@ impl Peer {
     }
 }
 
-impl Network {
+impl NetworkStack {
     /// The number of nodes.
     #[must_use]
     pub const fn nodes(&self) -> u32 {
@@ -64,7 +64,7 @@ impl Network {
 
     /// Resolves a socket address to a peer. Fails with [`Errno::HostUnreach`] if no node has that address.
     #[inline]
-    pub fn route(&self, to: SocketAddr) -> Result<Peer> {
+    pub fn route(&self, to: SocketAddr) -> Result<PeerAddress> {
         let node = match to.ip().to_canonical() {
             ip if ip.is_loopback() || ip.is_unspecified() => Some(LOOPBACK),
             IpAddr::V4(ip) if ip.octets()[0] == 10 => {
@@ -74,25 +74,25 @@ impl Network {
             }
             _ => None,
         };
-        Ok(Peer { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
+        Ok(PeerAddress { node: node.ok_or(Errno::HostUnreach)?, port: to.port() })
     }
 
     /// Returns the source address that this node uses for packets to the given peer.
     #[must_use]
-    pub fn source_address(&self, to: Peer, port: u16) -> SocketAddr {
-        Peer { node: if to.node == LOOPBACK { LOOPBACK } else { self.interface.me }, port }
+    pub fn source_address(&self, to: PeerAddress, port: u16) -> SocketAddr {
+        PeerAddress { node: if to.node == LOOPBACK { LOOPBACK } else { self.interface.me }, port }
             .address()
     }
 
     /// Looks up the Unix socket that is listening at `path`.
-    pub fn route_to_path(&self, path: &str) -> Result<Peer> {
-        Ok(Peer { node: PATHS, port: *self.paths.get(path).ok_or(Errno::NoEnt)? })
+    pub fn route_to_path(&self, path: &str) -> Result<PeerAddress> {
+        Ok(PeerAddress { node: PATHS, port: *self.paths.get(path).ok_or(Errno::NoEnt)? })
     }
 
     /// Checks that an address belongs to this node.
     pub fn check_local(&self, at: SocketAddr) -> Result<()> {
         match self.route(at) {
-            Ok(Peer { node, .. }) if node == self.interface.me || node == LOOPBACK => Ok(()),
+            Ok(PeerAddress { node, .. }) if node == self.interface.me || node == LOOPBACK => Ok(()),
             _ => Err(Errno::AddrNotAvail.into()),
         }
     }

@@ -14,7 +14,7 @@ use sim_core::{Duration, NodeId, Time};
 use self::timers::{DELAYED_ACK, INITIAL_TIMEOUT};
 pub use self::timers::{KeepaliveSettings, TcpTimeouts};
 use super::packet::{Packet, PacketType, Payload};
-use super::{Event, NetworkInterface, PortBinding, Socket, Stream};
+use super::{ConnectionContext, NetworkEvent, PortBinding, SocketId, StreamId};
 use crate::{Errno, Result};
 
 /// The maximum segment size. It is large, as on a network card with segmentation offload.
@@ -35,7 +35,7 @@ pub(super) struct ConnectionKey {
 
 /// One end of a connection.
 pub struct Connection {
-    stream: Stream,
+    stream: StreamId,
     pub(super) route: ConnectionKey,
     pub(super) number: u32,
     /// Whether the handshake has completed.
@@ -69,6 +69,7 @@ impl Segment {
     }
 }
 
+/// The sending side of a TCP connection.
 #[derive(Default)]
 struct SendState {
     /// Segments that have been sent but not acknowledged.
@@ -95,6 +96,7 @@ struct SendState {
     waits_since: Option<Time>,
 }
 
+/// The receiving side of a TCP connection.
 #[derive(Default)]
 struct ReceiveState {
     /// The next expected sequence number.
@@ -120,7 +122,7 @@ impl ReceiveState {
 }
 
 impl Connection {
-    fn new(stream: Stream, route: ConnectionKey, number: u32) -> Self {
+    fn new(stream: StreamId, route: ConnectionKey, number: u32) -> Self {
         let outgoing = SendState { timeout: INITIAL_TIMEOUT, ..SendState::default() };
         Self {
             stream,
@@ -140,8 +142,8 @@ impl Connection {
     }
 
     pub(super) fn connect(
-        interface: &mut NetworkInterface,
-        stream: Stream,
+        interface: &mut ConnectionContext,
+        stream: StreamId,
         route: ConnectionKey,
         number: u32,
     ) -> Self {
@@ -152,8 +154,8 @@ impl Connection {
 
     /// Creates the server side of a connection for an incoming SYN, and replies with a SYN-ACK.
     pub(super) fn accept(
-        interface: &mut NetworkInterface,
-        stream: Stream,
+        interface: &mut ConnectionContext,
+        stream: StreamId,
         route: ConnectionKey,
         at: PortBinding,
         syn: &Packet,
@@ -174,7 +176,7 @@ impl Connection {
 
     /// Marks the connection as failed with `error`. As on Linux, a reset that arrives after the peer's FIN is reported
     /// as `EPIPE`.
-    pub(super) fn fail(&mut self, interface: &mut NetworkInterface, error: Errno) {
+    pub(super) fn fail(&mut self, interface: &mut ConnectionContext, error: Errno) {
         self.is_broken = true;
         self.error = Some(match error {
             Errno::ConnReset if self.incoming.has_ended => Errno::Pipe,
@@ -188,8 +190,8 @@ impl Connection {
         self.incoming.out_of_order.clear();
         self.next_probe = None;
         self.incoming.acknowledge_at = None;
-        interface.report(Event::Readable(Socket::Stream(self.stream)));
-        interface.report(Event::Writable(Socket::Stream(self.stream)));
+        interface.report(NetworkEvent::Readable(SocketId::Stream(self.stream)));
+        interface.report(NetworkEvent::Writable(SocketId::Stream(self.stream)));
     }
 }
 
@@ -197,7 +199,7 @@ impl Connection {
 impl Connection {
     pub(super) fn read(
         &mut self,
-        interface: &mut NetworkInterface,
+        interface: &mut ConnectionContext,
         max_len: usize,
         mut sink: impl FnMut(&[u8]),
     ) -> Result<()> {
@@ -317,7 +319,7 @@ impl Connection {
 
     pub(super) fn write(
         &mut self,
-        interface: &mut NetworkInterface,
+        interface: &mut ConnectionContext,
         bytes: &[u8],
     ) -> Result<usize> {
         if !self.can_write() {
@@ -334,14 +336,14 @@ impl Connection {
         Ok(length)
     }
 
-    pub(super) fn end(&mut self, interface: &mut NetworkInterface) {
+    pub(super) fn end(&mut self, interface: &mut ConnectionContext) {
         if !self.is_write_closed() {
             self.outgoing.has_ended = true;
             self.queue_segment(interface, PacketType::Fin, None);
         }
     }
 
-    pub(super) fn close(&mut self, interface: &mut NetworkInterface) {
+    pub(super) fn close(&mut self, interface: &mut ConnectionContext) {
         self.is_closed = true;
         if self.is_open && self.incoming.unread == 0 && !self.resets_on_close {
             self.end(interface);
@@ -353,7 +355,7 @@ impl Connection {
 
 /// Sending and receiving segments.
 impl Connection {
-    pub(super) fn on_packet(&mut self, interface: &mut NetworkInterface, packet: Packet) {
+    pub(super) fn on_packet(&mut self, interface: &mut ConnectionContext, packet: Packet) {
         self.restart_keepalive(interface.now);
         match packet.packet_type {
             PacketType::Reset if self.outgoing.has_ended && self.incoming.has_ended => {
@@ -386,7 +388,7 @@ impl Connection {
     }
 
     /// Retransmits the oldest unacknowledged segment, or sends a window probe.
-    fn retransmit(&mut self, interface: &mut NetworkInterface) {
+    fn retransmit(&mut self, interface: &mut ConnectionContext) {
         let (at, packet_type, bytes) = match self.outgoing.sent.front() {
             Some(segment) => (segment.at, segment.packet_type, segment.bytes.clone()),
             None => (self.outgoing.next, PacketType::Probe, None),
@@ -394,7 +396,7 @@ impl Connection {
         self.send(interface, packet_type, at, bytes);
     }
 
-    fn on_acknowledgement(&mut self, interface: &mut NetworkInterface, packet: &Packet) {
+    fn on_acknowledgement(&mut self, interface: &mut ConnectionContext, packet: &Packet) {
         let outgoing = &mut self.outgoing;
         let limit = packet.ack_number + u64::from(packet.window);
         outgoing.limit = outgoing.limit.max(limit);
@@ -420,7 +422,7 @@ impl Connection {
             outgoing.retransmit_at =
                 (!outgoing.sent.is_empty()).then(|| now + Duration::from_nanos(outgoing.timeout));
             if outgoing.buffered < BUFFER {
-                interface.report(Event::Writable(Socket::Stream(self.stream)));
+                interface.report(NetworkEvent::Writable(SocketId::Stream(self.stream)));
             }
         } else if outgoing.sent.is_empty() {
             // Reset the retry count. The peer's receive window is closed, but its reply shows that it is still alive.
@@ -438,7 +440,7 @@ impl Connection {
         self.transmit(interface);
     }
 
-    fn on_segment(&mut self, interface: &mut NetworkInterface, segment: Segment) {
+    fn on_segment(&mut self, interface: &mut ConnectionContext, segment: Segment) {
         if segment.at > self.incoming.next {
             self.incoming.out_of_order.insert(segment.at, segment);
             return;
@@ -452,7 +454,7 @@ impl Connection {
         while let Some(next) = self.incoming.out_of_order.remove(&self.incoming.next) {
             self.take(next);
         }
-        interface.report(Event::Readable(Socket::Stream(self.stream)));
+        interface.report(NetworkEvent::Readable(SocketId::Stream(self.stream)));
         if !is_data || self.incoming.unacknowledged >= 2 {
             self.acknowledge(interface);
         } else if self.incoming.acknowledge_at.is_none() {
@@ -475,7 +477,7 @@ impl Connection {
 
     fn queue_segment(
         &mut self,
-        interface: &mut NetworkInterface,
+        interface: &mut ConnectionContext,
         packet_type: PacketType,
         bytes: Payload,
     ) {
@@ -484,7 +486,7 @@ impl Connection {
     }
 
     /// Sends queued segments while the peer's window is open. The last segment may extend beyond the window.
-    fn transmit(&mut self, interface: &mut NetworkInterface) {
+    fn transmit(&mut self, interface: &mut ConnectionContext) {
         while let Some(mut segment) = self.outgoing.unsent.pop_front() {
             let outgoing = &mut self.outgoing;
             if segment.bytes.is_some() && outgoing.next >= outgoing.limit {
@@ -508,17 +510,17 @@ impl Connection {
         }
     }
 
-    fn acknowledge(&mut self, interface: &mut NetworkInterface) {
+    fn acknowledge(&mut self, interface: &mut ConnectionContext) {
         self.send(interface, PacketType::Ack, self.outgoing.next, None);
     }
 
     /// Closes the connection with a reset.
-    pub(super) fn abandon(&mut self, interface: &mut NetworkInterface) {
+    pub(super) fn abandon(&mut self, interface: &mut ConnectionContext) {
         self.resets_on_close = true;
         self.close(interface);
     }
 
-    fn reset(&mut self, interface: &mut NetworkInterface) {
+    fn reset(&mut self, interface: &mut ConnectionContext) {
         self.send(interface, PacketType::Reset, self.outgoing.next, None);
         self.fail(interface, Errno::ConnReset);
     }
@@ -526,7 +528,7 @@ impl Connection {
     /// Sends a packet. Every packet also acknowledges the data received so far.
     fn send(
         &mut self,
-        interface: &mut NetworkInterface,
+        interface: &mut ConnectionContext,
         packet_type: PacketType,
         at: u64,
         bytes: Payload,

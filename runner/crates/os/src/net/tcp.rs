@@ -9,22 +9,23 @@ use sim_core::hash::content;
 use super::connection::ConnectionKey;
 use super::packet::PacketType;
 use super::{
-    Connection, Event, Network, NetworkInterface, Packet, Peer, PortBinding, Socket, Stream,
-    TcpTimeouts,
+    Connection, ConnectionContext, NetworkEvent, NetworkStack, Packet, PeerAddress, PortBinding,
+    SocketId, StreamId, TcpTimeouts,
 };
 use crate::{Errno, Result};
 
 /// The listen backlog of a Unix socket.
 const PATH_BACKLOG: usize = 1_024;
 
+/// A listening TCP socket and its accept queue.
 pub(super) struct Listener {
     /// The maximum number of connections waiting to be accepted.
     backlog: usize,
-    ready: VecDeque<Stream>,
+    ready: VecDeque<StreamId>,
 }
 
 /// Operations on listening sockets.
-impl Network {
+impl NetworkStack {
     /// Starts listening on a [local](Self::check_local) address. If the port is 0, a free port is chosen.
     pub fn listen(&mut self, at: SocketAddr, backlog: usize) -> Result<PortBinding> {
         self.opened += 1;
@@ -47,7 +48,7 @@ impl Network {
     }
 
     /// Accepts the oldest pending connection that has completed its handshake.
-    pub fn accept(&mut self, listener: PortBinding) -> Result<Stream> {
+    pub fn accept(&mut self, listener: PortBinding) -> Result<StreamId> {
         Ok(self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?)
     }
 
@@ -63,15 +64,15 @@ impl Network {
         for stream in self.listeners.close(listener).into_iter().flat_map(|it| it.ready) {
             self.with_connection(stream, Connection::abandon);
         }
-        self.interface.report(Event::Gone(Socket::Listener(listener)));
+        self.interface.report(NetworkEvent::Gone(SocketId::Listener(listener)));
     }
 }
 
 /// Operations on connected sockets.
-impl Network {
+impl NetworkStack {
     /// Starts connecting from the port `local`, or from an ephemeral port if it is 0. The stream becomes writable when
     /// the handshake has succeeded or [failed](Self::take_error).
-    pub fn connect(&mut self, local: u16, to: Peer) -> Result<Stream> {
+    pub fn connect(&mut self, local: u16, to: PeerAddress) -> Result<StreamId> {
         self.opened += 1;
         let number = content(&(self.salt, self.opened)) as u32;
         let route = |local| ConnectionKey { peer: to.node, local, remote: to.port };
@@ -83,73 +84,83 @@ impl Network {
 
     /// Returns the connection state of `stream`.
     #[must_use]
-    pub fn connection(&self, stream: Stream) -> &Connection {
+    pub fn connection(&self, stream: StreamId) -> &Connection {
         &self.connections[stream.0]
     }
 
     /// The address of this end of a TCP stream.
     #[must_use]
-    pub fn local_address(&self, stream: Stream) -> SocketAddr {
+    pub fn local_address(&self, stream: StreamId) -> SocketAddr {
         let ConnectionKey { peer, local, remote } = self.connection(stream).route;
-        self.source_address(Peer { node: peer, port: remote }, local)
+        self.source_address(PeerAddress { node: peer, port: remote }, local)
     }
 
     /// The address of the other end of a TCP stream.
     #[must_use]
-    pub fn peer_address(&self, stream: Stream) -> SocketAddr {
+    pub fn peer_address(&self, stream: StreamId) -> SocketAddr {
         let ConnectionKey { peer, remote, .. } = self.connection(stream).route;
-        Peer { node: peer, port: remote }.address()
+        PeerAddress { node: peer, port: remote }.address()
     }
 
     /// Reads up to `max_len` bytes, passing them to `sink` in chunks. At EOF, `sink` is not called.
-    pub fn read(&mut self, stream: Stream, max_len: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+    pub fn read(
+        &mut self,
+        stream: StreamId,
+        max_len: usize,
+        sink: impl FnMut(&[u8]),
+    ) -> Result<()> {
         self.with_connection(stream, |connection, interface| {
             connection.read(interface, max_len, sink)
         })
     }
 
     /// Like [`read`](Self::read), but leaves the bytes in the stream.
-    pub fn peek(&mut self, stream: Stream, max_len: usize, sink: impl FnMut(&[u8])) -> Result<()> {
+    pub fn peek(
+        &mut self,
+        stream: StreamId,
+        max_len: usize,
+        sink: impl FnMut(&[u8]),
+    ) -> Result<()> {
         self.connections[stream.0].peek(max_len, sink)
     }
 
     /// Writes as much of `bytes` as the stream can currently accept, and returns the number of bytes written.
-    pub fn write(&mut self, stream: Stream, bytes: &[u8]) -> Result<usize> {
+    pub fn write(&mut self, stream: StreamId, bytes: &[u8]) -> Result<usize> {
         self.with_connection(stream, |connection, interface| connection.write(interface, bytes))
     }
 
     /// Returns and clears the connection's pending error. Returns `None` if there was no error or it has already been
     /// reported.
-    pub fn take_error(&mut self, stream: Stream) -> Option<Errno> {
+    pub fn take_error(&mut self, stream: StreamId) -> Option<Errno> {
         self.connections[stream.0].error.take()
     }
 
     /// Sets whether closing the stream discards unsent data and resets the connection. This is equivalent to setting
     /// `SO_LINGER` with a timeout of zero.
-    pub fn set_resets_on_close(&mut self, stream: Stream, resets: bool) {
+    pub fn set_resets_on_close(&mut self, stream: StreamId, resets: bool) {
         self.connections[stream.0].resets_on_close = resets;
     }
 
     /// Sets the timeouts for detecting an unresponsive peer.
-    pub fn set_timeouts(&mut self, stream: Stream, timeouts: TcpTimeouts) {
+    pub fn set_timeouts(&mut self, stream: StreamId, timeouts: TcpTimeouts) {
         self.with_connection(stream, |connection, interface| {
             connection.set_timeouts(interface, timeouts)
         });
     }
 
     /// Shuts down writing. The peer reads all earlier data and then EOF.
-    pub fn shut_down(&mut self, stream: Stream) {
+    pub fn shut_down(&mut self, stream: StreamId) {
         self.with_connection(stream, Connection::end);
     }
 
     /// Closes a stream. As on Linux, the connection is reset if any received data has not been read.
-    pub fn close(&mut self, stream: Stream) {
+    pub fn close(&mut self, stream: StreamId) {
         self.with_connection(stream, Connection::close);
     }
 }
 
 /// Handling of incoming segments.
-impl Network {
+impl NetworkStack {
     pub(super) fn on_segment(&mut self, from: NodeId, packet: Packet) {
         let route = ConnectionKey { peer: from, local: packet.to, remote: packet.from };
         let known = self.routes.get(&route).copied();
@@ -183,19 +194,22 @@ impl Network {
     }
 
     /// Adds a connection to its listener's accept queue if its handshake has just completed.
-    fn queue_if_open(&mut self, stream: Stream) {
+    fn queue_if_open(&mut self, stream: StreamId) {
         let connection = self.connections.get_mut(stream.0).filter(|it| it.is_open);
         let Some(binding) = connection.and_then(|it| it.accepted_at.take()) else { return };
         if self.listeners.is_open(binding) {
             self.listeners.get_mut(binding).ready.push_back(stream);
-            self.interface.report(Event::Readable(Socket::Listener(binding)));
+            self.interface.report(NetworkEvent::Readable(SocketId::Listener(binding)));
         } else {
             self.with_connection(stream, Connection::abandon);
         }
     }
 
-    fn add(&mut self, create: impl FnOnce(Stream, &mut NetworkInterface) -> Connection) -> Stream {
-        let stream = Stream(self.connections.vacant_key());
+    fn add(
+        &mut self,
+        create: impl FnOnce(StreamId, &mut ConnectionContext) -> Connection,
+    ) -> StreamId {
+        let stream = StreamId(self.connections.vacant_key());
         let connection = create(stream, &mut self.interface);
         self.routes.insert(connection.route, stream);
         self.advance_timer(connection.next_timeout());
@@ -207,8 +221,8 @@ impl Network {
     /// connection's new state.
     pub(super) fn with_connection<T>(
         &mut self,
-        stream: Stream,
-        operation: impl FnOnce(&mut Connection, &mut NetworkInterface) -> T,
+        stream: StreamId,
+        operation: impl FnOnce(&mut Connection, &mut ConnectionContext) -> T,
     ) -> T {
         let connection = &mut self.connections[stream.0];
         let result = operation(connection, &mut self.interface);
@@ -221,7 +235,7 @@ impl Network {
         }
         if connection.is_finished() {
             self.connections.remove(stream.0);
-            self.interface.report(Event::Gone(Socket::Stream(stream)));
+            self.interface.report(NetworkEvent::Gone(SocketId::Stream(stream)));
         }
         self.advance_timer(next_timeout);
         result

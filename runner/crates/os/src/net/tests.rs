@@ -7,20 +7,22 @@ use super::*;
 
 /// Delivers all pending packets between two nodes. Returns each node's events, except for the events that send a
 /// packet.
-fn exchange(nodes: &mut [Network; 2]) -> [Vec<String>; 2] {
+fn exchange(nodes: &mut [NetworkStack; 2]) -> [Vec<String>; 2] {
     let mut seen = [Vec::new(), Vec::new()];
     while let Some((from, event)) = (0..2).find_map(|node| Some((node, nodes[node].next_event()?)))
     {
         match event {
-            Event::Send(to, packet) => nodes[to.index()].on_packet(NodeId(from as u32), packet),
+            NetworkEvent::Send(to, packet) => {
+                nodes[to.index()].on_packet(NodeId(from as u32), packet)
+            }
             other => seen[from].push(format!("{other:?}").split('(').take(2).collect()),
         }
     }
     seen
 }
 
-fn pair() -> [Network; 2] {
-    [0, 1].map(|node| Network::new(NodeId(node), 2, &["a", "b"], node.into()))
+fn pair() -> [NetworkStack; 2] {
+    [0, 1].map(|node| NetworkStack::new(NodeId(node), 2, &["a", "b"], node.into()))
 }
 
 #[test]
@@ -62,7 +64,7 @@ fn a_connection_without_an_answer_times_out_as_on_linux() {
 }
 
 /// Connects the second node to the first, and returns both ends of the connection.
-fn connect(nodes: &mut [Network; 2]) -> [Stream; 2] {
+fn connect(nodes: &mut [NetworkStack; 2]) -> [StreamId; 2] {
     let server = ([10, 0, 0, 1], 80).into();
     let listener = nodes[0].listen(server, 1).unwrap();
     let client = nodes[1].connect(0, nodes[1].route(server).unwrap()).unwrap();
@@ -71,7 +73,7 @@ fn connect(nodes: &mut [Network; 2]) -> [Stream; 2] {
 }
 
 /// Advances a node's clock to its next timer and fires that timer. Returns the new time in milliseconds.
-fn fire(node: &mut Network) -> Option<u64> {
+fn fire(node: &mut NetworkStack) -> Option<u64> {
     let now = node.timer()?;
     node.set_time(now);
     node.on_timer(now);
@@ -80,7 +82,7 @@ fn fire(node: &mut Network) -> Option<u64> {
 
 #[test]
 fn fast_recovery_resends_all_lost_segments_after_one_timeout() {
-    for (mut nodes, expected) in [(pair(), 1), (pair().map(Network::with_fast_recovery), 10)] {
+    for (mut nodes, expected) in [(pair(), 1), (pair().map(NetworkStack::with_fast_recovery), 10)] {
         let [server, client] = connect(&mut nodes);
         (0..10).for_each(|_| assert_eq!(nodes[1].write(client, b"x"), Ok(1)));
         while nodes[1].next_event().is_some() {}
@@ -108,7 +110,7 @@ fn keepalive_probes_spare_a_live_peer_and_notice_a_restart() {
     let mut nodes = pair();
     let [_, client] = connect(&mut nodes);
     nodes[1].set_timeouts(client, KEEPALIVE);
-    let wait = |nodes: &mut [Network; 2]| {
+    let wait = |nodes: &mut [NetworkStack; 2]| {
         for _ in 0..20 {
             fire(&mut nodes[1]);
             exchange(nodes);

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use sim_core::NodeId;
 
 use super::packet::PacketType;
-use super::{Event, Network, Packet, Peer, PortBinding, Socket};
+use super::{NetworkEvent, NetworkStack, Packet, PeerAddress, PortBinding, SocketId};
 use crate::{Errno, Result};
 
 /// The maximum datagram payload: 65,535 bytes minus the IPv4 and UDP headers.
@@ -21,8 +21,8 @@ const CAPACITY: usize = 1_024;
 #[derive(Default)]
 pub(super) struct UdpSocket {
     /// If the socket is connected, the only peer that it accepts datagrams from.
-    peer: Option<Peer>,
-    arrived: VecDeque<(Peer, Rc<[u8]>)>,
+    peer: Option<PeerAddress>,
+    arrived: VecDeque<(PeerAddress, Rc<[u8]>)>,
     /// Whether a "connection refused" error is pending.
     is_refused: bool,
 }
@@ -34,7 +34,7 @@ impl UdpSocket {
     }
 }
 
-impl Network {
+impl NetworkStack {
     /// Opens a UDP socket at a [local](Self::check_local) address. If its port is 0, a free one is
     /// chosen.
     pub fn open_udp(&mut self, at: SocketAddr) -> Result<PortBinding> {
@@ -45,12 +45,12 @@ impl Network {
     }
 
     /// Makes a UDP socket receive only from this peer.
-    pub fn connect_udp(&mut self, socket: PortBinding, peer: Peer) {
+    pub fn connect_udp(&mut self, socket: PortBinding, peer: PeerAddress) {
         self.udp_sockets.get_mut(socket).peer = Some(peer);
     }
 
     /// The peer that a UDP socket is connected to.
-    pub fn udp_peer(&self, socket: PortBinding) -> Result<Peer> {
+    pub fn udp_peer(&self, socket: PortBinding) -> Result<PeerAddress> {
         Ok(self.udp_sockets.get(socket).peer.ok_or(Errno::NotConn)?)
     }
 
@@ -73,7 +73,7 @@ impl Network {
     }
 
     /// Sends a datagram. This never blocks.
-    pub fn send(&mut self, socket: PortBinding, to: Peer, bytes: &[u8]) -> Result<()> {
+    pub fn send(&mut self, socket: PortBinding, to: PeerAddress, bytes: &[u8]) -> Result<()> {
         if bytes.len() > MAX_DATAGRAM {
             return Err(Errno::MsgSize.into());
         }
@@ -93,14 +93,14 @@ impl Network {
     }
 
     /// Returns the oldest datagram and its sender, without removing it from the queue.
-    pub fn peek_datagram(&mut self, socket: PortBinding) -> Result<(Peer, Rc<[u8]>)> {
+    pub fn peek_datagram(&mut self, socket: PortBinding) -> Result<(PeerAddress, Rc<[u8]>)> {
         self.take_udp_error(socket)?;
         Ok(self.udp_sockets.get(socket).arrived.front().ok_or(Errno::Again)?.clone())
     }
 
     /// Removes the oldest datagram from the receive queue, and returns it along with its sender.
     #[inline]
-    pub fn receive(&mut self, socket: PortBinding) -> Result<(Peer, Rc<[u8]>)> {
+    pub fn receive(&mut self, socket: PortBinding) -> Result<(PeerAddress, Rc<[u8]>)> {
         let mailbox = self.udp_sockets.get_mut(socket);
         mailbox.take_error()?;
         Ok(mailbox.arrived.pop_front().ok_or(Errno::Again)?)
@@ -109,11 +109,11 @@ impl Network {
     /// Closes a UDP socket.
     pub fn close_udp(&mut self, socket: PortBinding) {
         self.udp_sockets.close(socket);
-        self.interface.report(Event::Gone(Socket::Datagram(socket)));
+        self.interface.report(NetworkEvent::Gone(SocketId::Datagram(socket)));
     }
 
     pub(super) fn on_datagram(&mut self, from: NodeId, packet: Packet) {
-        let sender = Peer { node: from, port: packet.from };
+        let sender = PeerAddress { node: from, port: packet.from };
         let receiver = self
             .udp_sockets
             .receiving(from, packet.to)
@@ -124,7 +124,7 @@ impl Network {
         };
         if arrived.len() < CAPACITY {
             arrived.push_back((sender, packet.bytes.unwrap_or_default()));
-            self.interface.report(Event::Readable(Socket::Datagram(socket)));
+            self.interface.report(NetworkEvent::Readable(SocketId::Datagram(socket)));
         }
     }
 
@@ -132,9 +132,9 @@ impl Network {
     pub(super) fn on_unreachable(&mut self, from: NodeId, packet: &Packet) {
         let Some(socket) = self.udp_sockets.receiving(from, packet.to) else { return };
         let mailbox = self.udp_sockets.get_mut(socket);
-        if mailbox.peer == Some(Peer { node: from, port: packet.from }) {
+        if mailbox.peer == Some(PeerAddress { node: from, port: packet.from }) {
             mailbox.is_refused = true;
-            self.interface.report(Event::Readable(Socket::Datagram(socket)));
+            self.interface.report(NetworkEvent::Readable(SocketId::Datagram(socket)));
         }
     }
 }

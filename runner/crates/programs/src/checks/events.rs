@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use serde_json::Value;
 use sim_core::RequestId;
 use sim_core::history::Outcome;
-use sim_histories::Explanation;
+use sim_histories::ViolationExplanation;
 
 use super::finals::FinalReadFilter;
 use super::{HistoryEntry, describe, result};
@@ -68,7 +68,7 @@ impl JepsenHistory {
     }
 
     /// Formats a violation, followed by the operations involved.
-    pub(super) fn format_violation(&self, why: &Explanation) -> String {
+    pub(super) fn format_violation(&self, why: &ViolationExplanation) -> String {
         let reasons: Vec<String> =
             why.because.iter().map(|reason| self.with_request_ids(reason)).collect();
         let mut text = format!("{}: {}", why.anomaly, reasons.join("\n"));

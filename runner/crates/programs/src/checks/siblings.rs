@@ -15,7 +15,7 @@ use crate::operation::Operation;
 
 /// The `put` operations in a history, indexed by key and written value. Each entry also lists the values that the
 /// client had read before the `put`.
-struct PutIndex<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
+struct PutOperationIndex<'a>(BTreeMap<(u32, u64), (&'a HistoryEntry, Vec<u64>)>);
 
 /// Returns the key and the values of a successful get.
 fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
@@ -38,7 +38,7 @@ fn check_final_state(
     })
 }
 
-impl<'a> PutIndex<'a> {
+impl<'a> PutOperationIndex<'a> {
     fn of(history: &'a [HistoryEntry]) -> Self {
         let (mut puts, mut last_read) = (BTreeMap::new(), BTreeMap::new());
         for entry in history.iter().filter(|entry| !matches!(entry.outcome, Outcome::Refused)) {
@@ -83,7 +83,7 @@ pub(super) fn no_lost_write(
 }
 
 fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
-    let puts = PutIndex::of(history);
+    let puts = PutOperationIndex::of(history);
     // `all` holds the acknowledged puts of each key. `own` holds each client's puts since its last get of the key.
     let mut all: BTreeMap<u32, Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
     let mut own: BTreeMap<(ClientId, u32), Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
@@ -112,7 +112,7 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
 /// Checks that every value returned by a `get` was actually written, appears only once, and is not superseded by
 /// another value in the same result.
 pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
-    let puts = PutIndex::of(history);
+    let puts = PutOperationIndex::of(history);
     for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {
         let mut siblings = BTreeMap::new();
         for &value in &values {

@@ -5,7 +5,8 @@ use serde_json::Value;
 use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
 use sim_histories::{
-    CheckRequest, CheckSettings, Consistency, Explanation, Format, HistoryError, Model, Verdict,
+    CheckRequest, CheckSettings, Consistency, Format, HistoryError, Model, Verdict,
+    ViolationExplanation,
 };
 
 use super::events::{JepsenHistory, NOTHING};
@@ -237,8 +238,9 @@ fn check_final_state(
 ) -> HistoryVerdict {
     finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|entry| is_final(entry));
-        let is_proven =
-            |why: &Explanation| has_final || !FINAL_STATE_ANOMALIES.contains(&why.anomaly.as_str());
+        let is_proven = |why: &ViolationExplanation| {
+            has_final || !FINAL_STATE_ANOMALIES.contains(&why.anomaly.as_str())
+        };
         run(operations, workload(name), is_final, &is_proven)
     })
 }
@@ -248,7 +250,7 @@ fn run(
     operations: &[&HistoryEntry],
     spec: CheckOptions,
     is_final: FinalReadFilter<'_>,
-    is_proven: &dyn Fn(&Explanation) -> bool,
+    is_proven: &dyn Fn(&ViolationExplanation) -> bool,
 ) -> HistoryVerdict {
     if operations.is_empty() {
         return HistoryVerdict::Unknown("no request could be checked".into());

@@ -137,6 +137,7 @@ impl ResourceLimiter for HostState {
     }
 }
 
+/// A WebAssembly instance that runs in the interpreter.
 struct InterpretedInstance {
     module: Module,
     store: Store<HostState>,

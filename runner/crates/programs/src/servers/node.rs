@@ -17,7 +17,7 @@ use sim_os::SyncTicket;
 use sim_os::net::Packet;
 
 use self::host::{Host, HostInput, HostOutput};
-use self::installation::{Installation, TIME_LIMIT};
+use self::installation::{ClusterInstallation, TIME_LIMIT};
 use self::plan::LaunchPlan;
 use super::{Config, EXITED};
 use crate::node::{Request, Wake};
@@ -42,7 +42,7 @@ impl ConfigError {
 
 /// Validates a scenario by installing its cluster, and reports an error if the installation fails.
 pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-    let installation = Installation::of(review.cluster());
+    let installation = ClusterInstallation::of(review.cluster());
     if let Ok(installation) = &installation {
         for node in (0..review.cluster().size()).map(NodeId) {
             let plan = installation.plan(node);
@@ -89,7 +89,7 @@ impl Protocol for Server {
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         Self {
-            plan: Installation::of(cluster).unwrap_or_else(|it| it.end_run()).plan(me),
+            plan: ClusterInstallation::of(cluster).unwrap_or_else(|it| it.end_run()).plan(me),
             disk: Vec::new(),
             host: None,
             role: ROLES[0],
@@ -100,7 +100,9 @@ impl Protocol for Server {
     }
 
     fn initial_disk(me: NodeId, cluster: &Cluster<Config>) -> Vec<FileOperation> {
-        Installation::of(cluster).and_then(|it| it.disk(me)).unwrap_or_else(|it| it.end_run())
+        ClusterInstallation::of(cluster)
+            .and_then(|it| it.disk(me))
+            .unwrap_or_else(|it| it.end_run())
     }
 
     fn restore(&mut self, found: RecoveredRecords<FileOperation>) {

@@ -6,7 +6,7 @@ use sim_os::{
 
 use super::errno::{BADF, INVAL, NOTDIR, OK};
 use super::memory::Memory;
-use super::{BlockedCall, CallResult, StopReason, WasiState};
+use super::{BlockedCall, CallResult, WasiCallError, WasiState};
 
 /// The file descriptor of the preopened root directory. It comes right after the three standard streams.
 const ROOT: u64 = 3;
@@ -29,18 +29,18 @@ const WRITE: u64 = 1 << 6;
 
 impl WasiState {
     /// Returns the open file that a descriptor refers to.
-    pub(super) fn handle(&self, descriptor: u64) -> Result<FileHandle, StopReason> {
+    pub(super) fn handle(&self, descriptor: u64) -> Result<FileHandle, WasiCallError> {
         Ok(self.descriptors.get(u32::try_from(descriptor).unwrap_or(u32::MAX))?)
     }
 
     /// Decodes a path that is passed as three arguments: a directory descriptor, a string address and a string length.
     /// Returns the base directory's inode and the path string.
-    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(InodeId, String), StopReason> {
-        let base = self.machine.ino(self.handle(args[0])?).ok_or(StopReason::Errno(NOTDIR))?;
+    fn path(&self, memory: &Memory<'_>, args: &[u64]) -> Result<(InodeId, String), WasiCallError> {
+        let base = self.machine.ino(self.handle(args[0])?).ok_or(WasiCallError::Errno(NOTDIR))?;
         Ok((base, memory.text(args[1], args[2])?))
     }
 
-    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<InodeId, StopReason> {
+    fn resolve(&mut self, memory: &Memory<'_>, args: [u64; 3]) -> Result<InodeId, WasiCallError> {
         let (base, path) = self.path(memory, &args)?;
         Ok(self.machine.fs().resolve(base, &path, true)?)
     }
@@ -178,7 +178,7 @@ impl WasiState {
     }
 
     pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
-        Err(StopReason::Blocked(BlockedCall::Disk(self.machine.sync(self.handle(args[0])?)?)))
+        Err(WasiCallError::Blocked(BlockedCall::Disk(self.machine.sync(self.handle(args[0])?)?)))
     }
 
     pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
@@ -312,8 +312,8 @@ impl WasiState {
     }
 }
 
-fn is_root(descriptor: u64) -> Result<(), StopReason> {
-    if descriptor == ROOT { Ok(()) } else { Err(StopReason::Errno(BADF)) }
+fn is_root(descriptor: u64) -> Result<(), WasiCallError> {
+    if descriptor == ROOT { Ok(()) } else { Err(WasiCallError::Errno(BADF)) }
 }
 
 /// Returns the WASI `filetype` code for a kind of file. The standard streams are reported as character devices.

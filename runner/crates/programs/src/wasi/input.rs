@@ -5,7 +5,7 @@ use sim_core::Time;
 use super::errno::{AGAIN, Errno};
 use super::memory::Memory;
 use super::polling::{BUSY_POLL_NS, MAX_EMPTY_POLLS};
-use super::{BlockedCall, CallResult, StopReason, WasiState};
+use super::{BlockedCall, CallResult, WasiCallError, WasiState};
 
 /// How a process reads its standard input.
 pub(super) struct StdinState {
@@ -58,9 +58,9 @@ impl WasiState {
         &mut self,
         memory: &mut Memory<'_>,
         buffers: [u64; 3],
-    ) -> Result<Option<Errno>, StopReason> {
+    ) -> Result<Option<Errno>, WasiCallError> {
         match self.read(memory, 0, buffers, None) {
-            Err(StopReason::Errno(AGAIN)) => Ok(None),
+            Err(WasiCallError::Errno(AGAIN)) => Ok(None),
             result => result.map(Some),
         }
     }
@@ -71,12 +71,12 @@ impl WasiState {
             return Ok(done);
         }
         match self.input.mode {
-            StdinMode::Blocking => Err(StopReason::Blocked(BlockedCall::Input(buffers))),
+            StdinMode::Blocking => Err(WasiCallError::Blocked(BlockedCall::Input(buffers))),
             // The program is busy-waiting, so block it briefly. Otherwise simulated time would never advance, and no
             // input could arrive.
             StdinMode::NonBlocking if self.input.empty_reads == MAX_EMPTY_POLLS => {
                 let at = Time::from_nanos(self.monotonic.saturating_add(BUSY_POLL_NS));
-                Err(StopReason::Blocked(BlockedCall::Retry(at)))
+                Err(WasiCallError::Blocked(BlockedCall::Retry(at)))
             }
             StdinMode::NonBlocking => {
                 self.input.empty_reads += 1;

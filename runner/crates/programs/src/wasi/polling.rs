@@ -5,7 +5,7 @@ use sim_os::START_DATE;
 
 use super::errno::{BADF, Errno, INVAL, OK};
 use super::memory::Memory;
-use super::{BlockedCall, CallResult, StopReason, WasiState};
+use super::{BlockedCall, CallResult, WasiCallError, WasiState};
 
 /// A program is considered to be busy-waiting after this many consecutive polls that have a zero timeout and find no
 /// input.
@@ -25,6 +25,7 @@ pub(crate) struct PendingPoll {
     count: u64,
 }
 
+/// An event that a `poll_oneoff` call waits for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Subscription {
     user: u64,
@@ -87,7 +88,7 @@ impl WasiState {
         self.slow_down_busy_waiting(&mut poll);
         match self.ready(memory, &poll)? {
             Some(done) => Ok(done),
-            None => Err(StopReason::Blocked(BlockedCall::Poll(poll))),
+            None => Err(WasiCallError::Blocked(BlockedCall::Poll(poll))),
         }
     }
 
@@ -105,7 +106,7 @@ impl WasiState {
         }
     }
 
-    fn subscription(&self, memory: &Memory<'_>, at: u64) -> Result<Subscription, StopReason> {
+    fn subscription(&self, memory: &Memory<'_>, at: u64) -> Result<Subscription, WasiCallError> {
         let to = match memory.u8(at + 8)? {
             0 => {
                 let (clock, timeout) = (memory.u32(at + 16)?, memory.u64(at + 24)?);
@@ -135,7 +136,7 @@ impl WasiState {
         &mut self,
         memory: &mut Memory<'_>,
         poll: &PendingPoll,
-    ) -> Result<Option<Errno>, StopReason> {
+    ) -> Result<Option<Errno>, WasiCallError> {
         const SIZE: u64 = 32;
         let mut count = 0;
         for Subscription { user, to } in &poll.subscriptions {

@@ -3,7 +3,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::Source;
+use sim_runner_lib::scenario::ScenarioSource;
 
 #[test]
 #[ignore = "needs ptrace"]
@@ -18,7 +18,7 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     );
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
     let prepared =
-        catalogue.prepare(&Source::new("test.yaml", text)).expect("the scenario is valid");
+        catalogue.prepare(&ScenarioSource::new("test.yaml", text)).expect("the scenario is valid");
     let mut summary = prepared.summary(prepared.seeds(), 1);
     summary.add(&prepared.worker().run(0));
     let verdict = format!("{:?}", summary.verdict());

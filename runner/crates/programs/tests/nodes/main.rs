@@ -13,14 +13,14 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::Source;
-use sim_runner_lib::summary::Summary;
+use sim_runner_lib::scenario::ScenarioSource;
+use sim_runner_lib::summary::SweepSummary;
 
 /// A one-second scenario with no clients or faults.
 const IDLE: &str = "run: { for: 1s, seeds: 0..1 }\nexpect: { always: [no_panic] }";
 
 /// Runs all seeds of a scenario with one node per program. Returns an error if the scenario is invalid.
-fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
+fn try_sweep(programs: &[String], scenario: &str) -> Result<SweepSummary, String> {
     let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut text = format!("protocol: maelstrom\n{scenario}\nnodes:\n");
     for (node, program) in programs.iter().enumerate() {
@@ -30,10 +30,10 @@ fn try_sweep(programs: &[String], scenario: &str) -> Result<Summary, String> {
         writeln!(text, "  - {{ name: n{node}, config: {{ program: '{}' }} }}", file.display())
             .expect("writing to a string cannot fail");
     }
-    sweep_source(&Source::new("test.yaml", text))
+    sweep_source(&ScenarioSource::new("test.yaml", text))
 }
 
-fn sweep_source(source: &Source) -> Result<Summary, String> {
+fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
     let catalogue = Catalogue::empty()
         .with_engine(sim_programs::engine())
         .with_engine(sim_programs::server_engine());
@@ -43,19 +43,19 @@ fn sweep_source(source: &Source) -> Result<Summary, String> {
     Ok(summary)
 }
 
-fn sweep(programs: &[String], scenario: &str) -> Summary {
+fn sweep(programs: &[String], scenario: &str) -> SweepSummary {
     try_sweep(programs, scenario).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 /// Returns the first violation as `property: message`, or an empty string.
-fn violation(summary: &Summary) -> String {
+fn violation(summary: &SweepSummary) -> String {
     let first = summary.failures.values().find_map(|failures| failures.lowest.first());
     first.map_or_else(String::new, |it| {
         format!("{}: {}", it.violation.property, it.violation.message)
     })
 }
 
-fn faults(summary: &Summary) -> u64 {
+fn faults(summary: &SweepSummary) -> u64 {
     summary.totals.faults.iter().sum()
 }
 

@@ -2,7 +2,7 @@
 //! tested with both a correct and a flawed program.
 
 use serde_json::{Value, json};
-use sim_runner_lib::summary::{Summary, SweepVerdict};
+use sim_runner_lib::summary::{SweepSummary, SweepVerdict};
 
 use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, violation};
 
@@ -87,7 +87,7 @@ fn a_point_is_counted_and_triggers_a_fault() {
     let scenario = format!(
         "{REQUESTS}faults: [{{ crash: it, when: {{ reached: voted }} }}]\nexpect: {{ sometimes: [voted] }}"
     );
-    let is_unmet = |summary: &Summary| matches!(summary.verdict(), SweepVerdict::Unmet(_));
+    let is_unmet = |summary: &SweepSummary| matches!(summary.verdict(), SweepVerdict::Unmet(_));
     let summary = sweep(&[reaches("wrote"), reaches("voted")], &scenario);
     let times = ["wrote", "voted"].map(|point| summary.reached[point].times);
     assert_eq!((times, faults(&summary), is_unmet(&summary)), ([3, 1], 1, false));

@@ -5,8 +5,8 @@
 use std::process::Command;
 use std::sync::LazyLock;
 
-use sim_runner_lib::scenario::Source;
-use sim_runner_lib::summary::Summary;
+use sim_runner_lib::scenario::ScenarioSource;
+use sim_runner_lib::summary::SweepSummary;
 
 use crate::{faults, sweep_source, violation};
 
@@ -47,18 +47,18 @@ run: { for: 6s, seeds: 0..2 }
 expect: { always: [well_formed, unique_ids, stays_up] }
 "#;
 
-fn try_sweep(overrides: &[&str]) -> Result<Summary, String> {
+fn try_sweep(overrides: &[&str]) -> Result<SweepSummary, String> {
     let overrides: Vec<String> = overrides.iter().map(|it| it.to_string()).collect();
-    let source = Source::new("test.yaml", SCENARIO.replace("COUNTER", &COUNTER));
+    let source = ScenarioSource::new("test.yaml", SCENARIO.replace("COUNTER", &COUNTER));
     sweep_source(&source.with_overrides(&overrides).expect("the keys exist"))
 }
 
-fn sweep(overrides: &[&str]) -> Summary {
+fn sweep(overrides: &[&str]) -> SweepSummary {
     try_sweep(overrides).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
 #[track_caller]
-fn passes(overrides: &[&str]) -> Summary {
+fn passes(overrides: &[&str]) -> SweepSummary {
     let summary = sweep(overrides);
     assert_eq!(format!("{:?}", summary.verdict()), "Held", "{}", violation(&summary));
     summary

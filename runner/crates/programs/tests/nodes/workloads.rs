@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 use sim_runner_lib::Catalogue;
-use sim_runner_lib::scenario::Source;
-use sim_runner_lib::summary::Summary;
+use sim_runner_lib::scenario::ScenarioSource;
+use sim_runner_lib::summary::SweepSummary;
 
 use crate::{init_ok, scripted_program, sweep, to, violation};
 
@@ -40,7 +40,7 @@ fn patched(program: &str, from: &str, to: &str) -> String {
 
 /// Describes the outcome of a sweep. Returns the first violation if there is one, the reason if a check was undecided,
 /// or `held` if all checks passed.
-fn verdict(summary: &Summary) -> String {
+fn verdict(summary: &SweepSummary) -> String {
     match (violation(summary), summary.undecided.values().next()) {
         (violation, _) if !violation.is_empty() => violation,
         (_, Some(undecided)) => format!("undecided: {}", undecided.lowest[0].1),
@@ -49,7 +49,7 @@ fn verdict(summary: &Summary) -> String {
 }
 
 #[track_caller]
-fn assert_verdict(summary: &Summary, start: &str) {
+fn assert_verdict(summary: &SweepSummary, start: &str) {
     let found = verdict(summary);
     assert!(found.starts_with(start), "{found}");
 }
@@ -58,7 +58,7 @@ fn scenarios() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/maelstrom")
 }
 
-fn run(source: &Source) -> Summary {
+fn run(source: &ScenarioSource) -> SweepSummary {
     let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
     let prepared = catalogue.prepare(source).unwrap_or_else(|errors| panic!("{errors}"));
     let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
@@ -67,7 +67,7 @@ fn run(source: &Source) -> Summary {
 }
 
 /// Runs one of the built-in scenarios with a single seed. Uses the reference solution if `program` is `None`.
-fn shipped(name: &str, program: Option<&str>, overrides: &[&str]) -> Summary {
+fn shipped(name: &str, program: Option<&str>, overrides: &[&str]) -> SweepSummary {
     let folder = tempfile::tempdir().expect("the directory is accessible");
     let mut overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     overrides.push("run.seeds=0..1".into());
@@ -77,7 +77,7 @@ fn shipped(name: &str, program: Option<&str>, overrides: &[&str]) -> Summary {
             .expect("the file can be created");
         overrides.push(format!("config.program='{}'", file.display()));
     }
-    let source = Source::read(scenarios().join(format!("{name}.yaml")));
+    let source = ScenarioSource::read(scenarios().join(format!("{name}.yaml")));
     run(&source.and_then(|it| it.with_overrides(&overrides)).unwrap_or_else(|it| panic!("{it}")))
 }
 
@@ -247,7 +247,7 @@ script:
 run: { for: 32228ns, seeds: 0..10 }
 expect: { always: [right_sum] }";
     let why = "undecided: the final read c1#1 `count finally` began before c1#2 `add 2` had ended";
-    assert_verdict(&run(&Source::new("test.yaml", scenario)), why);
+    assert_verdict(&run(&ScenarioSource::new("test.yaml", scenario)), why);
 }
 
 #[test]

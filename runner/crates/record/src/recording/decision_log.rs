@@ -16,10 +16,10 @@ use sim_core::schedule::ScheduledDecision;
 use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, Duration};
 
-use super::token::{self, TokenCodec};
+use super::token::{self, TokenEncodable};
 use crate::variation::chosen_fate;
 use sim_scenario::schedule_entry::{ScheduleEntryFields, entry_of};
-use sim_text::names::{self, Names};
+use sim_text::names::{self, NodeNames};
 
 /// The recorded outcomes of a run's random decisions.
 ///
@@ -38,7 +38,7 @@ pub use self::RecordedDecisions as Decisions;
 /// Each decision is recorded after any override from the scenario's schedule has been applied. Scheduled crashes are
 /// not recorded, because they are already part of the scenario.
 pub(crate) struct DecisionLog {
-    names: Names,
+    names: NodeNames,
     messages: &'static [&'static str],
     is_replaying: bool,
     /// Whether recording has stopped because the run is too long.
@@ -94,7 +94,7 @@ struct DecisionStream {
 
 impl DecisionLog {
     /// Creates an empty log that will record both random and scheduled decisions.
-    pub(crate) fn blank(names: &Names, messages: &'static [&'static str]) -> Self {
+    pub(crate) fn blank(names: &NodeNames, messages: &'static [&'static str]) -> Self {
         Self {
             names: names.clone(),
             messages,
@@ -153,7 +153,7 @@ impl DecisionLog {
     }
 
     /// When recording, stores the randomly chosen value `drawn`. When replaying, substitutes the recorded value for it.
-    fn decide<T: TokenCodec + PartialEq + Copy>(
+    fn decide<T: TokenEncodable + PartialEq + Copy>(
         &mut self,
         lane: &DecisionStreamId,
         drawn: T,
@@ -184,7 +184,7 @@ impl DecisionLog {
 
     /// Like `decide`, but if the recorded value differs from the random one, also saves it as a schedule entry.
     /// `chosen` builds that entry from the decision's position and value.
-    fn decide_as<T: TokenCodec + PartialEq + Copy>(
+    fn decide_as<T: TokenEncodable + PartialEq + Copy>(
         &mut self,
         lane: &DecisionStreamId,
         drawn: T,

@@ -19,7 +19,7 @@ use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
 use super::decision_log::DecisionLog;
-use sim_text::names::{self, Names};
+use sim_text::names::{self, NodeNames};
 
 /// A compact log of a run's events.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
@@ -93,7 +93,7 @@ impl CompactEventLog {
 
 /// Records the events of a run.
 pub(crate) struct EventLogRecorder {
-    names: Names,
+    names: NodeNames,
     messages: &'static [&'static str],
     events: Vec<EventLogEntry>,
     /// The total number of events so far, including those beyond the recording limit.
@@ -107,7 +107,7 @@ pub(crate) struct EventLogRecorder {
 const MAX_EVENTS: usize = 100_000;
 
 impl EventLogRecorder {
-    pub(crate) fn new(names: &Names, messages: &'static [&'static str]) -> Self {
+    pub(crate) fn new(names: &NodeNames, messages: &'static [&'static str]) -> Self {
         let (events, label) = (Vec::new(), String::new());
         Self { names: names.clone(), messages, events, seen: 0, label, tape: None }
     }

@@ -5,12 +5,12 @@ use sim_core::rng::RngKey;
 use sim_core::{DeliveryOutcome, Duration};
 
 /// A decision that can be encoded as a single token.
-pub(super) trait TokenCodec: Sized {
+pub(super) trait TokenEncodable: Sized {
     fn print(&self) -> String;
     fn parse(text: &str) -> Option<Self>;
 }
 
-impl TokenCodec for u64 {
+impl TokenEncodable for u64 {
     fn print(&self) -> String {
         self.to_string()
     }
@@ -20,7 +20,7 @@ impl TokenCodec for u64 {
     }
 }
 
-impl TokenCodec for usize {
+impl TokenEncodable for usize {
     fn print(&self) -> String {
         self.to_string()
     }
@@ -31,7 +31,7 @@ impl TokenCodec for usize {
 }
 
 /// Encoded as a number of nanoseconds.
-impl TokenCodec for Duration {
+impl TokenEncodable for Duration {
     fn print(&self) -> String {
         self.as_nanos().to_string()
     }
@@ -42,7 +42,7 @@ impl TokenCodec for Duration {
 }
 
 /// Encoded as `cut`, `lost`, a delay (`2341234`), or two delays for a duplicated message (`2341234+4545454`).
-impl TokenCodec for DeliveryOutcome {
+impl TokenEncodable for DeliveryOutcome {
     fn print(&self) -> String {
         match self {
             Self::Cut => "cut".into(),
@@ -71,7 +71,7 @@ impl TokenCodec for DeliveryOutcome {
 
 /// Encoded as the number of writes that survived the crash, such as `2`. If the following write was torn, `torn` is
 /// appended, as in `0torn`.
-impl TokenCodec for Left {
+impl TokenEncodable for Left {
     fn print(&self) -> String {
         format!("{}{}", self.kept, if self.torn { "torn" } else { "" })
     }
@@ -84,7 +84,7 @@ impl TokenCodec for Left {
 }
 
 /// Encoded in hexadecimal.
-impl TokenCodec for RngKey {
+impl TokenEncodable for RngKey {
     fn print(&self) -> String {
         format!("{:x}", self.word())
     }

@@ -9,7 +9,7 @@ use sim_histories::{Model, Specification};
 
 use crate::run::prepared::PreparedScenario;
 use crate::run::runnable::RunnableScenario;
-use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, Source};
+use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};
 
 /// The protocols that can be run by name, and any custom models for `sim check`.
 pub struct Catalogue {
@@ -62,8 +62,8 @@ impl Catalogue {
     /// Reads a scenario from the file at `path`. If there is no such file, looks for a built-in scenario with that
     /// name.
     #[doc(hidden)]
-    pub fn read(&self, path: impl AsRef<Path>) -> Result<Source, ScenarioErrors> {
-        Source::find(path, self.scenarios())
+    pub fn read(&self, path: impl AsRef<Path>) -> Result<ScenarioSource, ScenarioErrors> {
+        ScenarioSource::find(path, self.scenarios())
     }
 
     /// The custom models that were added with [`with_model`](Self::with_model).
@@ -108,7 +108,10 @@ impl Catalogue {
     /// # Errors
     ///
     /// Returns all errors in the scenario, each with its source position.
-    pub fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    pub fn prepare(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let parsed = ParsedScenario::new(source)?;
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
@@ -162,7 +165,8 @@ pub trait CatalogueEntry: Send + Sync {
     /// # Errors
     ///
     /// Returns all errors in the scenario, each with its source position.
-    fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
+    fn prepare(&self, source: &ScenarioSource)
+    -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
 }
 
 /// The former name of [`CatalogueEntry`], kept for backward compatibility.
@@ -246,7 +250,10 @@ impl CatalogueEntry for RegisteredProtocol {
         sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
     }
 
-    fn prepare(&self, source: &Source) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    fn prepare(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         self.compile(&ParsedScenario::new(source)?)
     }
 }

@@ -9,7 +9,7 @@ use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
 use crate::run_trace::RunTrace;
-use sim_scenario::{AddedEntry, ScenarioErrors, Source};
+use sim_scenario::{AddedScenarioEntry, ScenarioErrors, ScenarioSource};
 
 /// How long a fault lasts unless the user makes it permanent.
 pub const FAULT_DURATION: Duration = Duration::from_secs(2);
@@ -18,7 +18,7 @@ pub const FAULT_DURATION: Duration = Duration::from_secs(2);
 pub struct EditableRun<'a> {
     catalogue: &'a Catalogue,
     /// The original scenario, rewritten to list explicitly the faults and settings that the seed generated.
-    written: Source,
+    written: ScenarioSource,
     /// The longest time limit of the scenario's liveness properties, if it has any.
     recovery: Option<Duration>,
     /// The seed of the run.
@@ -26,9 +26,9 @@ pub struct EditableRun<'a> {
 }
 
 /// The scenario that results from applying the user's changes to a run.
-pub struct EditedRun {
+pub struct EditedScenario {
     /// The scenario's text, with the changes applied.
-    pub source: Source,
+    pub source: ScenarioSource,
     /// The changed scenario, ready to run.
     pub scenario: Box<dyn PreparedScenario>,
     /// Whether the liveness properties had to be dropped because the changes leave no quorum.
@@ -39,12 +39,12 @@ impl<'a> EditableRun<'a> {
     /// Prepares the run of a scenario with the given seed for interactive editing.
     pub fn new(
         catalogue: &'a Catalogue,
-        (source, scenario): (&Source, &dyn PreparedScenario),
+        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
         seed: u64,
     ) -> Self {
         let text = scenario.as_editable_scenario(&source.text, seed);
         let recovery = scenario.expectations().eventually.iter().map(|(_, within)| *within).max();
-        Self { catalogue, written: Source { text, ..source.clone() }, recovery, seed }
+        Self { catalogue, written: ScenarioSource { text, ..source.clone() }, recovery, seed }
     }
 
     /// Applies `changes` to the original run.
@@ -52,18 +52,18 @@ impl<'a> EditableRun<'a> {
     /// # Errors
     ///
     /// Fails if a change is malformed, or makes the scenario invalid.
-    pub fn with(&self, changes: &[AddedEntry]) -> Result<EditedRun, ScenarioErrors> {
+    pub fn with(&self, changes: &[AddedScenarioEntry]) -> Result<EditedScenario, ScenarioErrors> {
         let source = match changes {
             [] => self.written.clone(),
             changes => self.with_time_to_recover(self.written.with_added(changes)?, changes)?,
         };
         let refused = match self.catalogue.prepare(&source) {
-            Ok(scenario) => return Ok(EditedRun { source, scenario, has_lost_goals: false }),
+            Ok(scenario) => return Ok(EditedScenario { source, scenario, has_lost_goals: false }),
             Err(refused) => refused,
         };
         let source = source.without_liveness();
         match self.catalogue.prepare(&source) {
-            Ok(scenario) => Ok(EditedRun { source, scenario, has_lost_goals: true }),
+            Ok(scenario) => Ok(EditedScenario { source, scenario, has_lost_goals: true }),
             Err(_) => Err(refused),
         }
     }
@@ -75,10 +75,10 @@ impl<'a> EditableRun<'a> {
     /// it must hold even during faults, so the fault is removed entirely instead of being made temporary.
     pub fn blocking<'c>(
         &self,
-        changes: &'c [AddedEntry],
-        played: &EditedRun,
+        changes: &'c [AddedScenarioEntry],
+        played: &EditedScenario,
         verdict: &Verdict,
-    ) -> Vec<&'c AddedEntry> {
+    ) -> Vec<&'c AddedScenarioEntry> {
         let goals = played.scenario.expectations().eventually;
         let property = match verdict {
             Verdict::Violated(violation) => Some(violation.property),
@@ -90,12 +90,12 @@ impl<'a> EditableRun<'a> {
             None if played.has_lost_goals => false,
             Some(_) | None => return Vec::new(),
         };
-        let is_met_without = |faults: &[&AddedEntry]| {
-            let relieve = |change: &AddedEntry| match faults.contains(&change) {
+        let is_met_without = |faults: &[&AddedScenarioEntry]| {
+            let relieve = |change: &AddedScenarioEntry| match faults.contains(&change) {
                 true => ending(change).filter(|_| !is_removed),
                 false => Some(change.clone()),
             };
-            let changes: Vec<AddedEntry> = changes.iter().filter_map(relieve).collect();
+            let changes: Vec<AddedScenarioEntry> = changes.iter().filter_map(relieve).collect();
             self.with(&changes).is_ok_and(|other| {
                 let verdict = other.scenario.worker().run(self.seed).verdict;
                 let is_same =
@@ -103,18 +103,18 @@ impl<'a> EditableRun<'a> {
                 !other.has_lost_goals && !is_same
             })
         };
-        let is_suspect = |change: &&AddedEntry| match is_removed {
+        let is_suspect = |change: &&AddedScenarioEntry| match is_removed {
             true => change.to == "faults",
             false => ending(change).is_some(),
         };
-        let mut blamed: Vec<&AddedEntry> = changes.iter().filter(is_suspect).collect();
+        let mut blamed: Vec<&AddedScenarioEntry> = changes.iter().filter(is_suspect).collect();
         if blamed.is_empty() || !is_met_without(&blamed) {
             return Vec::new();
         }
         // Try to rule out the oldest faults first. If progress is blocked only by the combination of two faults, the
         // more recent fault is the one that gets reported.
         for fault in blamed.clone() {
-            let others: Vec<&AddedEntry> =
+            let others: Vec<&AddedScenarioEntry> =
                 blamed.iter().copied().filter(|other| *other != fault).collect();
             if !others.is_empty() && is_met_without(&others) {
                 blamed = others;
@@ -126,9 +126,9 @@ impl<'a> EditableRun<'a> {
     /// Extends the run if the last change leaves too little time to check the liveness properties.
     fn with_time_to_recover(
         &self,
-        source: Source,
-        changes: &[AddedEntry],
-    ) -> Result<Source, ScenarioErrors> {
+        source: ScenarioSource,
+        changes: &[AddedScenarioEntry],
+    ) -> Result<ScenarioSource, ScenarioErrors> {
         let last_effect = |change| {
             let entry = entry_of(change)?;
             time_of(&entry, "until").or_else(|| time_of(&entry, "at"))
@@ -145,12 +145,12 @@ impl<'a> EditableRun<'a> {
         }
         let seconds = needed.as_nanos() / 1_000_000_000 + 1;
         let overrides = source.overrides.clone();
-        Ok(Source { overrides, ..source.with_overrides(&[format!("run.for={seconds}s")])? })
+        Ok(ScenarioSource { overrides, ..source.with_overrides(&[format!("run.for={seconds}s")])? })
     }
 }
 
 /// Parses a change as a YAML map, if it is valid.
-fn entry_of(change: &AddedEntry) -> Option<Node> {
+fn entry_of(change: &AddedScenarioEntry) -> Option<Node> {
     sim_yaml::read(&format!("{{ {change} }}")).ok()
 }
 
@@ -160,7 +160,7 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
 }
 
 /// If `change` adds a permanent fault, returns a copy in which the fault has an end time. Otherwise returns `None`.
-fn ending(change: &AddedEntry) -> Option<AddedEntry> {
+fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
     let is_instant =
         |family: &FaultCategory| !family.has_an_end() && entry.get(family.name()).is_some();
@@ -169,10 +169,10 @@ fn ending(change: &AddedEntry) -> Option<AddedEntry> {
     }
     let until = time_of(&entry, "at")?.saturating_add(FAULT_DURATION);
     entry.set("until", Some(scalar(format!("{}ns", until.as_nanos()))));
-    Some(AddedEntry { to: change.to, entry: in_brackets(&entry) })
+    Some(AddedScenarioEntry { to: change.to, entry: in_brackets(&entry) })
 }
 
-impl EditedRun {
+impl EditedScenario {
     /// Runs the modified scenario and records a structured trace.
     pub fn chronicle(&self, seed: u64) -> RunTrace {
         self.scenario.chronicle(seed, None)
@@ -188,7 +188,7 @@ mod tests {
     /// Loads the named built-in scenario, creates an editable run of it with seed 0, and passes that run to `test`.
     fn play(name: &str, test: impl FnOnce(&EditableRun<'_>)) {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
-        let source = Source::read(folder.join(name).with_extension("yaml")).unwrap();
+        let source = ScenarioSource::read(folder.join(name).with_extension("yaml")).unwrap();
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
         test(&EditableRun::new(&catalogue, (&source, &*scenario), 0));
@@ -200,8 +200,8 @@ mod tests {
         playable: &EditableRun<'_>,
         faults: &[&str],
     ) -> (Option<&'static str>, bool, Vec<String>) {
-        let added = |entry: &&str| AddedEntry { to: "faults", entry: (*entry).into() };
-        let changes: Vec<AddedEntry> = faults.iter().map(added).collect();
+        let added = |entry: &&str| AddedScenarioEntry { to: "faults", entry: (*entry).into() };
+        let changes: Vec<AddedScenarioEntry> = faults.iter().map(added).collect();
         let played = playable.with(&changes).unwrap_or_else(|errors| panic!("{errors}"));
         let verdict = played.scenario.worker().run(0).verdict;
         let blamed = playable.blocking(&changes, &played, &verdict);
@@ -209,7 +209,11 @@ mod tests {
             Verdict::Violated(violation) => Some(violation.property),
             Verdict::Passed | Verdict::Inconclusive { .. } => None,
         };
-        (property, !played.has_lost_goals, blamed.into_iter().map(AddedEntry::to_string).collect())
+        (
+            property,
+            !played.has_lost_goals,
+            blamed.into_iter().map(AddedScenarioEntry::to_string).collect(),
+        )
     }
 
     #[test]

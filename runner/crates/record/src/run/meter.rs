@@ -17,7 +17,7 @@ pub(crate) struct RunMeasurements<'a> {
 }
 
 /// Specifies how a quantity is measured.
-pub(crate) enum QuantityReader {
+pub(crate) enum QuantitySource {
     Point(&'static str),
     Latency,
     Messages,
@@ -27,7 +27,7 @@ pub(crate) enum QuantityReader {
     Own(MetricMetadata),
 }
 
-impl QuantityReader {
+impl QuantitySource {
     /// Determines how to measure the coverage point or quantity with this name.
     pub(crate) fn of(name: &'static str, facts: &ProtocolMetadata) -> Self {
         match (facts.quantities.iter().find(|quantity| quantity.name == name), name) {

@@ -8,11 +8,11 @@ use sim_core::schedule::ScheduledDecision;
 
 use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
-use crate::outcome::{Outcome, Verdict};
+use crate::outcome::{RunOutcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::summary::over_time::RunTimeSeries;
-use crate::summary::{Expectations, Summary};
+use crate::summary::{Expectations, SweepSummary};
 use crate::sweep_verdict::SweepVerdict;
 use crate::text_trace_options::TextTraceOptions;
 use crate::variation::{RandomDecision, RunVariation};
@@ -43,14 +43,14 @@ pub trait PreparedScenario: Send + Sync {
     fn seeds(&self) -> Range<u64>;
     /// The properties, coverage points and measurements that the scenario expects.
     fn expectations(&self) -> Expectations;
-    /// Creates an empty summary for a sweep over `seeds`. See [`Summary::new`].
-    fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
-        Summary::new(self.expectations(), seeds, remembered)
+    /// Creates an empty summary for a sweep over `seeds`. See [`SweepSummary::new`].
+    fn summary(&self, seeds: Range<u64>, remembered: usize) -> SweepSummary {
+        SweepSummary::new(self.expectations(), seeds, remembered)
     }
     /// Adjusts the outcome of a run that is reported by itself rather than as part of a sweep. If a property could not
     /// be checked in this run, the outcome becomes inconclusive, because there are no other runs to check it in.
     #[doc(hidden)]
-    fn on_its_own(&self, mut outcome: Outcome) -> Outcome {
+    fn on_its_own(&self, mut outcome: RunOutcome) -> RunOutcome {
         if matches!(outcome.verdict, Verdict::Passed) {
             let mut summary = self.summary(0..1, 1);
             summary.add(&outcome);
@@ -63,7 +63,7 @@ pub trait PreparedScenario: Send + Sync {
     /// Returns the reasons why a sweep consisting of only this run would be inconclusive. The list is empty if it would
     /// not be.
     #[doc(hidden)]
-    fn doubts(&self, outcome: &Outcome) -> Vec<String> {
+    fn doubts(&self, outcome: &RunOutcome) -> Vec<String> {
         let mut summary = self.summary(0..1, 1);
         summary.add(outcome);
         match summary.verdict() {
@@ -74,9 +74,9 @@ pub trait PreparedScenario: Send + Sync {
     /// Whether a quorum is up and connected at some time after the last planned fault.
     fn quorum_remains(&self) -> bool;
     /// Creates a worker that also collects the optional data selected by `notes`.
-    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn Worker + '_>;
+    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn SimulationWorker + '_>;
     /// Creates a worker that runs seeds one after another.
-    fn worker(&self) -> Box<dyn Worker + '_> {
+    fn worker(&self) -> Box<dyn SimulationWorker + '_> {
         self.worker_noting(WorkerOptions::default())
     }
     /// Checks that the nodes, clients and event kinds in the trace options exist.
@@ -118,7 +118,7 @@ pub trait PreparedScenario: Send + Sync {
         recording: Option<&Recording>,
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
-    ) -> io::Result<Outcome>;
+    ) -> io::Result<RunOutcome>;
     /// Runs the scenario with the given seed, and returns a structured trace of the run. If `recording` is given,
     /// random decisions are replayed from it.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
@@ -212,12 +212,12 @@ pub struct WorkerOptions {
 pub use self::WorkerOptions as Notes;
 
 /// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
-pub trait Worker {
+pub trait SimulationWorker {
     /// Runs the scenario with this seed, and checks its properties.
-    fn run(&mut self, seed: u64) -> Outcome;
+    fn run(&mut self, seed: u64) -> RunOutcome;
     /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
     /// type of request. Returns the outcome and, if a reply was replaced, the type of its request.
-    fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
+    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
         (self.run(seed), None)
     }
     /// Returns a time series of the requests and faults in the most recent run, or `None` if this worker does not
@@ -228,5 +228,8 @@ pub trait Worker {
     }
     /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
     /// end time.
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> Outcome;
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome;
 }
+
+/// The former name of [`SimulationWorker`], kept for backward compatibility.
+pub use self::SimulationWorker as Worker;

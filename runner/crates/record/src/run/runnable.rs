@@ -26,13 +26,13 @@ use super::fault_exemptions::spare;
 use super::seed_runner::SeedRunner;
 use super::{panics, watch};
 use crate::measure::{MeasuredQuantity, QuantityKind};
-use crate::named_environment::NamedEnvironment;
-use crate::outcome::Outcome;
+use crate::named_environment::EnvironmentWithNames;
+use crate::outcome::RunOutcome;
 use crate::recording::{DecisionLog, EventLogRecorder};
 use crate::summary::VerdictContext;
 use crate::variation::RunVariation;
 use sim_scenario::{CompiledScenario, ScenarioSettings};
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 
 /// A compiled scenario, together with the protocol-specific values that it refers to.
 pub(crate) struct RunnableScenario {
@@ -60,7 +60,7 @@ impl RunnableScenario {
     }
 
     /// The names of the nodes.
-    pub(crate) const fn names(&self) -> &Names {
+    pub(crate) const fn names(&self) -> &NodeNames {
         &self.outline().names
     }
 
@@ -80,8 +80,8 @@ impl RunnableScenario {
     }
 
     /// Like `world_of`, but includes the node names.
-    pub(crate) fn named_environment(&self, seed: u64) -> NamedEnvironment {
-        NamedEnvironment::drawn(self.names(), self.world_of(seed))
+    pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
+        EnvironmentWithNames::drawn(self.names(), self.world_of(seed))
     }
 
     /// Creates a simulator for this scenario's protocol.
@@ -337,7 +337,7 @@ impl RunnableScenario {
         seed: u64,
         begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
         observer: F,
-    ) -> (Outcome, F) {
+    ) -> (RunOutcome, F) {
         let mut runner = SeedRunner::new(self);
         let observer = Rc::new(RefCell::new(observer));
         begin(&mut runner).follow(Box::new(Rc::clone(&observer)));

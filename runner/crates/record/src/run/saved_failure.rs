@@ -17,7 +17,7 @@ use serde_json::Value;
 use crate::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
 use crate::recording::Recording;
 use crate::run::file_hashes::FileHashes;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 
 /// The version of the file format.
@@ -63,7 +63,7 @@ struct SavedFailureV1 {
 #[derive(Debug)]
 pub struct SavedFailure {
     /// The scenario, with the sweep's overrides applied.
-    pub source: Source,
+    pub source: ScenarioSource,
     /// The failing seed.
     pub seed: u64,
     /// The violated property.
@@ -75,7 +75,7 @@ pub struct SavedFailure {
     /// The name and version of the build that saved the failure.
     pub build: String,
     /// The standalone scenario and the recording of the run. `None` for files in version 1 of the format.
-    pub run: Option<(Source, Recording)>,
+    pub run: Option<(ScenarioSource, Recording)>,
     /// The hashes of the host files that the run read, if recorded.
     pub image: FileHashes,
 }
@@ -104,7 +104,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
         Some(Some(1)) => {
             let file: SavedFailureV1 = serde_json::from_value(value)?;
             Ok(SavedFailure {
-                source: migrated(Source::new(path, file.text), 1),
+                source: migrated(ScenarioSource::new(path, file.text), 1),
                 seed: file.violation.seed()?,
                 property: None,
                 message: file.violation.message,
@@ -117,7 +117,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
         Some(Some(schema @ 2..=4)) => {
             let file: SavedFailureFile = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
-                migrated(Source::new(path, format!("{}\n", lines.join("\n"))), schema)
+                migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
             };
             Ok(SavedFailure {
                 source: source(&file.text),
@@ -142,7 +142,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
 
 /// Migrates a scenario that was saved in an earlier version of the file format. Settings whose defaults have since
 /// changed are set explicitly to their old defaults.
-fn migrated(mut source: Source, schema: u64) -> Source {
+fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
     if schema < 3 {
         source = source.queued();
     }
@@ -166,7 +166,8 @@ mod tests {
 
     #[test]
     fn operations_of_earlier_schemas_keep_their_meaning() {
-        let migrated = |text: &str, schema| migrated(Source::new("x.json", text), schema).text;
+        let migrated =
+            |text: &str, schema| migrated(ScenarioSource::new("x.json", text), schema).text;
         let old = "about: read\nprotocol: maelstrom\nclients: { count: 1, think: 1s, mix: { read: 2, 'echo': 1 } }\n\
                    script: [{ do: &same read 0 }, { do: *same }, { do: \"echo 7\" }, { do: write 0 1 }]\n";
         let new = old

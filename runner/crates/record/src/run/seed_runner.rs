@@ -17,11 +17,11 @@ use super::runnable::RunnableScenario;
 use super::{caveats, reply_deadline};
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::outcome::{AvailabilitySamples, OperationStats, Outcome, Verdict};
+use crate::outcome::{AvailabilitySamples, OperationStats, RunOutcome, Verdict};
 use crate::recording::{DecisionLog, Recording};
 use crate::round_trips::RoundTripRecorder;
-use crate::run::meter::{QuantityReader, RunMeasurements};
-use crate::run::prepared::{Worker, WorkerOptions};
+use crate::run::meter::{QuantitySource, RunMeasurements};
+use crate::run::prepared::{SimulationWorker, WorkerOptions};
 use crate::run::{panics, watch};
 use crate::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::summary::over_time::RunTimeSeries;
@@ -38,7 +38,7 @@ pub(crate) struct SeedRunner<'a> {
     /// The properties that are checked against the history.
     judged: Vec<&'static str>,
     /// A reader for each quantity that the scenario measures.
-    meters: Vec<QuantityReader>,
+    meters: Vec<QuantitySource>,
     /// Records round trips if the scenario measures them.
     round_trips: Rc<RefCell<RoundTripRecorder>>,
     /// The names of the invariants. Invariants are checked after every step, so if a run reaches its end, all of them
@@ -51,8 +51,8 @@ pub(crate) struct SeedRunner<'a> {
     caveats: Vec<Caveat>,
 }
 
-impl Worker for SeedRunner<'_> {
-    fn run(&mut self, seed: u64) -> Outcome {
+impl SimulationWorker for SeedRunner<'_> {
+    fn run(&mut self, seed: u64) -> RunOutcome {
         let _seed_guard = panics::enter_seed(seed);
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
@@ -61,7 +61,7 @@ impl Worker for SeedRunner<'_> {
         if let Some(coverage) = &coverage {
             observers.push(Box::new(Rc::clone(coverage)));
         }
-        if self.meters.iter().any(|meter| matches!(meter, QuantityReader::RoundTrips)) {
+        if self.meters.iter().any(|meter| matches!(meter, QuantitySource::RoundTrips)) {
             round_trips.take();
             observers.push(Box::new(round_trips));
         }
@@ -81,13 +81,13 @@ impl Worker for SeedRunner<'_> {
         Some(RunTimeSeries::of(&*self.simulation))
     }
 
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> Outcome {
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome {
         let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
         self.finish(seed)
     }
 
-    fn run_swapped(&mut self, seed: u64) -> (Outcome, Option<String>) {
+    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
         let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.runs.plan(seed);
         plan.swaps_a_reply = true;
@@ -103,7 +103,7 @@ impl<'a> SeedRunner<'a> {
         let simulation = runs.simulator();
         let (judged, invariants) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
-        let meters = measure.map(|name| QuantityReader::of(name, &runs.facts)).collect();
+        let meters = measure.map(|name| QuantitySource::of(name, &runs.facts)).collect();
         let (place, notes, round_trips) = (None, WorkerOptions::default(), Rc::default());
         Self {
             runs,
@@ -173,7 +173,7 @@ impl<'a> SeedRunner<'a> {
         &mut *self.simulation
     }
 
-    pub(crate) fn finish(&mut self, seed: u64) -> Outcome {
+    pub(crate) fn finish(&mut self, seed: u64) -> RunOutcome {
         let simulation = &mut *self.simulation;
         let watch::RunDiagnostics { place, mut caveats } = watch::run(simulation);
         caveats.extend_from_slice(&self.caveats);
@@ -253,7 +253,7 @@ impl<'a> SeedRunner<'a> {
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, round_trips };
         let readings = meters.map(|meter| meter.read(simulation, &known)).collect();
-        Outcome {
+        RunOutcome {
             seed,
             fingerprint: simulation.fingerprint(),
             verdict,
@@ -382,7 +382,7 @@ mod tests {
     use sim_core::history::History;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftSubject;
-    use sim_scenario::{ParsedScenario, Source};
+    use sim_scenario::{ParsedScenario, ScenarioSource};
 
     const SCENARIO: &str = "\
         { protocol: raft, nodes: [A, B, C], run: { for: 2s, seeds: 0..2 }, \
@@ -392,16 +392,16 @@ mod tests {
     fn runs<S: RunnableSubject>(scenario: &str) -> RunnableScenario {
         let engine = engine::of::<S>();
         let (facts, mut terms) = (engine.facts(), engine.terms());
-        let source = Source::new("x.yaml", scenario);
+        let source = ScenarioSource::new("x.yaml", scenario);
         let scenario = ParsedScenario::new(&source)
             .and_then(|parsed| sim_scenario::compile(&parsed, &facts, &mut *terms));
         RunnableScenario::new(scenario.unwrap_or_else(|errors| panic!("{errors}")), terms, facts)
     }
 
     /// Raft with a checker that panics on its first history.
-    struct RaftWithPanickingChecker;
+    struct PanickingCheckerSubject;
 
-    impl Subject for RaftWithPanickingChecker {
+    impl Subject for PanickingCheckerSubject {
         type Protocol = <RaftSubject as Subject>::Protocol;
         type Client = <RaftSubject as Subject>::Client;
         const NAME: &'static str = RaftSubject::NAME;
@@ -425,7 +425,7 @@ mod tests {
 
     #[test]
     fn a_checker_panic_only_fails_its_own_seed() {
-        let runs = runs::<RaftWithPanickingChecker>(SCENARIO);
+        let runs = runs::<PanickingCheckerSubject>(SCENARIO);
         let mut runner = SeedRunner::new(&runs);
         let broken = runner.run(0);
         let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };

@@ -14,8 +14,8 @@ use serde::{Deserialize, Serialize};
 use sim_core::hash::content;
 
 use crate::file_parts::{BuildInfo, ScenarioIdentity};
-use crate::outcome::Outcome;
-use crate::summary::shard::{OrderedRunData, ShardSummary};
+use crate::outcome::RunOutcome;
+use crate::summary::shard::{PerRunData, ShardSummary};
 use sim_scenario::seeds;
 use sim_text::files::write_atomically_with;
 use sim_text::paths::shown;
@@ -157,7 +157,7 @@ pub fn program() -> String {
     file.map_or_else(|_| String::new(), |file| hex(content(&file)))
 }
 
-/// The JSON header on the first line of a shard file. It is followed by per-run data, which [`RunReader`] reads.
+/// The JSON header on the first line of a shard file. It is followed by per-run data, which [`ShardReader`] reads.
 #[derive(Serialize, Deserialize)]
 pub struct ShardHeader {
     schema: u32,
@@ -194,8 +194,8 @@ impl ShardWriter {
 
     /// Appends the outcome of a run, and returns whether the write succeeded. If it failed, [`finish`](Self::finish)
     /// reports the error.
-    pub fn add(&mut self, outcome: &Outcome) -> bool {
-        let run = OrderedRunData::of(outcome);
+    pub fn add(&mut self, outcome: &RunOutcome) -> bool {
+        let run = PerRunData::of(outcome);
         let terms = run.terms.iter().flatten().map(|term| term.to_bits());
         let mut words = std::iter::once(run.fingerprint).chain(terms);
         if self.failed.is_ok() {
@@ -274,7 +274,7 @@ pub fn find(path: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// Opens a shard file, and returns its header and a reader for its per-run data.
-pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, RunReader)> {
+pub fn open(path: &Path) -> anyhow::Result<(ShardHeader, ShardReader)> {
     let open = || {
         let file = File::open(path)?;
         let length = file.metadata()?.len();
@@ -294,7 +294,7 @@ fn has_checksum(file: &mut File, length: u64) -> io::Result<bool> {
     Ok(u64::from_le_bytes(last) == u64::from(sum.sum.finalize()))
 }
 
-fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, RunReader)> {
+fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader)> {
     #[derive(Deserialize)]
     struct SchemaVersion {
         schema: u32,
@@ -326,36 +326,36 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, RunReader)>
     if ran != seeds.end - seeds.start || length != whole {
         bail!("part of it is missing: copy it again");
     }
-    Ok((header, RunReader { file, quantities, left: ran }))
+    Ok((header, ShardReader { file, quantities, left: ran }))
 }
 
 /// Reads the per-run data in seed order: a fingerprint, then a numerator and denominator for each measured quantity.
 /// Each value is eight bytes, little-endian.
-pub struct RunReader {
+pub struct ShardReader {
     file: BufReader<File>,
     quantities: usize,
     left: u64,
 }
 
-impl RunReader {
+impl ShardReader {
     fn word(&mut self) -> io::Result<u64> {
         let mut word = [0; size_of::<u64>()];
         self.file.read_exact(&mut word)?;
         Ok(u64::from_le_bytes(word))
     }
 
-    fn run(&mut self) -> io::Result<OrderedRunData> {
+    fn run(&mut self) -> io::Result<PerRunData> {
         let fingerprint = self.word()?;
         let mut terms = Vec::with_capacity(self.quantities);
         for _ in 0..self.quantities {
             terms.push([f64::from_bits(self.word()?), f64::from_bits(self.word()?)]);
         }
-        Ok(OrderedRunData { fingerprint, terms })
+        Ok(PerRunData { fingerprint, terms })
     }
 }
 
-impl Iterator for RunReader {
-    type Item = anyhow::Result<OrderedRunData>;
+impl Iterator for ShardReader {
+    type Item = anyhow::Result<PerRunData>;
 
     fn next(&mut self) -> Option<Self::Item> {
         self.left = self.left.checked_sub(1)?;

@@ -134,16 +134,16 @@ pub fn exit(code: u8) -> ! {
 }
 
 /// Marks the command as writing its results, until the guard is dropped. Only a second signal can interrupt this.
-pub fn begin_writing_results() -> WritingResultsGuard {
+pub fn begin_writing_results() -> DeferExitGuard {
     IS_WRITING.store(true, Ordering::Relaxed);
-    WritingResultsGuard
+    DeferExitGuard
 }
 
 /// Suspends the exit deadline while results are being written.
 #[must_use = "the exit deadline is only suspended until the guard is dropped"]
-pub struct WritingResultsGuard;
+pub struct DeferExitGuard;
 
-impl Drop for WritingResultsGuard {
+impl Drop for DeferExitGuard {
     fn drop(&mut self) {
         IS_WRITING.store(false, Ordering::Relaxed);
     }

@@ -36,7 +36,7 @@ thread_local! {
     /// The progress callback for runs on this thread.
     static WATCH: RefCell<Option<ProgressCallback>> = const { RefCell::new(None) };
     /// The current number of events between progress callbacks. Only set during a call to [`watched_adaptively`].
-    static PACE: Cell<Option<ProgressInterval>> = const { Cell::new(None) };
+    static PACE: Cell<Option<AdaptiveProgressInterval>> = const { Cell::new(None) };
 }
 
 /// The maximum number of events between two calls to the progress callback.
@@ -45,9 +45,9 @@ const MAX_BATCH: u64 = 1_000;
 /// The number of events between progress callbacks. The interval adapts to the speed of the run, because a native state
 /// machine handles an event in nanoseconds, whereas an interpreted program can take up to a second.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ProgressInterval(u64);
+pub struct AdaptiveProgressInterval(u64);
 
-impl ProgressInterval {
+impl AdaptiveProgressInterval {
     /// The initial interval, which reports progress after every event. It is used until the speed of the run is known.
     pub const SLOWEST: Self = Self(1);
 
@@ -108,7 +108,7 @@ pub(crate) fn run_until(
 fn run_batches(
     simulation: &mut dyn Simulator,
     watch: Option<&ProgressCallback>,
-    pace: &Cell<Option<ProgressInterval>>,
+    pace: &Cell<Option<AdaptiveProgressInterval>>,
     is_enough: impl Fn() -> bool,
 ) -> Option<String> {
     loop {
@@ -155,13 +155,13 @@ pub fn watched<T>(
 /// Like [`watched`], but calls `watch` more often when events are slow. `pace` holds the current interval between those
 /// calls, and is updated so that the next run can reuse it.
 pub fn watched_adaptively<T>(
-    pace: &mut ProgressInterval,
+    pace: &mut AdaptiveProgressInterval,
     watch: impl Fn(RunProgress) -> ControlFlow<()> + 'static,
     work: impl FnOnce() -> T,
 ) -> Option<T> {
     /// Restores the previous progress interval when dropped, so that it is restored even if an outer callback cancels
     /// the run.
-    struct BatchSizeGuard(Option<ProgressInterval>);
+    struct BatchSizeGuard(Option<AdaptiveProgressInterval>);
     impl Drop for BatchSizeGuard {
         fn drop(&mut self) {
             PACE.set(self.0);
@@ -169,7 +169,7 @@ pub fn watched_adaptively<T>(
     }
     let _outer = BatchSizeGuard(PACE.replace(Some(*pace)));
     let done = watched(watch, work);
-    *pace = PACE.get().unwrap_or(ProgressInterval::SLOWEST);
+    *pace = PACE.get().unwrap_or(AdaptiveProgressInterval::SLOWEST);
     done
 }
 
@@ -189,10 +189,13 @@ mod tests {
 
     #[test]
     fn the_pace_grows_while_events_are_fast_and_drops_when_they_are_slow() {
-        let fast = |pace: ProgressInterval, _| pace.after(Duration::from_micros(1));
-        assert_eq!((0..3).fold(ProgressInterval::SLOWEST, fast), ProgressInterval(8));
-        let fastest = (0..100).fold(ProgressInterval::SLOWEST, fast);
-        assert_eq!(fastest, ProgressInterval(MAX_BATCH));
-        assert_eq!(fastest.after(Duration::from_secs(1)), ProgressInterval::SLOWEST);
+        let fast = |pace: AdaptiveProgressInterval, _| pace.after(Duration::from_micros(1));
+        assert_eq!(
+            (0..3).fold(AdaptiveProgressInterval::SLOWEST, fast),
+            AdaptiveProgressInterval(8)
+        );
+        let fastest = (0..100).fold(AdaptiveProgressInterval::SLOWEST, fast);
+        assert_eq!(fastest, AdaptiveProgressInterval(MAX_BATCH));
+        assert_eq!(fastest.after(Duration::from_secs(1)), AdaptiveProgressInterval::SLOWEST);
     }
 }

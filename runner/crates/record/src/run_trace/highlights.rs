@@ -19,7 +19,7 @@ use sim_core::events::{Payload, ProcessView};
 use sim_core::subject::StateSummaryWriter;
 
 use super::StateFieldChange;
-use crate::named_environment::NamedEnvironment;
+use crate::named_environment::EnvironmentWithNames;
 use crate::state::on_one_line;
 
 /// A function, supplied by the protocol, that reports which fields and log entries of a node's state to display.
@@ -40,7 +40,7 @@ impl DisplayedState {
         &mut self,
         highlight: DisplayedStateFn,
         process: &ProcessView<'_>,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
     ) -> Vec<StateFieldChange> {
         let mut update = StateChangeCollector::of(self, environment);
         highlight(process.state, &mut update);
@@ -52,7 +52,7 @@ impl DisplayedState {
 /// step.
 struct StateChangeCollector<'a> {
     known: &'a mut DisplayedState,
-    environment: &'a NamedEnvironment,
+    environment: &'a EnvironmentWithNames,
     /// The values from the previous step that the protocol has not yet reported in this update. A value that is still
     /// here when the update ends no longer exists in the node's state.
     unreported: BTreeMap<Rc<str>, Rc<str>>,
@@ -60,7 +60,7 @@ struct StateChangeCollector<'a> {
 }
 
 impl<'a> StateChangeCollector<'a> {
-    fn of(known: &'a mut DisplayedState, environment: &'a NamedEnvironment) -> Self {
+    fn of(known: &'a mut DisplayedState, environment: &'a EnvironmentWithNames) -> Self {
         let unreported = std::mem::take(&mut known.values);
         Self { known, environment, unreported, changed: Vec::new() }
     }
@@ -143,7 +143,7 @@ mod tests {
 
     /// Reports a log whose entries have the given terms, and returns the changes that are detected.
     fn step(known: &mut DisplayedState, terms: &[u64], committed: u64) -> Vec<String> {
-        let environment = NamedEnvironment::anonymous();
+        let environment = EnvironmentWithNames::anonymous();
         let mut update = StateChangeCollector::of(known, &environment);
         update.field("vote", &Some(7));
         update.log(1..=terms.len() as u64, Some(committed), &|index| {

@@ -1,12 +1,12 @@
 //! A list that can assign indices without storing its items.
 
 /// Assigns consecutive indices to items, and optionally stores them.
-pub(super) struct IndexedList<T> {
+pub(super) struct CountingList<T> {
     count: usize,
     kept: Option<Vec<T>>,
 }
 
-impl<T> IndexedList<T> {
+impl<T> CountingList<T> {
     pub(super) fn new(are_kept: bool) -> Self {
         Self { count: 0, kept: are_kept.then(Vec::new) }
     }

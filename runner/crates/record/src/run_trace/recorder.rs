@@ -22,29 +22,29 @@ use sim_core::world::Endpoint;
 use sim_core::{MachineId, RequestId, Time};
 use tracing::Level;
 
-use self::clients::OpenOperation;
+use self::clients::PendingOperation;
 use super::forged::HonestMessages;
 use super::highlights::{DisplayedState, DisplayedStateFn};
 use super::in_flight::{DeliveryTracker, OutgoingMessage};
-use super::indexed_list::IndexedList;
+use super::indexed_list::CountingList;
 use super::source_locations::{self, EffectSourceLocations, SourceLocationRecorder};
 use super::state_changes::StateTracker;
 use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, TraceCaptureOptions};
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::log_capture;
-use crate::named_environment::NamedEnvironment;
+use crate::named_environment::EnvironmentWithNames;
 use crate::offending_operations::operations_blamed;
-use crate::outcome::{Outcome, Verdict};
+use crate::outcome::{RunOutcome, Verdict};
 use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
 /// Builds a trace from the engine's events.
-pub(crate) struct RunRecorder {
-    environment: NamedEnvironment,
+pub(crate) struct TraceRecorder {
+    environment: EnvironmentWithNames,
     kinds: &'static [&'static str],
-    events: IndexedList<Event>,
-    messages: IndexedList<Message>,
-    operations: IndexedList<Operation>,
+    events: CountingList<Event>,
+    messages: CountingList<Message>,
+    operations: CountingList<Operation>,
     violation: Option<EventId>,
     trace_buffer: TraceBuffer,
     in_flight: DeliveryTracker,
@@ -58,7 +58,7 @@ pub(crate) struct RunRecorder {
     now: Option<EventId>,
     /// The message that was just sent. It is held here until the engine reports whether the network will deliver it.
     sent: Option<OutgoingMessage>,
-    open: BTreeMap<RequestId, OpenOperation>,
+    open: BTreeMap<RequestId, PendingOperation>,
     lines: SourceLocationRecorder,
     excerpt: TraceCaptureOptions,
     /// The protocol's function that selects fields and log entries for display, if those are being recorded.
@@ -91,10 +91,10 @@ struct ProcessTraceState {
     honest: Option<HonestMessages>,
 }
 
-impl RunRecorder {
+impl TraceRecorder {
     /// Creates a recorder for a structured trace.
     pub(crate) fn for_causal_trace(
-        environment: NamedEnvironment,
+        environment: EnvironmentWithNames,
         facts: &ProtocolMetadata,
         excerpt: &TraceCaptureOptions,
     ) -> Self {
@@ -104,7 +104,7 @@ impl RunRecorder {
 
     /// Creates a recorder for a text trace.
     pub(crate) fn for_text_trace(
-        environment: NamedEnvironment,
+        environment: EnvironmentWithNames,
         options: &TextTraceOptions,
     ) -> Self {
         let trace_buffer = TraceBuffer::new(&environment, options);
@@ -117,16 +117,16 @@ impl RunRecorder {
     }
 
     fn new(
-        environment: NamedEnvironment,
+        environment: EnvironmentWithNames,
         kinds: &'static [&'static str],
         excerpt: TraceCaptureOptions,
         trace_buffer: Option<TraceBuffer>,
     ) -> Self {
         Self {
             kinds,
-            events: IndexedList::new(trace_buffer.is_none()),
-            messages: IndexedList::new(trace_buffer.is_none()),
-            operations: IndexedList::new(trace_buffer.is_none()),
+            events: CountingList::new(trace_buffer.is_none()),
+            messages: CountingList::new(trace_buffer.is_none()),
+            operations: CountingList::new(trace_buffer.is_none()),
             violation: None,
             trace_buffer: trace_buffer.unwrap_or_default(),
             in_flight: DeliveryTracker::default(),
@@ -151,14 +151,14 @@ impl RunRecorder {
     }
 
     /// The text trace, and the environment needed to format it.
-    pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &NamedEnvironment) {
+    pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &EnvironmentWithNames) {
         (&self.trace_buffer, &self.environment)
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
-    pub(crate) fn chronicle(mut self, outcome: Outcome) -> (RunTrace, EffectSourceLocations) {
+    pub(crate) fn chronicle(mut self, outcome: RunOutcome) -> (RunTrace, EffectSourceLocations) {
         let mut operations =
-            std::mem::replace(&mut self.operations, IndexedList::new(false)).into_vec();
+            std::mem::replace(&mut self.operations, CountingList::new(false)).into_vec();
         if let Verdict::Violated(violation) = &outcome.verdict {
             let blamed = operations_blamed(&violation.message);
             for operation in &mut operations {
@@ -349,7 +349,7 @@ fn displayed_role(role: &'static str) -> &'static str {
     if role == "node" { "" } else { role }
 }
 
-impl Observer for RunRecorder {
+impl Observer for TraceRecorder {
     fn happened(&mut self, time: Time, what: &EngineEvent<'_>) {
         self.lines.record_event(what);
         if !self.is_wanted(time, what) {

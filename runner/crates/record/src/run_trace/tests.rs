@@ -6,14 +6,14 @@ use super::*;
 use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 
-fn source(scenario: &str) -> Source {
+fn source(scenario: &str) -> ScenarioSource {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
-    Source::read(&path).expect("the file exists")
+    ScenarioSource::read(&path).expect("the file exists")
 }
 
-fn prepared(source: &Source) -> Box<dyn PreparedScenario> {
+fn prepared(source: &ScenarioSource) -> Box<dyn PreparedScenario> {
     Catalogue::from_iter(sim_protocols::engines())
         .prepare(source)
         .unwrap_or_else(|wrong| panic!("{wrong}"))
@@ -123,7 +123,7 @@ fn a_message_in_a_clog_outlasts_a_crash_of_its_receiver() {
         { protocol: raft, nodes: [A, B], network: { latency: 1ms }, run: { for: 3s, seeds: 0..1 }, \
         faults: [{ clog: A -> B, at: 0s, until: 2s }, { cut: B -> A, at: 1s, until: 1200ms }, \
         { crash: B, at: 1500ms, until: 1600ms }], expect: { always: all } }";
-    let chronicle = prepared(&Source::new("clog.yaml", scenario)).chronicle(0, None);
+    let chronicle = prepared(&ScenarioSource::new("clog.yaml", scenario)).chronicle(0, None);
     assert!(chronicle.violation.is_none(), "{:?}", chronicle.outcome.verdict);
     let first = chronicle.messages.iter().find(|message| chronicle.name(message.from) == "A");
     let DeliveryStatus::Received(at) = first.expect("a vote").end else { panic!("{first:?}") };

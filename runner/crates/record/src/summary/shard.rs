@@ -3,7 +3,7 @@
 //!
 //! Integer totals, the lowest seeds and the shortest failures can be merged directly from the shard summaries. The
 //! sweep's fingerprint and its floating-point sums cannot, because they depend on the order in which runs are added.
-//! They are recomputed from each run's [`OrderedRunData`] instead.
+//! They are recomputed from each run's [`PerRunData`] instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, PoisonError};
@@ -16,11 +16,11 @@ use sim_core::fault::FaultCategory;
 use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
-use super::{Failure, FailureGroup, Summary, add_to_group};
+use super::{Failure, FailureGroup, SweepSummary, add_to_group};
 use crate::coverage::{Coverage, HitCounts};
 use crate::file_parts::StoredViolation;
 use crate::histogram::Histogram;
-use crate::outcome::{AvailabilitySamples, Outcome};
+use crate::outcome::{AvailabilitySamples, RunOutcome};
 use crate::signature::FailureGroupKey;
 
 /// The serializable summary of one shard.
@@ -50,7 +50,7 @@ pub struct ShardSummary {
 
 /// The per-run data that must be accumulated in seed order.
 #[derive(PartialEq, Debug)]
-pub struct OrderedRunData {
+pub struct PerRunData {
     /// The fingerprint of the run.
     pub fingerprint: u64,
     /// The numerator and denominator of each measured quantity.
@@ -86,12 +86,14 @@ struct SerdeCounters {
     reached: Vec<(&'static str, u64)>,
 }
 
+/// Coverage counts, as stored in a shard file.
 #[derive(Serialize, Deserialize)]
 struct StoredCoverage {
     handled: Vec<(InternedName, String, HitCounts)>,
     turns: Vec<(InternedName, InternedName, String, HitCounts)>,
 }
 
+/// The failures of one property, as stored in a shard file.
 #[derive(Serialize, Deserialize)]
 struct StoredFailures {
     count: u64,
@@ -113,7 +115,7 @@ enum StoredFailureGroupKey {
 
 impl ShardSummary {
     /// Converts a summary to its serializable form.
-    pub fn of(summary: &Summary) -> Self {
+    pub fn of(summary: &SweepSummary) -> Self {
         let failures = summary.failures.iter().map(|(property, failures)| {
             let way = |(signature, way): (&FailureGroupKey, &FailureGroup)| {
                 (
@@ -177,11 +179,11 @@ impl ShardSummary {
     /// Merges this shard and its per-run data into the summary of all preceding seeds.
     pub fn add_to(
         self,
-        summary: &mut Summary,
-        runs: impl Iterator<Item = anyhow::Result<OrderedRunData>>,
+        summary: &mut SweepSummary,
+        runs: impl Iterator<Item = anyhow::Result<PerRunData>>,
     ) -> anyhow::Result<()> {
         for run in runs {
-            let OrderedRunData { fingerprint, terms } = run?;
+            let PerRunData { fingerprint, terms } = run?;
             summary.absorb(summary.seeds.start + summary.ran, fingerprint);
             summary.ran += 1;
             for (estimate, terms) in summary.estimates.iter_mut().zip(terms) {
@@ -224,7 +226,7 @@ impl ShardSummary {
 }
 
 impl StoredFailures {
-    fn add_to(self, summary: &mut Summary, property: &'static str) -> anyhow::Result<()> {
+    fn add_to(self, summary: &mut SweepSummary, property: &'static str) -> anyhow::Result<()> {
         let failures = summary.failures.entry(property).or_default();
         failures.count += self.count;
         let room = summary.remembered.saturating_sub(failures.lowest.len());
@@ -263,8 +265,8 @@ fn failure(property: &'static str, violation: StoredViolation) -> anyhow::Result
     })
 }
 
-impl OrderedRunData {
-    pub(crate) fn of(outcome: &Outcome) -> Self {
+impl PerRunData {
+    pub(crate) fn of(outcome: &RunOutcome) -> Self {
         let terms = outcome.readings.iter().map(|reading| reading.terms()).collect();
         Self { fingerprint: outcome.fingerprint, terms }
     }
@@ -377,7 +379,7 @@ mod tests {
     }
 
     /// Generates a random outcome that exercises every field.
-    fn outcome(seed: u64) -> Outcome {
+    fn outcome(seed: u64) -> RunOutcome {
         let mut draw = RngKey::new(seed).draw();
         let property = ["agreement", "linearizable"][draw.below(2) as usize];
         let role = ["leader", "follower"][draw.below(2) as usize];
@@ -413,7 +415,7 @@ mod tests {
             counters.reached.retain(|(other, _)| *other != point);
             counters.reached.push((point, 1 + draw.below(5)));
         }
-        Outcome {
+        RunOutcome {
             seed,
             fingerprint: draw.word(),
             verdict,
@@ -451,17 +453,17 @@ mod tests {
         }
     }
 
-    fn sweep(seeds: std::ops::Range<u64>) -> Summary {
-        let mut summary = Summary::new(expectations(), seeds.clone(), 5);
+    fn sweep(seeds: std::ops::Range<u64>) -> SweepSummary {
+        let mut summary = SweepSummary::new(expectations(), seeds.clone(), 5);
         seeds.for_each(|seed| summary.add(&outcome(seed)));
         summary
     }
 
     #[test]
     fn a_part_without_anomalies_is_grouped_by_its_signatures() {
-        let mut added = Summary::new(expectations(), 0..200, 5);
+        let mut added = SweepSummary::new(expectations(), 0..200, 5);
         let mut add = |seeds: std::ops::Range<u64>, text: &str| {
-            let runs = seeds.map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
+            let runs = seeds.map(|seed| Ok(PerRunData::of(&outcome(seed))));
             let part: ShardSummary = serde_json::from_str(text).expect("the shard summary parses");
             part.add_to(&mut added, runs).expect("the shard matches the sweep");
         };
@@ -485,14 +487,14 @@ mod tests {
             let mut draw = RngKey::new(case).draw();
             let seeds = 1_000 * case..1_000 * case + draw.below(200);
             let whole = sweep(seeds.clone());
-            let mut added = Summary::new(expectations(), seeds.clone(), 5);
+            let mut added = SweepSummary::new(expectations(), seeds.clone(), 5);
             let mut from = seeds.start;
             while from < seeds.end {
                 let to = from + draw.below(seeds.end - from + 1);
                 let text = serde_json::to_string(&ShardSummary::of(&sweep(from..to)))
                     .expect("the summary serializes");
                 let part: ShardSummary = serde_json::from_str(&text).expect("the JSON round-trips");
-                let runs = (from..to).map(|seed| Ok(OrderedRunData::of(&outcome(seed))));
+                let runs = (from..to).map(|seed| Ok(PerRunData::of(&outcome(seed))));
                 part.add_to(&mut added, runs).expect("the shard matches the sweep");
                 from = to;
             }

@@ -7,7 +7,7 @@ use sim_core::world::{EnvironmentSettings, RequestPacing};
 use sim_core::{Duration, MachineId, Time};
 
 use crate::descriptions;
-use crate::named_environment::NamedEnvironment;
+use crate::named_environment::EnvironmentWithNames;
 use crate::trace_buffer::TraceBuffer;
 use sim_text::words::{many, share};
 use sim_text::{durations, suggest};
@@ -56,7 +56,7 @@ impl TraceHeader {
 /// random for this seed.
 pub(crate) fn build_header(
     seed: u64,
-    environment: &NamedEnvironment,
+    environment: &EnvironmentWithNames,
     base: &EnvironmentSettings,
     (constants, operations): (&str, &[&str]),
 ) -> TraceHeader {
@@ -91,7 +91,7 @@ fn differs(world: &EnvironmentSettings, base: &EnvironmentSettings) -> bool {
 /// Describes the settings that were chosen at random for this seed. If the clients only use a subset of the operations,
 /// `asked` lists that subset.
 fn describe_random_settings(
-    environment: &NamedEnvironment,
+    environment: &EnvironmentWithNames,
     constants: &str,
     asked: Option<&str>,
 ) -> Vec<String> {
@@ -113,7 +113,7 @@ fn describe_random_settings(
 }
 
 /// Returns the start time and a description of each planned fault.
-fn faults(environment: &NamedEnvironment) -> Vec<(Time, String)> {
+fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     let world = &environment.world;
     let times = world.faults.iter().map(|fault| (fault, fault.at.to_string()));
     let times: Vec<(&Fault, String)> = times.collect();
@@ -143,7 +143,7 @@ fn clients(world: &EnvironmentSettings, asked: Option<&str>) -> Option<String> {
 }
 
 /// Describes the faults that are triggered when a node takes on a role or reaches a coverage point.
-fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
+fn traps(environment: &EnvironmentWithNames) -> impl Iterator<Item = String> + '_ {
     environment.world.traps.iter().filter_map(|trap| {
         let moment = match &trap.when {
             Trigger::Role(role) => format!("becomes {role}"),
@@ -166,7 +166,7 @@ fn traps(environment: &NamedEnvironment) -> impl Iterator<Item = String> + '_ {
     })
 }
 
-fn describe_liveness_scope(environment: &NamedEnvironment) -> Option<String> {
+fn describe_liveness_scope(environment: &EnvironmentWithNames) -> Option<String> {
     let world = &environment.world;
     if world.safety_only {
         return Some("  checks  safety only: this run need not make progress".into());

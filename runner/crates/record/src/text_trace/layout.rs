@@ -9,8 +9,8 @@ use sim_core::{MachineId, Time};
 
 use super::labels::NameAbbreviations;
 use crate::line::{LineKind, LineStyle, NetworkFault, TraceLine};
-use crate::named_environment::NamedEnvironment;
-use crate::trace_buffer::EventBlock;
+use crate::named_environment::EnvironmentWithNames;
+use crate::trace_buffer::EventLines;
 
 /// The terminal colour for a line style.
 const fn style(line_style: LineStyle) -> Style {
@@ -37,8 +37,8 @@ pub(super) struct ColumnLayout {
 impl ColumnLayout {
     /// Computes widths from the whole trace, so that they do not depend on which events are shown.
     pub(super) fn of(
-        blocks: &VecDeque<EventBlock>,
-        environment: &NamedEnvironment,
+        blocks: &VecDeque<EventLines>,
+        environment: &EnvironmentWithNames,
         width: usize,
     ) -> Self {
         let actors: BTreeSet<_> = blocks.iter().map(|block| (block.actor, block.role)).collect();
@@ -140,9 +140,9 @@ impl TracePrinter {
     pub(super) fn block(
         &self,
         out: &mut dyn io::Write,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
         columns: &ColumnLayout,
-        block: &EventBlock,
+        block: &EventLines,
         wanted: impl Fn(usize) -> bool,
     ) -> io::Result<()> {
         let mut lines = block.lines.iter().enumerate();
@@ -165,7 +165,7 @@ impl TracePrinter {
     pub(super) fn state(
         &self,
         out: &mut dyn io::Write,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
         columns: &ColumnLayout,
         before: &[String],
         changes: &[String],
@@ -239,9 +239,9 @@ impl TracePrinter {
     /// Formats the time and actor columns.
     fn head(
         &self,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
         columns: &ColumnLayout,
-        block: &EventBlock,
+        block: &EventLines,
         line: &TraceLine,
     ) -> StyledLine {
         let time = format!("{:>width$}  ", block.time.to_string(), width = columns.time);
@@ -262,7 +262,7 @@ impl TracePrinter {
     fn line(
         &self,
         out: &mut dyn io::Write,
-        environment: &NamedEnvironment,
+        environment: &EnvironmentWithNames,
         columns: &ColumnLayout,
         head: StyledLine,
         line: &TraceLine,
@@ -317,12 +317,12 @@ impl TracePrinter {
 }
 
 /// Returns the name of the node or client at which an event occurs. Fault events have no actor, so their name is empty.
-fn name(environment: &NamedEnvironment, actor: Option<Endpoint>) -> String {
+fn name(environment: &EnvironmentWithNames, actor: Option<Endpoint>) -> String {
     actor.map(|actor| environment.endpoint(actor)).unwrap_or_default()
 }
 
 /// Describes the network faults that affected a message: `(lost)`, `(to D: lost; to B,C: link cut)`.
-fn fates(environment: &NamedEnvironment, line: &TraceLine) -> Option<String> {
+fn fates(environment: &EnvironmentWithNames, line: &TraceLine) -> Option<String> {
     let (_, first) = line.fates.first()?;
     let alike = line.fates.iter().all(|(_, fault)| fault == first);
     let words = |fault: NetworkFault| match fault {
@@ -379,6 +379,7 @@ fn wrap(text: &[(String, LineStyle)], width: usize, indent: usize) -> Vec<Styled
     rows.rows
 }
 
+/// Wraps styled text into rows of limited width.
 struct LineWrapper {
     rows: Vec<StyledLine>,
     /// The number of characters in the last row so far. `fresh` is true while that row contains only indentation.

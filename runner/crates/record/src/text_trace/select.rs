@@ -11,7 +11,7 @@ use super::TextTrace;
 use super::layout::{ColumnLayout, TracePrinter};
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::offending_operations::operations_in;
-use crate::trace_buffer::EventBlock;
+use crate::trace_buffer::EventLines;
 use sim_text::words::{grouped, many};
 
 /// The default number of events to show before a violation.
@@ -88,7 +88,7 @@ pub(super) fn selection(
             .get(turn.saturating_sub(1))
             .map_or(violation.time, |b| b.time);
         let begins = Time::from_nanos(last.as_nanos().saturating_sub(window.as_nanos()));
-        let early = |block: &EventBlock| block.time < begins;
+        let early = |block: &EventLines| block.time < begins;
         let parts = parts.iter_mut().zip(&text_trace.trace_buffer.blocks);
         parts
             .filter(|(_, block)| early(block))
@@ -111,7 +111,7 @@ fn filtered(text_trace: &TextTrace<'_>) -> Vec<EventVisibility> {
     let nodes = options.nodes.iter();
     let nodes: Vec<Endpoint> =
         nodes.flat_map(|name| text_trace.environment.endpoints_named(name)).collect();
-    let part = |block: &EventBlock| {
+    let part = |block: &EventLines| {
         let involves = |end| block.involved.contains(end);
         let by_node = options.nodes.is_empty() || block.is_banner() || nodes.iter().any(involves);
         if !by_node {
@@ -167,7 +167,7 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
     }
 }
 
-fn lines_of(block: &EventBlock, mut wanted: impl FnMut(&TraceLine) -> bool) -> Vec<usize> {
+fn lines_of(block: &EventLines, mut wanted: impl FnMut(&TraceLine) -> bool) -> Vec<usize> {
     let lines = block.lines.iter().enumerate();
     lines.filter(|(_, line)| wanted(line)).map(|(place, _)| place).collect()
 }
@@ -241,7 +241,7 @@ struct OmittedEvents {
 }
 
 impl OmittedEvents {
-    fn add(&mut self, block: &EventBlock) {
+    fn add(&mut self, block: &EventLines) {
         self.events += u64::from(block.event != self.last);
         self.last = block.event;
         for line in block.lines.iter().filter(|line| line.sort == LineKind::Operation) {
@@ -284,7 +284,7 @@ fn is_wanted(text_trace: &TextTrace<'_>, line: &TraceLine) -> bool {
 /// Returns the number of blocks up to and including the block in which the violation occurred. If the violation was
 /// found by checking the history after the run, it is considered to occur when the last operation mentioned in its
 /// message completes.
-fn violation_position(blocks: &VecDeque<EventBlock>, violation: &Violation) -> usize {
+fn violation_position(blocks: &VecDeque<EventLines>, violation: &Violation) -> usize {
     let seen = |line: &TraceLine| line.sort == LineKind::Violation;
     if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
         return blocks.len();
@@ -297,7 +297,7 @@ fn violation_position(blocks: &VecDeque<EventBlock>, violation: &Violation) -> u
 }
 
 /// Whether any of these operations starts or completes in the block.
-fn involves_operation(block: &EventBlock, operations: &BTreeSet<RequestId>) -> bool {
+fn involves_operation(block: &EventLines, operations: &BTreeSet<RequestId>) -> bool {
     block.lines.iter().any(|line| {
         let named = line.request.is_some_and(|request| operations.contains(&request));
         line.sort == LineKind::Operation && named
@@ -308,16 +308,16 @@ fn involves_operation(block: &EventBlock, operations: &BTreeSet<RequestId>) -> b
 /// operations mentioned in the violation message, and the most recent of the earlier faults. Any disk writes that were
 /// lost because of those faults are shown too.
 fn default_selection(
-    blocks: &VecDeque<EventBlock>,
+    blocks: &VecDeque<EventLines>,
     turn: usize,
     named: &BTreeSet<RequestId>,
 ) -> Vec<EventVisibility> {
     // If most of the recent events involve only timers, skip those events. A multithreaded program wakes up many times
     // between messages, and the wake-ups would otherwise crowd out the client operations.
-    let is_idle = |block: &EventBlock| block.lines.iter().all(|line| line.sort == LineKind::Timer);
+    let is_idle = |block: &EventLines| block.lines.iter().all(|line| line.sort == LineKind::Timer);
     let idle = blocks.range(..turn).rev().take(LAST_BLOCKS).filter(|block| is_idle(block)).count();
     let skips_idle = !named.is_empty() && 2 * idle > LAST_BLOCKS;
-    let is_shown = |block: &EventBlock| !(skips_idle && is_idle(block));
+    let is_shown = |block: &EventLines| !(skips_idle && is_idle(block));
     let first =
         (0..turn).rev().filter(|place| is_shown(&blocks[*place])).nth(LAST_BLOCKS - 1).unwrap_or(0);
     let mut faults_left = LAST_FAULTS;

@@ -120,8 +120,8 @@ fn colours_change_nothing_but_colours() {
 fn no_line_is_wider_than_the_page_whatever_the_names() {
     let long = |name: &str| name.repeat(9);
     let names = [
-        Names::letters(3),
-        Names::new(vec![long("datacentre-"), long("node "), "ünïcödé-".repeat(4)]),
+        NodeNames::letters(3),
+        NodeNames::new(vec![long("datacentre-"), long("node "), "ünïcödé-".repeat(4)]),
     ];
     let script = || {
         vec![scripted_request(5, 0, Request::Put(41)), scripted_request(68, 2, Request::Put(13))]
@@ -187,13 +187,14 @@ fn a_history_violation_shows_the_offending_operations() {
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let says = "key x is not linearizable: these 2 fit in no order (ms)\n  c1#2  13.000..19.000  \
                 put 1  told   1\nno order lets c1#2 be told 1:\n";
-    let output = render(&Names::letters(3), world(), &world(), script, everything(), Some(says));
+    let output =
+        render(&NodeNames::letters(3), world(), &world(), script, everything(), Some(says));
     assert!(output.contains("━━ VIOLATED: linearizable ━━━"), "{output}");
     assert!(output.contains("Detected at the end of the run.\n\nkey x"), "{output}");
     assert!(output.contains("\n  c1#2  13.000..19.000  put 1  told   1\n"), "as it was printed");
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = TextTraceOptions::default();
-    let output = render(&Names::letters(3), world(), &world(), script, options, Some(says));
+    let output = render(&NodeNames::letters(3), world(), &world(), script, options, Some(says));
     assert!(output.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{output}");
     assert!(!output.contains("c1#5 Put(4)"), "{output}");
 }
@@ -244,8 +245,8 @@ fn columns(output: &str) -> [usize; 3] {
 #[test]
 fn columns_never_move() {
     let named = ["datacentre-frankfurt-1", "datacentre-dublin-22", "C"].map(String::from);
-    let named = Names::new(named.into());
-    for names in [Names::letters(3), named] {
+    let named = NodeNames::new(named.into());
+    for names in [NodeNames::letters(3), named] {
         for end in [ms(100), Time::ZERO + Duration::from_secs(100 * 3_600)] {
             for width in [80, 120, 200] {
                 let script = vec![
@@ -341,7 +342,8 @@ fn states_are_shown_for_each_step() {
     let output = run(world(), script(), everything());
     assert!(!output.contains("state  ") && !output.contains("changed"), "{output}");
     let wrong = TextTraceOptions { states: StateFilter::Of(vec!["c1".into()]), ..everything() };
-    let why = wrong.check(&Names::letters(3), 3, &[]).expect_err("only nodes report their state");
+    let why =
+        wrong.check(&NodeNames::letters(3), 3, &[]).expect_err("only nodes report their state");
     assert!(why.starts_with("unknown node `c1`"), "{why}");
 }
 
@@ -353,7 +355,7 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
             kinds: kinds.iter().map(ToString::to_string).collect(),
             ..TextTraceOptions::default()
         };
-        options.check(&Names::letters(3), 3, &["Copy", "Copied"])
+        options.check(&NodeNames::letters(3), 3, &["Copy", "Copied"])
     };
     assert_eq!(check(&["A", "n2", "c3"], &["Copy", "disk", "TIMER", "start", "violation"]), Ok(()));
     assert_eq!(
@@ -365,7 +367,7 @@ fn an_error_about_an_unknown_name_lists_the_known_ones() {
     let message = check(&[], &["Copyed"]).expect_err("the name is unknown");
     assert!(message.starts_with("unknown kind of event `Copyed`: did you mean"));
     let backwards = TextTraceOptions { from: Some(ms(2)), until: Some(ms(1)), ..everything() };
-    assert!(backwards.check(&Names::letters(3), 3, &[]).is_err());
+    assert!(backwards.check(&NodeNames::letters(3), 3, &[]).is_err());
 }
 
 #[test]
@@ -373,7 +375,7 @@ fn a_swarm_begins_with_what_its_seed_drew() {
     let mut drawn = with_faults();
     drawn.nodes = 5;
     drawn.disk.fsync = DelayDistribution::Fixed(Duration::from_nanos(2_345_678));
-    let output = render(&Names::letters(3), drawn, &world(), Vec::new(), everything(), None);
+    let output = render(&NodeNames::letters(3), drawn, &world(), Vec::new(), everything(), None);
     let expected = "\
 seed 7: nodes A, B, C, D, E; duration 100ms
 

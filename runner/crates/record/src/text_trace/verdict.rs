@@ -8,13 +8,13 @@ use sim_core::check::Violation;
 use super::TextTrace;
 use super::layout::TracePrinter;
 use crate::line::LineStyle;
-use crate::outcome::{Outcome, Verdict};
+use crate::outcome::{RunOutcome, Verdict};
 use sim_text::durations;
 use sim_text::words::{grouped, many};
 
 pub(super) fn write(
     text_trace: &TextTrace<'_>,
-    outcome: &Outcome,
+    outcome: &RunOutcome,
     printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
@@ -75,7 +75,7 @@ fn violated(
     printer.bold_rule(out, "")
 }
 
-fn summary(outcome: &Outcome) -> String {
+fn summary(outcome: &RunOutcome) -> String {
     let lasting = durations::length(outcome.ended.since(Time::ZERO));
     let events = many(outcome.counters.events, "event");
     let operations = &outcome.operations;

@@ -6,10 +6,10 @@ use sim_core::Time;
 use sim_core::world::Endpoint;
 
 use crate::line::{LineKind, TraceLine};
-use crate::state::StateDiff;
+use crate::state::StateTransition;
 
 /// The lines for one event and its effects.
-pub(crate) struct EventBlock {
+pub(crate) struct EventLines {
     pub(crate) time: Time,
     /// The number of the engine event that produced this block.
     pub(crate) event: u64,
@@ -22,10 +22,10 @@ pub(crate) struct EventBlock {
     /// A line for the input that caused the event, followed by a line for each effect.
     pub(crate) lines: Vec<TraceLine>,
     /// The state before and after the step, if states are shown for this node.
-    pub(crate) state: Option<StateDiff>,
+    pub(crate) state: Option<StateTransition>,
 }
 
-impl EventBlock {
+impl EventLines {
     /// The approximate memory used by a node's state and its changes, expressed as a number of trace lines.
     pub(super) const STATE_LINES: usize = 8;
 

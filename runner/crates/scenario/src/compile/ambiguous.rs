@@ -18,12 +18,12 @@ pub(super) struct AmbiguousName {
     span: Range<usize>,
     /// The node that has this name, or `None` if the name belongs to a group.
     node: Option<NodeId>,
-    second: ShadowedMeaning,
+    second: ShadowedName,
 }
 
 /// What a name would mean if the scenario had no node or group with that name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum ShadowedMeaning {
+enum ShadowedName {
     /// The name would otherwise refer to whichever node has this role.
     Role(&'static str),
     /// The name would otherwise be a placeholder such as `rest`. Holds the placeholder's description.
@@ -60,10 +60,10 @@ pub(super) fn names(
             continue;
         }
         let role = topology.roles.iter().find(|role| names_roles && **role == word);
-        let role = role.map(|role| ShadowedMeaning::Role(role));
+        let role = role.map(|role| ShadowedName::Role(role));
         let mut words = WORDS.iter().filter(|(.., at_a_time)| *at_a_time || !names_roles);
         let stands_for =
-            words.find(|known| known.0 == word).map(|known| ShadowedMeaning::Placeholder(known.1));
+            words.find(|known| known.0 == word).map(|known| ShadowedName::Placeholder(known.1));
         if let Some(second) = role.or(stands_for) {
             let span = value.start + start..value.start + start + word.len();
             let node = topology.names.find(word);
@@ -87,13 +87,13 @@ pub(super) fn warn(
             continue;
         }
         let other = match *second {
-            ShadowedMeaning::Role(role)
+            ShadowedName::Role(role)
                 if node.is_some() && alone_in(role, terms, cluster) == *node =>
             {
                 continue;
             }
-            ShadowedMeaning::Role(..) => "the node in this role",
-            ShadowedMeaning::Placeholder(meaning) => meaning,
+            ShadowedName::Role(..) => "the node in this role",
+            ShadowedName::Placeholder(meaning) => meaning,
         };
         let sort = if node.is_some() { "node" } else { "group" };
         let what = format!("`{name}` is interpreted as the name of a {sort}, not as {other}");

@@ -13,10 +13,12 @@ use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section,
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
 use crate::de::{MapEntries, Spanned};
-use crate::schema::{ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptLine};
+use crate::schema::{
+    ClientsSpec, OptionalField, PercentOrWeight, ScenarioDocument, ScriptedRequestSpec,
+};
 use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_yaml::Node;
 
@@ -330,7 +332,7 @@ struct UnparsedRequest<'d> {
 fn scripted<'d>(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    line: &'d Spanned<ScriptLine>,
+    line: &'d Spanned<ScriptedRequestSpec>,
     end: Time,
 ) -> Option<UnparsedRequest<'d>> {
     let spec = line.value.as_ref()?;
@@ -383,7 +385,7 @@ fn parse_operation(
 fn sender(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    spec: &ScriptLine,
+    spec: &ScriptedRequestSpec,
 ) -> Option<RequestSender> {
     match (&spec.through, &spec.by) {
         (Some(_), Some(by)) => {
@@ -444,7 +446,11 @@ const NO_NODE: NodeId = NodeId(1 << 20);
 
 /// Finds data values in the script that happen to look like node IDs, such as `n1`. Registers them with `names` so that
 /// they are not replaced with node names in the output.
-pub(super) fn register_script_data(tree: &Node, names: Names, terms: &dyn ValueStore) -> Names {
+pub(super) fn register_script_data(
+    tree: &Node,
+    names: NodeNames,
+    terms: &dyn ValueStore,
+) -> NodeNames {
     let tasks =
         super::config::list(tree, "script").iter().filter_map(|line| line.get("do")?.text());
     let tasks = tasks.filter(|task| task.contains('n'));

@@ -26,7 +26,7 @@ pub(super) struct Diagnostics<'a> {
 
 /// A substring of a YAML scalar, along with its position in the scenario file.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Token<'a> {
+pub(super) struct SpannedStr<'a> {
     pub(super) text: &'a str,
     pub(super) span: Range<usize>,
     /// Whether `text` appears verbatim in the file. The source positions of its substrings can only be computed if it
@@ -78,8 +78,8 @@ impl Diagnostics<'_> {
         self.problems.push(ScenarioDiagnostic::new(what).help(suggestion));
     }
 
-    /// Wraps a scalar in a [`Token`], excluding any quotes from its span.
-    pub(super) fn word<'v>(&self, span: &Range<usize>, value: &'v str) -> Token<'v> {
+    /// Wraps a scalar in a [`SpannedStr`], excluding any quotes from its span.
+    pub(super) fn word<'v>(&self, span: &Range<usize>, value: &'v str) -> SpannedStr<'v> {
         let written = self.text.get(span.clone()).unwrap_or_default();
         let inner = written.strip_prefix(['"', '\'']).unwrap_or(written);
         let shift = written.len() - inner.len();
@@ -89,7 +89,7 @@ impl Diagnostics<'_> {
         } else {
             span.clone()
         };
-        Token { text: value, span, literal }
+        SpannedStr { text: value, span, literal }
     }
 
     /// Resolves a list of names, and records an error for each duplicate. The `find` closure looks up a single name,
@@ -153,7 +153,7 @@ impl Diagnostics<'_> {
     }
 }
 
-impl<'a> Token<'a> {
+impl<'a> SpannedStr<'a> {
     /// Splits the text at each separator and trims the parts.
     pub(super) fn split(&self, separator: &str) -> Vec<Self> {
         let mut parts = Vec::new();

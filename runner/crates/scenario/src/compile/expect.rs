@@ -8,10 +8,10 @@ use sim_core::time::{Duration, Time};
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
 use crate::de::{MapEntries, OneOrMore, Spanned};
-use crate::schema::{ExpectSpec, OptionalField, PercentOrWeight, ScenarioDocument};
+use crate::schema::{ExpectationsSpec, OptionalField, PercentOrWeight, ScenarioDocument};
 use crate::suggestion::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
 use crate::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
-use crate::{ExpectedProperties, MinimumRuns};
+use crate::{CoverageThreshold, ExpectedProperties};
 use sim_text::suggest;
 
 /// The fault-free phase at the end of a run. A liveness property can only be checked if its time limit fits in this
@@ -175,14 +175,14 @@ fn often(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     entries: &OptionalField<MapEntries<PercentOrWeight>>,
-) -> Vec<(&'static str, MinimumRuns)> {
+) -> Vec<(&'static str, CoverageThreshold)> {
     let mut often = Vec::new();
     for (name, at) in section(entries).map_or(&[][..], |entries| &entries.0) {
         let least = match at.value {
             Some(PercentOrWeight::Percent(share)) if share > Probability::NEVER => {
-                MinimumRuns::Share(share)
+                CoverageThreshold::Share(share)
             }
-            Some(PercentOrWeight::Weight(runs)) if runs > 0 => MinimumRuns::Runs(runs),
+            Some(PercentOrWeight::Weight(runs)) if runs > 0 => CoverageThreshold::Runs(runs),
             Some(_) => {
                 let help = write("5%")
                     .or(write("10"))
@@ -248,7 +248,7 @@ pub(super) fn is_schedule_optional(
 fn violated(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    spec: &ExpectSpec,
+    spec: &ExpectationsSpec,
     expect: &ExpectedProperties,
 ) -> Vec<&'static str> {
     let list = &spec.violated;

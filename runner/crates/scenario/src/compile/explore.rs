@@ -6,7 +6,7 @@ use super::diagnostics::{Diagnostics, given, section, span};
 use super::topology::Topology;
 use crate::ExplorationLimits;
 use crate::de::Spanned;
-use crate::schema::{ExploreSpec, OptionalField, ScenarioDocument};
+use crate::schema::{ExplorationSpec, OptionalField, ScenarioDocument};
 use crate::suggestion::{did_you_mean, remove, remove_at, write};
 use crate::vocabulary::ProtocolVocabulary;
 
@@ -80,7 +80,7 @@ fn bounded_count(diagnostics: &mut Diagnostics<'_>, at: &Spanned<u8>) -> u8 {
 fn timers(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    spec: &ExploreSpec,
+    spec: &ExplorationSpec,
 ) -> Vec<(String, u8)> {
     let entries = section(&spec.timers).map_or(&[][..], |entries| &entries.0);
     let mut timers = Vec::new();

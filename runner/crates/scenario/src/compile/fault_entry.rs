@@ -9,11 +9,11 @@ use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, given, section, span};
-use super::kinds::FaultBuilder;
+use super::kinds::FaultCompileFn;
 use super::network::{changed, link_setting, region, sets_nothing, usual};
 use super::topology::Topology;
 use super::{byzantine, sites, traps};
-use crate::fault_spec::{FaultClause, OperandValue};
+use crate::fault_spec::{FaultClause, FaultOperand};
 use crate::schema::{FaultOptions, LinkEndpoints, LinkSpec, NodeList, OptionalField};
 use crate::suggestion::{SuggestedFix, cut, cut_entry, limit, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
@@ -34,16 +34,16 @@ impl FaultEntryCompiler<'_, '_> {
     /// Builds the engine faults for an entry that has a fixed start time.
     pub(super) fn faults(&mut self) -> Vec<FaultKind> {
         match self.named.kind.build {
-            FaultBuilder::One(build) => build(self).into_iter().collect(),
-            FaultBuilder::Many(build) => build(self),
-            FaultBuilder::Tamper(_) => Vec::new(),
+            FaultCompileFn::One(build) => build(self).into_iter().collect(),
+            FaultCompileFn::Many(build) => build(self),
+            FaultCompileFn::Tamper(_) => Vec::new(),
         }
     }
 
     /// Builds the actions for a fault entry that is triggered by a protocol event rather than starting at a fixed time.
     pub(super) fn actions(&mut self) -> Vec<TriggeredAction> {
         match self.named.kind.build {
-            FaultBuilder::Tamper(build) => {
+            FaultCompileFn::Tamper(build) => {
                 build(self).map(TriggeredAction::Tamper).into_iter().collect()
             }
             _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
@@ -83,7 +83,7 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     pub(super) fn seats(&mut self) -> Option<Vec<MachineId>> {
-        let OperandValue::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Nodes(list) = &self.named.value else { unreachable!("{OPERAND}") };
         Some(self.nodes(list)?.into_iter().map(|node| MachineId(node.0)).collect())
     }
 
@@ -101,20 +101,20 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     pub(super) fn link(&mut self) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
-        let OperandValue::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Link(arrow) = &self.named.value else { unreachable!("{OPERAND}") };
         let word = self.diagnostics.word(&self.named.span, &section(arrow)?.0);
         self.topology.arrow(self.diagnostics, &word)
     }
 
     /// Builds one fault for each named `buggify` site, which is a place where the protocol can take an unlikely path.
     pub(super) fn sites(&mut self) -> Vec<FaultKind> {
-        let OperandValue::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Sites(names) = &self.named.value else { unreachable!("{OPERAND}") };
         let named = sites::named(self.diagnostics, &self.vocabulary.sites, names, cut_entry());
         named.into_iter().map(|site| FaultKind::Buggify { site }).collect()
     }
 
     pub(super) fn is_true(&mut self) -> bool {
-        let OperandValue::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Truth(truth) = &self.named.value else { unreachable!("{OPERAND}") };
         if given(truth) == Some(false) {
             self.error(
                 "this entry has no effect when set to `false`",
@@ -125,12 +125,12 @@ impl FaultEntryCompiler<'_, '_> {
     }
 
     pub(super) fn length(&mut self) -> Option<DelayDistribution> {
-        let OperandValue::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Length(length) = &self.named.value else { unreachable!("{OPERAND}") };
         traps::bounded_delay(self.diagnostics, length)
     }
 
     pub(super) fn partition(&mut self) -> Option<FaultKind> {
-        let OperandValue::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
+        let FaultOperand::Sides(sides) = &self.named.value else { unreachable!("{OPERAND}") };
         let (diagnostics, topology) = (&mut *self.diagnostics, self.topology);
         let word = diagnostics.word(&self.named.span, &section(sides)?.0);
         let sides = word.split("|");
@@ -187,7 +187,7 @@ impl FaultEntryCompiler<'_, '_> {
             self.error("this fault does not change any setting of the link", link_setting());
         }
         let is_all = |arrow| section(arrow).is_some_and(|LinkEndpoints(text)| text == "all");
-        let ends = if matches!(&named.value, OperandValue::Link(arrow) if is_all(arrow)) {
+        let ends = if matches!(&named.value, FaultOperand::Link(arrow) if is_all(arrow)) {
             if topology.has("all") {
                 let what = "`all` means every link here, not the links of the node named `all`";
                 self.diagnostics.warn(&named.span, what, "write a link as `A -> B`");

@@ -13,11 +13,11 @@ use sim_yaml::Node;
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
 use super::fault_entry::FaultEntryCompiler;
-use super::kinds::{FaultDefinition, KINDS};
+use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
 use super::traps;
 use crate::de::Spanned;
-use crate::fault_spec::{FaultClause, FaultSpec, OperandValue};
+use crate::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::schema::{FaultOptions, ScenarioDocument};
 use crate::suggestion::{SuggestedFix, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
@@ -29,7 +29,7 @@ pub(super) struct FaultPlan {
     pub(super) faults: Vec<SpannedFault>,
     pub(super) traps: Vec<TriggeredFault>,
     /// For each triggered fault in `traps`, the scenario entry that defined it.
-    pub(super) entries: Vec<TriggeredFaultSource>,
+    pub(super) entries: Vec<TriggeredFaultLocation>,
     /// The configuration changes made by `upgrade` faults. Each such fault stores an index into this list.
     pub(super) upgrades: Vec<PlannedUpgrade>,
     /// The node names that are ambiguous because a role or a placeholder has the same name.
@@ -37,7 +37,7 @@ pub(super) struct FaultPlan {
 }
 
 /// Where an event-triggered fault is defined in the scenario file, and the name to display for it.
-pub(super) struct TriggeredFaultSource {
+pub(super) struct TriggeredFaultLocation {
     pub(super) line: usize,
     /// The entry's index in `faults`.
     pub(super) number: usize,
@@ -91,7 +91,7 @@ pub(super) fn faults(
             ));
         }
         let text = diagnostics.text;
-        let triggered = |by: &str| TriggeredFaultSource {
+        let triggered = |by: &str| TriggeredFaultLocation {
             line: text[..span.start.min(text.len())].matches('\n').count() + 1,
             number: entry,
             name: format!("{} {by}", kind.key),
@@ -139,7 +139,7 @@ pub(super) fn faults(
 
 /// Returns the span of the scenario text that lists a fault's target nodes.
 fn names_at(named: &FaultClause) -> Range<usize> {
-    let OperandValue::Nodes(list) = &named.value else { return named.span.clone() };
+    let FaultOperand::Nodes(list) = &named.value else { return named.span.clone() };
     match section(list).map_or(&[][..], |list| &list.0) {
         [first, .., last] => first.span.start..last.span.end,
         [only] => only.span.clone(),
@@ -176,7 +176,7 @@ fn only_kind<'k>(
 }
 
 /// Reports an error for each key in the entry that is only valid for a different kind of fault.
-fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultDefinition, written: &Node) {
+fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
             diagnostics.error(

@@ -8,100 +8,100 @@ use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
 use sim_core::trap::{IT, MessageTampering, REST};
 
-use self::FaultBuilder::{Many, One, Tamper};
+use self::FaultCompileFn::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
 use crate::suggestion::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
-pub(crate) static KINDS: &[FaultDefinition] = &[
-    FaultDefinition::new(FaultCategory::Partition, Sides, One(|entry| entry.partition()))
+pub(crate) static KINDS: &[FaultTypeDefinition] = &[
+    FaultTypeDefinition::new(FaultCategory::Partition, Sides, One(|entry| entry.partition()))
         .ends("heal {targets}"),
-    FaultDefinition {
+    FaultTypeDefinition {
         key: "isolate",
-        ..FaultDefinition::new(FaultCategory::Partition, Nodes, One(isolate))
+        ..FaultTypeDefinition::new(FaultCategory::Partition, Nodes, One(isolate))
     },
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Cut,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Cut { from, to })),
     )
     .ends("heal {targets}"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Clog,
         Link,
         One(|entry| entry.link().map(|(from, to)| FaultKind::Clog { from, to })),
     )
     .begins("clog {targets}: messages are held")
     .ends("{targets}: no longer clogged, held messages arrive"),
-    FaultDefinition::new(FaultCategory::Link, Link, Many(|entry| entry.changed_links()))
+    FaultTypeDefinition::new(FaultCategory::Link, Link, Many(|entry| entry.changed_links()))
         .with(&["latency", "loss", "duplicate", "reorder"])
         .begins("{targets}: {settings}")
         .ends("{targets}: as before"),
-    FaultDefinition::new(FaultCategory::Crash, Nodes, One(|entry| entry.crash()))
+    FaultTypeDefinition::new(FaultCategory::Crash, Nodes, One(|entry| entry.crash()))
         .with(&["mid_step"])
         .begins("crash {targets}{settings}")
         .ends("restart {targets}"),
-    FaultDefinition {
+    FaultTypeDefinition {
         key: "kill",
-        ..FaultDefinition::new(FaultCategory::Crash, Nodes, Many(|entry| entry.kills()))
+        ..FaultTypeDefinition::new(FaultCategory::Crash, Nodes, Many(|entry| entry.kills()))
     }
     .ends("restart {targets}"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Restart,
         Nodes,
         One(|entry| Some(FaultKind::Restart { seats: entry.seats()? })),
     ),
-    FaultDefinition::new(FaultCategory::Upgrade, Nodes, Many(|entry| entry.upgrades()))
+    FaultTypeDefinition::new(FaultCategory::Upgrade, Nodes, Many(|entry| entry.upgrades()))
         .with(&["config"])
         .ends("restart {targets}, upgraded"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Pause,
         Nodes,
         One(|entry| Some(FaultKind::Pause { seats: entry.seats()? })),
     )
     .ends("resume {targets}"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Resume,
         Nodes,
         One(|entry| Some(FaultKind::Resume { seats: entry.seats()? })),
     ),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Start,
         Nodes,
         One(|entry| Some(FaultKind::Start { seats: entry.seats()? })),
     ),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Leave,
         Nodes,
         One(|entry| Some(FaultKind::Leave { seats: entry.seats()? })),
     )
     .begins("{targets} leaves permanently"),
-    FaultDefinition::new(FaultCategory::Jump, Nodes, One(|entry| entry.jump()))
+    FaultTypeDefinition::new(FaultCategory::Jump, Nodes, One(|entry| entry.jump()))
         .with(&["by"])
         .begins("the wall clock of {targets} jumps {settings}"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::ClockStops,
         Nodes,
         One(|entry| Some(FaultKind::ClockStops { seats: entry.seats()? })),
     )
     .begins("the clock of {targets} stops")
     .ends("the clock of {targets} runs again"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::DiskFails,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Fails))),
     )
     .begins("the disk of {targets} fails")
     .ends("the disk of {targets} works again"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::DiskFull,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Full))),
     )
     .begins("the disk of {targets} is full")
     .ends("the disk of {targets} has free space again"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::DiskSlow,
         Nodes,
         One(|entry| entry.disks(FaultEntryCompiler::slow_disk)),
@@ -109,38 +109,38 @@ pub(crate) static KINDS: &[FaultDefinition] = &[
     .with(&["fsync"])
     .begins("the disk of {targets} is slow: an fsync takes {settings}")
     .ends("the disk of {targets} is back to normal speed"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::DiskRots,
         Nodes,
         One(|entry| entry.disks(FaultEntryCompiler::disk_corruption)),
     )
     .with(&["place"])
     .begins("{settings} record on the disk of {targets} is corrupted"),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::DiskForgets,
         Nodes,
         One(|entry| entry.disks(|_| Some(DiskFault::Forgets))),
     )
     .begins("the disk of {targets} loses all its data"),
-    FaultDefinition::new(FaultCategory::Buggify, Sites, Many(|entry| entry.sites()))
+    FaultTypeDefinition::new(FaultCategory::Buggify, Sites, Many(|entry| entry.sites()))
         .begins("buggify {targets}: at random")
         .ends("buggify {targets} ends"),
-    FaultDefinition::new(FaultCategory::Corrupt, Nodes, One(|entry| entry.corruption()))
+    FaultTypeDefinition::new(FaultCategory::Corrupt, Nodes, One(|entry| entry.corruption()))
         .with(&["how", "towards", "late"])
         .begins("corrupt {targets}: {settings}")
         .ends("{targets} follows its protocol again"),
-    FaultDefinition::new(FaultCategory::Heal, All, One(|_| Some(FaultKind::Heal))),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(FaultCategory::Heal, All, One(|_| Some(FaultKind::Heal))),
+    FaultTypeDefinition::new(
         FaultCategory::Drop,
         Truth,
         Tamper(|entry| entry.is_true().then_some(MessageTampering::Drop)),
     ),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Delay,
         Length,
         Tamper(|entry| entry.length().map(MessageTampering::Delay)),
     ),
-    FaultDefinition::new(
+    FaultTypeDefinition::new(
         FaultCategory::Copy,
         Length,
         Tamper(|entry| entry.length().map(MessageTampering::Copy)),
@@ -179,7 +179,7 @@ fn isolate(entry: &mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind> {
 }
 
 /// A type of fault that a scenario can use.
-pub struct FaultDefinition {
+pub struct FaultTypeDefinition {
     /// The key that selects this type in an entry of `faults`.
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
@@ -188,7 +188,7 @@ pub struct FaultDefinition {
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
     pub(super) extra_keys: &'static [&'static str],
-    pub(super) build: FaultBuilder,
+    pub(super) build: FaultCompileFn,
     /// The trace message for the start of the fault, with placeholders `{key}`, `{targets}` and `{settings}`.
     pub beginning: &'static str,
     /// The trace message for the end of the fault. It can use the same placeholders as `beginning`.
@@ -216,15 +216,15 @@ pub enum FaultOperandKind {
 
 /// A function that converts an entry of a scenario's `faults` list into engine faults. If the entry is invalid, the
 /// function records an error and may return no faults.
-pub(super) enum FaultBuilder {
+pub(super) enum FaultCompileFn {
     One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
     /// Builds an action that drops, delays or duplicates the message that triggers the fault.
     Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<MessageTampering>),
 }
 
-impl FaultDefinition {
-    const fn new(family: FaultCategory, operand: FaultOperandKind, build: FaultBuilder) -> Self {
+impl FaultTypeDefinition {
+    const fn new(family: FaultCategory, operand: FaultOperandKind, build: FaultCompileFn) -> Self {
         let (key, beginning) = (family.name(), "{key} {targets}");
         Self { key, family, operand, extra_keys: &[], build, beginning, end: None }
     }
@@ -272,7 +272,7 @@ mod tests {
     fn each_family_has_a_row_and_each_key_one() {
         for family in FaultCategory::ALL {
             assert_eq!(
-                FaultDefinition::called(family.name()).map(|kind| kind.family),
+                FaultTypeDefinition::called(family.name()).map(|kind| kind.family),
                 Some(family)
             );
         }

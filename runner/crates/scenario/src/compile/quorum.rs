@@ -17,9 +17,9 @@ use super::roles::InitialRoles;
 use super::timeline::{FaultEvent, changes};
 use crate::ExpectedProperties;
 use crate::de::Spanned;
-use crate::schema::{ScenarioDocument, ScriptLine};
+use crate::schema::{ScenarioDocument, ScriptedRequestSpec};
 use crate::vocabulary::ProtocolVocabulary;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use sim_text::suggest;
 
 /// Checks that at least `needed` nodes are available whenever a reply is required, either by the `reply` property or by
@@ -28,7 +28,7 @@ pub(super) fn quorum(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     document: &ScenarioDocument,
-    names: &Names,
+    names: &NodeNames,
     world: &EnvironmentSettings,
     expect: &ExpectedProperties,
     (needed, roles): (usize, &dyn Fn() -> InitialRoles),
@@ -37,7 +37,7 @@ pub(super) fn quorum(
     if needed <= 1 || unplanned || may_change_members(vocabulary, document, world) {
         return;
     }
-    let plan = QuorumCheck { world, needed };
+    let plan = QuorumChecker { world, needed };
     let nodes = world.nodes;
     let who = vocabulary.protocol;
     let help = || {
@@ -82,7 +82,7 @@ pub(super) fn quorum(
 
 /// Whether `needed` nodes are up and connected at some time after the last planned fault.
 pub(super) fn remains(world: &EnvironmentSettings, needed: usize) -> bool {
-    QuorumCheck { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
+    QuorumChecker { world, needed }.shortfall(world.last_fault(), world.end, None).is_none()
 }
 
 /// Returns whether the cluster membership may change during a run. This is the case if nodes join or leave, or if the
@@ -112,7 +112,7 @@ fn reply(document: &ScenarioDocument) -> Option<Range<usize>> {
 
 /// If a script line expects a successful reply, returns the byte range of its `expect` value and the time of the
 /// request.
-fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
+fn wants_an_answer(line: &Spanned<ScriptedRequestSpec>) -> Option<(Range<usize>, Time)> {
     let spec = line.value.as_ref()?;
     let expect = spec.expect.as_ref()?;
     let end = expect.value.as_deref()?;
@@ -121,12 +121,12 @@ fn wants_an_answer(line: &Spanned<ScriptLine>) -> Option<(Range<usize>, Time)> {
 }
 
 /// Determines whether the planned faults leave `needed` nodes up and connected.
-struct QuorumCheck<'a> {
+struct QuorumChecker<'a> {
     world: &'a EnvironmentSettings,
     needed: usize,
 }
 
-impl QuorumCheck<'_> {
+impl QuorumChecker<'_> {
     /// Checks whether a quorum is available at any time between `from` and `until`, and returns `None` if so.
     ///
     /// If there is never a quorum, returns the largest group of connected nodes for use in the error message. A group

@@ -18,7 +18,7 @@ use crate::NodeConfigs;
 use crate::suggestion::{remove, set, set_at, write};
 
 /// All cluster configurations that can occur in a scenario's runs.
-pub(super) struct ClusterVariants<'a> {
+pub(super) struct PossibleClusterConfigs<'a> {
     pub(super) topology: &'a Topology,
     pub(super) regions: &'a [Option<u16>],
     pub(super) configs: &'a NodeConfigs<ConfigId>,
@@ -31,10 +31,14 @@ pub(super) fn review(
     diagnostics: &mut Diagnostics<'_>,
     tree: &Node,
     terms: &dyn ValueStore,
-    all: &ClusterVariants<'_>,
+    all: &PossibleClusterConfigs<'_>,
 ) {
-    let mut reporter =
-        ConfigFindingReporter { diagnostics, tree, topology: all.topology, seen: BTreeSet::new() };
+    let mut reporter = ConfigDiagnosticReporter {
+        diagnostics,
+        tree,
+        topology: all.topology,
+        seen: BTreeSet::new(),
+    };
     let of_swarm = tree.get("swarm").and_then(|swarm| swarm.get("config"));
     let variants = if all.drawn.is_empty() { std::slice::from_ref(all.configs) } else { all.drawn };
     for &size in all.topology.sizes.iter().filter(|&&size| size > 0) {
@@ -71,7 +75,7 @@ pub(super) fn review(
 
 /// Converts the problems that the protocol found in its config into diagnostics. Each value in the scenario file is
 /// reported at most once, even if it applies to many nodes.
-struct ConfigFindingReporter<'a, 'text> {
+struct ConfigDiagnosticReporter<'a, 'text> {
     diagnostics: &'a mut Diagnostics<'text>,
     tree: &'a Node,
     topology: &'a Topology,
@@ -79,7 +83,7 @@ struct ConfigFindingReporter<'a, 'text> {
     seen: BTreeSet<usize>,
 }
 
-impl<'a> ConfigFindingReporter<'a, '_> {
+impl<'a> ConfigDiagnosticReporter<'a, '_> {
     /// Reports a config problem, pointing to the value in the scenario file that caused it. `inherited` lists the
     /// configs that a node falls back on for keys that it does not set, highest precedence first.
     fn report(

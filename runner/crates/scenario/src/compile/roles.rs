@@ -13,7 +13,7 @@ use super::config::{ConfigReader, list};
 use super::diagnostics::Diagnostics;
 use crate::suggestion::{did_you_mean, remove};
 use crate::vocabulary::ProtocolVocabulary;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use sim_text::words::{grouped, listed};
 
 /// The role of each node before any message arrives.
@@ -47,7 +47,7 @@ impl InitialRoles {
     }
 
     /// Describes the roles, as in `A as database; B and C as cache`. Returns `None` if all nodes have the same role.
-    pub fn describe(&self, names: &Names) -> Option<String> {
+    pub fn describe(&self, names: &NodeNames) -> Option<String> {
         let told = |role: &&str| {
             let holders = self.holders(role);
             let shown = if holders.len() > NAMED { 1 } else { NAMED };
@@ -123,7 +123,7 @@ fn order(wanted: &[Option<&str>], given: &[Option<&str>]) -> Vec<usize> {
 pub(super) fn check(
     diagnostics: &mut Diagnostics<'_>,
     tree: &Node,
-    (vocabulary, names): (&ProtocolVocabulary, &Names),
+    (vocabulary, names): (&ProtocolVocabulary, &NodeNames),
     roles: impl Fn() -> InitialRoles,
 ) {
     let named = named(tree);
@@ -173,7 +173,7 @@ mod tests {
     fn roles_are_described_if_they_differ() {
         let told = |caches| {
             let roles = [vec![Some("database")], vec![Some("cache"); caches]].concat();
-            InitialRoles(roles).describe(&Names::letters(10))
+            InitialRoles(roles).describe(&NodeNames::letters(10))
         };
         assert_eq!(told(0), None);
         assert_eq!(told(2).as_deref(), Some("A as database; B and C as cache"));

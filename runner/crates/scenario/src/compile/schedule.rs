@@ -8,7 +8,7 @@ use sim_core::protocol::MessageKindId;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery, StepKind};
 use sim_core::world::Endpoint;
 
-use super::diagnostics::{Diagnostics, Token, given, section, span};
+use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use super::topology::Topology;
 use crate::ScheduleItem;
 use crate::de::Spanned;
@@ -30,7 +30,7 @@ pub(super) fn schedule(
         check_extras(diagnostics, key, spec);
         let Some(text) = anchor.value.as_deref() else { continue };
         let (at, word) = (&anchor.span, diagnostics.word(&anchor.span, text));
-        let entry = ScheduleEntry { topology, vocabulary, spec, at, word };
+        let entry = ScheduleEntryCompiler { topology, vocabulary, spec, at, word };
         let chosen = match key {
             "message" => message(diagnostics, entry),
             "choice" => choice(diagnostics, entry),
@@ -50,13 +50,13 @@ pub(super) fn schedule(
 }
 
 /// A schedule entry that is being compiled, together with the context needed to resolve the names in it.
-struct ScheduleEntry<'a> {
+struct ScheduleEntryCompiler<'a> {
     topology: &'a Topology,
     vocabulary: &'a ProtocolVocabulary,
     spec: &'a DecisionSpec,
     /// The position of `word` in the scenario text. `word` is the value that says which decision the entry applies to.
     at: &'a Range<usize>,
-    word: Token<'a>,
+    word: SpannedStr<'a>,
 }
 
 /// Returns the key and value that say which decision a schedule entry applies to, such as `message: A -> B Vote#3`.
@@ -124,9 +124,9 @@ fn check_extras(diagnostics: &mut Diagnostics<'_>, key: &str, spec: &DecisionSpe
 
 fn message(
     diagnostics: &mut Diagnostics<'_>,
-    entry: ScheduleEntry<'_>,
+    entry: ScheduleEntryCompiler<'_>,
 ) -> Option<ScheduledDecision> {
-    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
+    let ScheduleEntryCompiler { topology, vocabulary, spec, at, word } = entry;
     let fate = fate(diagnostics, at, spec);
     let Some((from, rest)) = word.split_once("->") else {
         let what = format!("`{}` does not identify a message", word.text);
@@ -214,9 +214,9 @@ fn fate(
 
 fn choice(
     diagnostics: &mut Diagnostics<'_>,
-    entry: ScheduleEntry<'_>,
+    entry: ScheduleEntryCompiler<'_>,
 ) -> Option<ScheduledDecision> {
-    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
+    let ScheduleEntryCompiler { topology, vocabulary, spec, at, word } = entry;
     let Some(is) = &spec.is else {
         let is_timer = word.text.contains(' ');
         let help = set("is", if is_timer { "180ms" } else { "0" });
@@ -251,8 +251,11 @@ fn choice(
     }
 }
 
-fn sync(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
-    let ScheduleEntry { topology, spec, at, word, .. } = entry;
+fn sync(
+    diagnostics: &mut Diagnostics<'_>,
+    entry: ScheduleEntryCompiler<'_>,
+) -> Option<ScheduledDecision> {
+    let ScheduleEntryCompiler { topology, spec, at, word, .. } = entry;
     let Some(is) = &spec.is else {
         let help = set("is", "20ms").because("`is` sets how long the sync takes");
         return diagnostics.reject(at, "this `sync` entry needs a duration (the key `is`)", help);
@@ -270,8 +273,11 @@ fn sync(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<S
 }
 
 /// Compiles a `left` entry, which sets how many unsynced writes survive a crash.
-fn left(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
-    let ScheduleEntry { topology, spec, at, word, .. } = entry;
+fn left(
+    diagnostics: &mut Diagnostics<'_>,
+    entry: ScheduleEntryCompiler<'_>,
+) -> Option<ScheduledDecision> {
+    let ScheduleEntryCompiler { topology, spec, at, word, .. } = entry;
     let Some(kept) = &spec.kept else {
         let help = set("kept", "0");
         let help = help.because(
@@ -290,8 +296,11 @@ fn left(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<S
     Some(ScheduledDecision::Left { seat, nth, is: Left { kept: kept.value?.into(), torn } })
 }
 
-fn crash(diagnostics: &mut Diagnostics<'_>, entry: ScheduleEntry<'_>) -> Option<ScheduledDecision> {
-    let ScheduleEntry { topology, vocabulary, spec, at, word } = entry;
+fn crash(
+    diagnostics: &mut Diagnostics<'_>,
+    entry: ScheduleEntryCompiler<'_>,
+) -> Option<ScheduledDecision> {
+    let ScheduleEntryCompiler { topology, vocabulary, spec, at, word } = entry;
     let seat = seat(diagnostics, topology, &word);
     let lasting = diagnostics.length(&spec.lasting);
     let Some(when) = &spec.when else {
@@ -344,7 +353,7 @@ fn step(
 pub(super) fn step_name(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    name: &Token<'_>,
+    name: &SpannedStr<'_>,
     others: &[&str],
 ) -> Option<StepKind> {
     let message = vocabulary.messages.iter().position(|known| *known == name.text);
@@ -369,7 +378,10 @@ pub(super) fn step_name(
 }
 
 /// Splits a reference such as `AppendEntries#3` into its name and number.
-fn numbered<'w>(diagnostics: &mut Diagnostics<'_>, word: &Token<'w>) -> Option<(Token<'w>, u64)> {
+fn numbered<'w>(
+    diagnostics: &mut Diagnostics<'_>,
+    word: &SpannedStr<'w>,
+) -> Option<(SpannedStr<'w>, u64)> {
     // Split at the last `#`, because the name may contain one too, as in `Retry(c1#1)#2`.
     let Some((name, number)) = word.rsplit_once("#") else {
         let behind = diagnostics.text.get(word.span.end..).unwrap_or_default();
@@ -404,7 +416,7 @@ fn numbered<'w>(diagnostics: &mut Diagnostics<'_>, word: &Token<'w>) -> Option<(
 fn one_end(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    word: &Token<'_>,
+    word: &SpannedStr<'_>,
 ) -> Option<Endpoint> {
     let ends = topology.endpoints(diagnostics, word);
     match ends[..] {
@@ -420,7 +432,7 @@ fn one_end(
 fn seat(
     diagnostics: &mut Diagnostics<'_>,
     topology: &Topology,
-    word: &Token<'_>,
+    word: &SpannedStr<'_>,
 ) -> Option<MachineId> {
     topology.node(diagnostics, word).map(|node| MachineId(node.0))
 }
@@ -428,7 +440,7 @@ fn seat(
 pub(super) fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    word: &Token<'_>,
+    word: &SpannedStr<'_>,
 ) -> Option<MessageKindId> {
     let Some(kind) = vocabulary.messages.iter().position(|known| *known == word.text) else {
         let help =
@@ -447,7 +459,7 @@ pub(super) fn message_kind(
 fn check_timer(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    word: &Token<'_>,
+    word: &SpannedStr<'_>,
 ) -> Option<()> {
     if vocabulary.timers.is_empty() || vocabulary.timers.contains(&head(word.text)) {
         return Some(());

@@ -14,8 +14,8 @@ use super::diagnostics::{Diagnostics, given, section, span_of};
 use crate::de::{OneOrMore, Spanned};
 use crate::error::ScenarioDiagnostic;
 use crate::schema::{
-    MessagePrioritiesSpec, OptionalField, RandomDataLossSpec, RandomDiskSpec, RandomFaultsSpec,
-    RandomOutageSpec, RandomWorkloadSpec, ScenarioDocument, SwarmSpec,
+    DiskParameterRanges, MessagePrioritiesSpec, OptionalField, RandomDataLossSpec,
+    RandomFaultsSpec, RandomOutageSpec, ScenarioDocument, SwarmSpec, WorkloadParameterRanges,
 };
 use crate::shape::keys_of;
 use crate::suggestion::{did_you_mean, remove_at, set, set_at, write};
@@ -206,7 +206,7 @@ fn crashes(
 
 fn disks(
     diagnostics: &mut Diagnostics<'_>,
-    disk: Option<&RandomDiskSpec>,
+    disk: Option<&DiskParameterRanges>,
     faults: &RandomFaultsSpec,
     chaos: Time,
 ) -> DiskFaultSettings {
@@ -292,7 +292,7 @@ const MAX_CHANGES: u32 = 1_000;
 fn think(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
-    spec: &RandomWorkloadSpec,
+    spec: &WorkloadParameterRanges,
 ) -> Option<Span<Duration>> {
     let at = spec.think.as_ref()?;
     if section(&document.clients).is_none_or(|clients| clients.think.is_none()) {
@@ -303,7 +303,7 @@ fn think(
 }
 
 /// Compiles the `keys` setting, which lists the possible numbers of keys for the clients to use.
-fn keys(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> Vec<u32> {
+fn keys(diagnostics: &mut Diagnostics<'_>, spec: &WorkloadParameterRanges) -> Vec<u32> {
     let list = section(&spec.keys).map_or(&[][..], |list| &list.0);
     for zero in list.iter().filter(|count| count.value == Some(0)) {
         diagnostics.error(&zero.span, "`keys` must be at least 1", write("1"));
@@ -312,7 +312,7 @@ fn keys(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> Vec<u32
 }
 
 /// Compiles the `mix` setting. Returns `true` if each run should use a random subset of the operations.
-fn mix(diagnostics: &mut Diagnostics<'_>, spec: &RandomWorkloadSpec) -> bool {
+fn mix(diagnostics: &mut Diagnostics<'_>, spec: &WorkloadParameterRanges) -> bool {
     let unknown = |text: &str| format!("`{text}` is not a valid value for `mix` in a swarm");
     let mix = spec.mix.as_ref();
     mix.and_then(|mix| named(diagnostics, mix, &[("some", true)], "The only choice is", unknown))

@@ -8,20 +8,20 @@ use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap;
 use sim_core::world::{ClockDeviation, Endpoint};
 
-use super::diagnostics::{Diagnostics, Token, given, section, span};
+use super::diagnostics::{Diagnostics, SpannedStr, given, section, span};
 use crate::de::Spanned;
 use crate::schema::{
     CommaSeparatedNames, NodeList, NodeSettings, NodeSpec, NodesSpec, ScenarioDocument,
 };
 use crate::suggestion::{SuggestedFix, choose, cut, did_you_mean, limit, set, set_at, write};
 use crate::vocabulary::ProtocolVocabulary;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use sim_text::suggest;
 
 /// The nodes, groups and clients of a scenario.
 #[derive(Clone)]
 pub(super) struct Topology {
-    pub(super) names: Names,
+    pub(super) names: NodeNames,
     /// The number of nodes declared under `nodes`.
     pub(super) count: u32,
     /// The possible sizes of the cluster. These are the values of `swarm.node_count` if it is set, and otherwise just
@@ -42,14 +42,14 @@ pub(super) struct Topology {
     pub(super) regions: Vec<(NodeId, String, Range<usize>)>,
     pub(super) clocks: BTreeMap<MachineId, ClockDeviation>,
     /// The placeholders, such as `it` and `rest`, that may replace node names in the fault being compiled.
-    placeholders: Option<NodePlaceholders>,
+    placeholders: Option<PlaceholderContext>,
     /// The roles that the protocol defines.
     pub(super) roles: &'static [&'static str],
 }
 
 /// The state needed to resolve placeholders, such as `it` and `another`, in a triggered fault.
 #[derive(Clone)]
-struct NodePlaceholders {
+struct PlaceholderContext {
     has_receiver: bool,
     /// How many times the placeholder `another` has been used. Each use refers to a different node.
     others: Cell<u32>,
@@ -65,7 +65,7 @@ impl Topology {
         document: &ScenarioDocument,
     ) -> Self {
         let mut topology = Self {
-            names: Names::new(Vec::new()),
+            names: NodeNames::new(Vec::new()),
             count: 0,
             sizes: Vec::new(),
             fewest: 0,
@@ -108,7 +108,7 @@ impl Topology {
             }
             Some(NodesSpec::Count(count)) => {
                 self.count = *count;
-                self.names = Names::letters(*count);
+                self.names = NodeNames::letters(*count);
             }
             Some(NodesSpec::List(list)) if list.is_empty() => {
                 diagnostics.error(
@@ -129,7 +129,7 @@ impl Topology {
             names.push(name.unwrap_or_default().to_owned());
         }
         self.count = u32::try_from(names.len()).unwrap_or(u32::MAX);
-        self.names = Names::new(names);
+        self.names = NodeNames::new(names);
     }
 
     /// Records a node's settings and returns its name. Returns `None` if the name is missing or is already used by
@@ -215,7 +215,7 @@ impl Topology {
     /// Returns a copy that also resolves the placeholders of a triggered fault: `it` (the triggering node), `receiver`
     /// (the receiver of the message), `another` (one other node) and `rest` (all other nodes).
     pub(super) fn with_placeholders(&self, has_receiver: bool) -> Self {
-        let placeholders = NodePlaceholders { has_receiver, others: Cell::new(0), role: None };
+        let placeholders = PlaceholderContext { has_receiver, others: Cell::new(0), role: None };
         Self { placeholders: Some(placeholders), ..self.clone() }
     }
 
@@ -228,7 +228,7 @@ impl Topology {
             self.roles.iter().copied().find(|role| *role == word && !self.has(word))
         })?;
         let placeholders =
-            NodePlaceholders { has_receiver: false, others: Cell::new(0), role: Some(role) };
+            PlaceholderContext { has_receiver: false, others: Cell::new(0), role: Some(role) };
         Some((Self { placeholders: Some(placeholders), ..self.clone() }, role))
     }
 
@@ -286,7 +286,7 @@ impl Topology {
     pub(super) fn node(
         &self,
         diagnostics: &mut Diagnostics<'_>,
-        word: &Token<'_>,
+        word: &SpannedStr<'_>,
     ) -> Option<NodeId> {
         let ends = if word.text.contains(',') { Vec::new() } else { self.ends(diagnostics, word)? };
         match ends[..] {
@@ -302,7 +302,7 @@ impl Topology {
     pub(super) fn client(
         &self,
         diagnostics: &mut Diagnostics<'_>,
-        word: &Token<'_>,
+        word: &SpannedStr<'_>,
     ) -> Option<ClientId> {
         let number = client_number(word.text).filter(|number| (1..=self.workload).contains(number));
         if number.is_none() {
@@ -325,7 +325,7 @@ impl Topology {
     pub(super) fn endpoints(
         &self,
         diagnostics: &mut Diagnostics<'_>,
-        list: &Token<'_>,
+        list: &SpannedStr<'_>,
     ) -> Vec<Endpoint> {
         let mut all = Vec::new();
         for word in list.split(",") {
@@ -345,7 +345,7 @@ impl Topology {
     pub(super) fn arrow(
         &self,
         diagnostics: &mut Diagnostics<'_>,
-        word: &Token<'_>,
+        word: &SpannedStr<'_>,
     ) -> Option<(Vec<Endpoint>, Vec<Endpoint>)> {
         let sides = word.split("->");
         let [from, to] = &sides[..] else {
@@ -375,7 +375,11 @@ impl Topology {
         (!from.is_empty() && !to.is_empty()).then_some((from, to))
     }
 
-    fn ends(&self, diagnostics: &mut Diagnostics<'_>, word: &Token<'_>) -> Option<Vec<Endpoint>> {
+    fn ends(
+        &self,
+        diagnostics: &mut Diagnostics<'_>,
+        word: &SpannedStr<'_>,
+    ) -> Option<Vec<Endpoint>> {
         if word.text.is_empty() {
             return diagnostics.reject(&word.span, "expected a node name here", self.known());
         }
@@ -425,7 +429,7 @@ impl Topology {
     fn check_exists(
         &self,
         diagnostics: &mut Diagnostics<'_>,
-        word: &Token<'_>,
+        word: &SpannedStr<'_>,
         node: NodeId,
     ) -> bool {
         let exists = node.0 < self.fewest;
@@ -462,7 +466,7 @@ impl Topology {
     }
 
     /// A comma-separated list of all nodes except those in `named`.
-    pub(super) fn others(&self, named: &[Token<'_>]) -> String {
+    pub(super) fn others(&self, named: &[SpannedStr<'_>]) -> String {
         let is_named = |name: &&str| named.iter().any(|word| word.text == *name);
         let others: Vec<&str> =
             self.named().take(self.count as usize).filter(|name| !is_named(name)).collect();

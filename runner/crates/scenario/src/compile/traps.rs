@@ -9,8 +9,8 @@ use sim_core::time::{Duration, Time};
 use sim_core::trap::{MOST_TIMES, Trigger, TriggeredAction, TriggeredFault};
 
 use super::diagnostics::{
-    COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, Token, given, section,
-    span,
+    COUNTS_FROM_THE_BEGINNING, Diagnostics, MAX_DURATION, MAX_DURATION_TEXT, SpannedStr, given,
+    section, span,
 };
 use super::faults::suggest_fixed_time;
 use super::{schedule, swarm};
@@ -261,7 +261,7 @@ fn trigger(
 fn message_kind(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
-    word: &Token<'_>,
+    word: &SpannedStr<'_>,
 ) -> Option<MessageKindId> {
     let embedded = diagnostics.embedded_messages.iter().map(String::as_str);
     let names = vocabulary.messages.iter().copied().chain(embedded);

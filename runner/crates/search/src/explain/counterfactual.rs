@@ -12,7 +12,7 @@ use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 use sim_core::sim::SeedChange;
 use sim_core::{Duration, Time};
 
-use super::workers::{RunResult, VariationRunner};
+use super::workers::{RerunOutcome, VariationRunner};
 use super::{Counterfactual, Divergence, EventSummary, FailingRun};
 use crate::threads::in_parallel;
 use sim_record::run_trace::source_locations::SourceLocation;
@@ -57,14 +57,14 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
             .collect();
         results.extend(attempt_until_prevented(case, &variations));
         candidates.extend(drawn);
-        if results.last() == Some(&RunResult::Passed) || workers.deadline.is_over() {
+        if results.last() == Some(&RerunOutcome::Passed) || workers.deadline.is_over() {
             break;
         }
     }
-    let passed = results.iter().position(|result| *result == RunResult::Passed);
+    let passed = results.iter().position(|result| *result == RerunOutcome::Passed);
     let postponed = || {
         let later = results.iter().enumerate().filter_map(|(place, result)| match result {
-            RunResult::Violated(time) if *time > violated_at => {
+            RerunOutcome::Violated(time) if *time > violated_at => {
                 Some((*time, std::cmp::Reverse(place)))
             }
             _ => None,
@@ -76,8 +76,8 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
     let candidate = &candidates[place];
     let (chosen, is_threshold) = least_change(workers, candidate, result);
     let breaks = match result {
-        RunResult::Violated(time) => Some(time.as_nanos()),
-        RunResult::Passed | RunResult::Other => None,
+        RerunOutcome::Violated(time) => Some(time.as_nanos()),
+        RerunOutcome::Passed | RerunOutcome::Other => None,
     };
     let variation = RunVariation::choosing(chosen.clone());
     let (other, lines) = workers.scenario.chronicle_with_lines(workers.seed, &variation, false);
@@ -97,22 +97,25 @@ pub(super) fn nearest(case: &FailingRun<'_>) -> Option<(Counterfactual, BTreeSet
 }
 
 /// Runs the variations in order until one prevents the violation, and returns their results.
-fn attempt_until_prevented(case: &FailingRun<'_>, variations: &[RunVariation]) -> Vec<RunResult> {
-    let mut results: Vec<RunResult> = Vec::new();
+fn attempt_until_prevented(
+    case: &FailingRun<'_>,
+    variations: &[RunVariation],
+) -> Vec<RerunOutcome> {
+    let mut results: Vec<RerunOutcome> = Vec::new();
     loop {
         let tried = case
             .workers
-            .attempt_all(&variations[results.len()..], |result| result == RunResult::Passed);
+            .attempt_all(&variations[results.len()..], |result| result == RerunOutcome::Passed);
         results.extend(tried);
         let Some(last) =
-            results.len().checked_sub(1).filter(|last| results[*last] == RunResult::Passed)
+            results.len().checked_sub(1).filter(|last| results[*last] == RerunOutcome::Passed)
         else {
             return results;
         };
         if prevents(case, &variations[last]) {
             return results;
         }
-        results[last] = RunResult::Other;
+        results[last] = RerunOutcome::Other;
     }
 }
 
@@ -212,10 +215,10 @@ const fn hides_the_violation(chosen: &ScheduledDecision) -> bool {
 fn least_change(
     workers: &VariationRunner<'_>,
     candidate: &AlternativeDecision<'_>,
-    result: RunResult,
+    result: RerunOutcome,
 ) -> (ScheduledDecision, bool) {
     let as_found = || (candidate.alternative.clone(), false);
-    if result != RunResult::Passed {
+    if result != RerunOutcome::Passed {
         return as_found();
     }
     let (Some(mut fails), Some(mut passes)) =
@@ -228,7 +231,7 @@ fn least_change(
         let middle = fails.midpoint(passes);
         let chosen = with_length(&candidate.alternative, middle);
         match workers.attempt(&RunVariation::choosing(chosen)) {
-            Some(RunResult::Passed) => passes = middle,
+            Some(RerunOutcome::Passed) => passes = middle,
             Some(_) => fails = middle,
             None => return as_found(),
         }
@@ -243,7 +246,7 @@ fn least_change(
     let rounded = rounded.clamp(drawn.min(passes), drawn.max(passes));
     let rounded = with_length(&candidate.alternative, rounded);
     match workers.attempt(&RunVariation::choosing(rounded.clone())) {
-        Some(RunResult::Passed) => (rounded, true),
+        Some(RerunOutcome::Passed) => (rounded, true),
         _ => (with_length(&candidate.alternative, passes), true),
     }
 }

@@ -29,12 +29,12 @@ use serde::Serialize;
 use sim_core::Time;
 
 use self::describer::{RowDescription, StepDescriber};
-pub use self::exchange::StateAboutPeer;
+pub use self::exchange::PeerRelatedState;
 pub(super) use self::focus::step_start;
 use self::focus::{ViolationContext, triggering_line};
 pub(super) use self::shapes::shapes;
 use self::terms::{TermId, TermIndex};
-use super::passing::PassingRuns;
+use super::passing::PassingRunCoverage;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
 use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
@@ -72,7 +72,7 @@ pub struct EvidenceStep {
     /// The parts of the sender's state that refer to the receiver. Only set for the last messages exchanged with a
     /// lagging node.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub view: Option<StateAboutPeer>,
+    pub view: Option<PeerRelatedState>,
     /// Whether this is the first step that behaves differently with the bug switched off.
     pub is_first_difference: bool,
 }
@@ -104,7 +104,7 @@ struct EvidenceRow {
     line: Option<SourceLocation>,
     /// A weight that reflects how informative this kind of input or effect usually is.
     importance: f64,
-    view: Option<StateAboutPeer>,
+    view: Option<PeerRelatedState>,
 }
 
 impl EvidenceRow {
@@ -228,7 +228,7 @@ impl<'a> EvidenceSelector<'a> {
     /// the bug switched off.
     pub(super) fn steps(
         &self,
-        passing: &PassingRuns,
+        passing: &PassingRunCoverage,
         first_difference: Option<EventId>,
     ) -> Vec<EvidenceStep> {
         let mut chosen: Vec<(usize, &EvidenceRow)> =

@@ -8,8 +8,8 @@ use sim_core::rng::RngKey;
 use sim_core::sim::SeedChange;
 use sim_core::{Duration, Time};
 
-use super::workers::{RunResult, VariationRunner};
-use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateSample, SteepestRiseInterval};
+use super::workers::{RerunOutcome, VariationRunner};
+use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateJump, FailureRateSample};
 use sim_record::run_trace::EventId;
 use sim_record::variation::RunVariation;
 
@@ -63,7 +63,7 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
         let made = case
             .relevant_decisions()
             .filter(|decision| since <= decision.time && decision.time < until);
-        SteepestRiseInterval {
+        FailureRateJump {
             point: point.expect("the steepest rise ends at a measured point"),
             events: happened.take(MAX_EVENTS).map(|id| EventSummary::of(run, id)).collect(),
             decisions: made
@@ -120,7 +120,7 @@ fn measure(
     }
     for (place, results) in places.iter().zip(results.chunks(seeds.len())) {
         let failing =
-            results.iter().filter(|result| matches!(result, RunResult::Violated(_))).count();
+            results.iter().filter(|result| matches!(result, RerunOutcome::Violated(_))).count();
         shares.insert(*place, failing as u64);
     }
     Some(())

@@ -15,7 +15,7 @@ const MAX_RECORDED: usize = 4;
 
 /// The source lines and kinds of steps that occur in passing runs.
 #[derive(Default)]
-pub(super) struct PassingRuns {
+pub(super) struct PassingRunCoverage {
     /// The source lines executed by the passing run that is most similar to the failing run.
     pub(super) lines: Option<BTreeSet<SourceLocation>>,
     /// The distinct kinds of steps seen in passing runs with other seeds. Each string summarises the node's role, the
@@ -23,7 +23,7 @@ pub(super) struct PassingRuns {
     shapes: BTreeSet<String>,
 }
 
-impl PassingRuns {
+impl PassingRunCoverage {
     /// Runs the scenario with other seeds, and records which kinds of steps occur in the runs that pass. Call this only
     /// if the failing run's trace includes node states, because state changes are taken into account when steps are
     /// compared.

@@ -2,7 +2,7 @@
 
 use sim_core::Time;
 
-use super::workers::{RunResult, VariationRunner};
+use super::workers::{RerunOutcome, VariationRunner};
 use sim_record::run_trace::RunTrace;
 use sim_record::variation::RunVariation;
 
@@ -21,7 +21,7 @@ pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: T
     times.dedup();
     let violates = |until: Time| {
         let variation = RunVariation { until: Some(until), ..RunVariation::default() };
-        matches!(workers.attempt(&variation), Some(RunResult::Violated(_)))
+        matches!(workers.attempt(&variation), Some(RerunOutcome::Violated(_)))
     };
     if times.last().is_none_or(|last| !violates(*last)) {
         return seen;

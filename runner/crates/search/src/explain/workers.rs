@@ -9,7 +9,7 @@ use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::outcome::Verdict;
-use sim_record::run::prepared::{PreparedScenario, Worker};
+use sim_record::run::prepared::{PreparedScenario, SimulationWorker};
 use sim_record::variation::RunVariation;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
@@ -27,7 +27,7 @@ pub(super) struct VariationRunner<'a> {
 
 /// How a modified run ended, compared with the original failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum RunResult {
+pub(super) enum RerunOutcome {
     /// The run passed.
     Passed,
     /// The modified run violated the same property as the original. Contains the time of the violation.
@@ -44,7 +44,7 @@ impl<'a> VariationRunner<'a> {
     }
 
     /// Runs one variation. Returns `None` if the time has run out or the user has interrupted the analysis.
-    pub(super) fn attempt(&self, variation: &RunVariation) -> Option<RunResult> {
+    pub(super) fn attempt(&self, variation: &RunVariation) -> Option<RerunOutcome> {
         (!self.deadline.is_over()).then(|| self.run(&mut *self.scenario.worker(), variation))
     }
 
@@ -54,8 +54,8 @@ impl<'a> VariationRunner<'a> {
     pub(super) fn attempt_all(
         &self,
         variations: &[RunVariation],
-        is_enough: impl Fn(RunResult) -> bool + Sync,
-    ) -> Vec<RunResult> {
+        is_enough: impl Fn(RerunOutcome) -> bool + Sync,
+    ) -> Vec<RerunOutcome> {
         let worker = || {
             let mut worker = self.scenario.worker();
             move |number: usize| {
@@ -66,16 +66,16 @@ impl<'a> VariationRunner<'a> {
         results.into_iter().map_while(|result| result).collect()
     }
 
-    fn run(&self, worker: &mut dyn Worker, variation: &RunVariation) -> RunResult {
+    fn run(&self, worker: &mut dyn SimulationWorker, variation: &RunVariation) -> RerunOutcome {
         let outcome = worker.run_otherwise(self.seed, variation);
         let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
         self.progress.tried(runs, self.deadline.elapsed());
         match &outcome.verdict {
-            Verdict::Passed => RunResult::Passed,
+            Verdict::Passed => RerunOutcome::Passed,
             Verdict::Violated(violation) if violation.property == self.property => {
-                RunResult::Violated(violation.time)
+                RerunOutcome::Violated(violation.time)
             }
-            Verdict::Violated(_) | Verdict::Inconclusive { .. } => RunResult::Other,
+            Verdict::Violated(_) | Verdict::Inconclusive { .. } => RerunOutcome::Other,
         }
     }
 }

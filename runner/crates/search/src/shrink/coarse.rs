@@ -44,7 +44,7 @@ fn cut(search: &mut Shrinker<'_>) {
         let mut changed = lists::drop_ranges(search, "script");
         changed |= times::trim_end(search);
         changed |= lists::drop_ranges(search, "faults");
-        changed |= nodes::drop_nodes(search, nodes::RemovalMode::Singly);
+        changed |= nodes::drop_nodes(search, nodes::NodeRemovalMode::Singly);
         if !changed || search.is_over() {
             return;
         }

@@ -1,7 +1,7 @@
 //! Selects the *control*, a correct implementation that must pass every shrunk scenario. If the control also fails,
 //! then the scenario's expectations cannot be met, and the scenario no longer demonstrates the bug.
 
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 
 use super::draft::{CandidateScenario, path};
 
@@ -68,7 +68,8 @@ impl ReferenceImplementation {
                 Some(KEYS_OF_A_PROGRAM.into_iter().fold(draft.clone(), without))
             }
             Self::Overrides(overrides) => {
-                let source = Source::new("control.yaml", draft.text()).with_overrides(overrides);
+                let source =
+                    ScenarioSource::new("control.yaml", draft.text()).with_overrides(overrides);
                 Some(CandidateScenario::new(&source.ok()?.text, draft.seed))
             }
         }

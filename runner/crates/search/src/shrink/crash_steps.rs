@@ -10,6 +10,7 @@ use super::oracle::CandidateTester;
 /// The mid-step crashes of a schedule, in chronological order.
 pub(super) struct MidStepCrashes(Vec<ScheduledCrash>);
 
+/// A crash that the schedule places in the middle of a step.
 struct ScheduledCrash {
     node: String,
     /// The name of the interrupted step in the schedule, such as `Vote#2`.

@@ -112,7 +112,7 @@ mod tests {
     use super::*;
     use crate::progress::Spinner;
     use sim_record::run::catalogue::Catalogue;
-    use sim_scenario::Source;
+    use sim_scenario::ScenarioSource;
 
     /// A scenario in which both halves of the cluster elect a leader, because vote requests between them are dropped.
     const HALVES: &str = "\
@@ -134,7 +134,7 @@ expect: { always: [one_leader_per_term] }
     #[test]
     fn messages_that_are_lost_between_two_sides_become_a_partition() {
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
-        let scenario = catalogue.prepare(&Source::new("halves.yaml", HALVES)).unwrap();
+        let scenario = catalogue.prepare(&ScenarioSource::new("halves.yaml", HALVES)).unwrap();
         let options = ShrinkOptions {
             catalogue: &catalogue,
             text: HALVES.into(),

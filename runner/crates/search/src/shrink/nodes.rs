@@ -6,8 +6,8 @@ use sim_core::Duration;
 use sim_core::id::Endpoint;
 use sim_yaml::{Node, Value, map, scalar};
 
-use sim_scenario::{FaultDefinition, FaultOperandKind};
-use sim_text::names::Names;
+use sim_scenario::{FaultOperandKind, FaultTypeDefinition};
+use sim_text::names::NodeNames;
 
 use super::draft::CandidateScenario;
 use super::oracle::CandidateTester;
@@ -16,7 +16,7 @@ use super::times::ending_at;
 
 /// How many nodes are removed at a time.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum RemovalMode {
+pub(super) enum NodeRemovalMode {
     Singly,
     /// Also try removing two nodes at once. Removing just one may not help: a majority is three nodes in both a
     /// five-node and a four-node cluster.
@@ -24,7 +24,7 @@ pub(super) enum RemovalMode {
 }
 
 /// Removes nodes; returns whether any could be removed.
-pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> bool {
+pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: NodeRemovalMode) -> bool {
     // Keep all nodes if the property requires the system to make progress. A smaller cluster might have no node for a
     // required role, or too few nodes to tolerate the faults.
     if search.oracle.preconditions.needs_progress() {
@@ -43,7 +43,7 @@ pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: RemovalMode) -> boo
         let pairs = names.iter().enumerate().flat_map(|(place, one)| {
             names[..place].iter().map(move |other| vec![other.clone(), one.clone()])
         });
-        let pairs = pairs.filter(|_| removal == RemovalMode::AlsoInPairs);
+        let pairs = pairs.filter(|_| removal == NodeRemovalMode::AlsoInPairs);
         // Try the last node first, because removing it does not renumber the others.
         let groups: Vec<Vec<String>> = pairs.rev().chain(ones.rev()).collect();
         let (best, oracle) = (search.best.clone(), search.oracle);
@@ -98,7 +98,7 @@ fn first_roles(
 /// Renames the remaining nodes to A, B, C.
 pub(super) fn rename_nodes(search: &mut Shrinker<'_>) -> bool {
     let names = search.best.nodes();
-    let letters = Names::letters(u32::try_from(names.len()).unwrap_or(u32::MAX));
+    let letters = NodeNames::letters(u32::try_from(names.len()).unwrap_or(u32::MAX));
     let letters: Vec<String> = letters.iter().map(str::to_owned).collect();
     let is_letter = |name: &String| name.len() == 1 && name.starts_with(char::is_uppercase);
     if names == letters || !names.iter().all(is_letter) {
@@ -157,7 +157,8 @@ fn without(entry: &Node, name: &str, is_fault: bool) -> Option<Node> {
     for (key, value) in entries {
         let Some(text) = value.text() else { continue };
         let key = key.text().unwrap_or_default();
-        let operand = FaultDefinition::called(key).filter(|_| is_fault).map(|kind| kind.operand);
+        let operand =
+            FaultTypeDefinition::called(key).filter(|_| is_fault).map(|kind| kind.operand);
         let changed = match (operand, key) {
             (Some(FaultOperandKind::Sides), _) => sides(text, name),
             (Some(FaultOperandKind::Link), _) if text != "all" => arrow(text, name),
@@ -196,8 +197,8 @@ mod tests {
     use super::*;
     use crate::budget::Deadline;
     use crate::shrink::control::ReferenceImplementation;
-    use crate::shrink::preconditions::Preconditions;
-    use crate::shrink::signature::FailureMatcher;
+    use crate::shrink::preconditions::ShrinkConstraints;
+    use crate::shrink::signature::FailureFingerprint;
     use sim_record::run::catalogue::Catalogue;
 
     const TEXT: &str = "\
@@ -249,9 +250,9 @@ schedule:
         let oracle = CandidateTester {
             catalogue: &catalogue,
             property: "no_circle",
-            signature: FailureMatcher::NONE,
+            signature: FailureFingerprint::NONE,
             control: &ReferenceImplementation::None,
-            preconditions: Preconditions::waived("no_circle"),
+            preconditions: ShrinkConstraints::waived("no_circle"),
             fault_free_attempts: 0,
             needs_faults: false,
             needs_a_reply: false,

@@ -8,16 +8,16 @@ use sim_core::check::builtin;
 use sim_yaml::{list, map, scalar};
 
 use crate::budget::Deadline;
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{PreparedScenario, Worker, WorkerOptions};
-use sim_scenario::Source;
+use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use sim_scenario::ScenarioSource;
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
-use super::preconditions::Preconditions;
+use super::preconditions::ShrinkConstraints;
 use super::recovery;
-use super::signature::{FailureMatcher, MatchStrictness};
+use super::signature::{FailureFingerprint, MatchStrictness};
 
 /// The seeds on which a candidate must fail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,10 +48,10 @@ pub(super) struct CandidateTester<'a> {
     /// The property that a candidate must violate.
     pub(super) property: &'a str,
     /// Describes how the original run failed. A candidate must fail in the same way.
-    pub(super) signature: FailureMatcher,
+    pub(super) signature: FailureFingerprint,
     /// The correct implementation that must pass each candidate.
     pub(super) control: &'a ReferenceImplementation,
-    pub(super) preconditions: Preconditions<'a>,
+    pub(super) preconditions: ShrinkConstraints<'a>,
     /// The number of seeds on which a candidate is rerun with its faults removed. At least one of these runs must pass.
     /// Zero disables the check, which is needed if, for example, the original scenario also fails without faults.
     pub(super) fault_free_attempts: u64,
@@ -74,12 +74,12 @@ pub(super) struct TrialResult {
     /// The number of runs that the test took.
     pub(super) runs: u64,
     /// The run that reproduced the failure, if any.
-    pub(super) failed: Option<Outcome>,
+    pub(super) failed: Option<RunOutcome>,
 }
 
 /// A copy of a candidate scenario with either the bug or the faults removed. The candidate is only accepted if this
 /// copy passes.
-struct ComparisonScenario {
+struct ControlScenario {
     draft: CandidateScenario,
     /// The number of seeds to try. The scenario must pass on at least one of them.
     tries: u64,
@@ -87,7 +87,7 @@ struct ComparisonScenario {
     scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
 }
 
-impl ComparisonScenario {
+impl ControlScenario {
     fn passes(&self, oracle: &CandidateTester<'_>, seed: u64, runs: &mut u64) -> bool {
         let scenario = self.scenario.get_or_init(|| oracle.load(&self.draft));
         let Some(scenario) = scenario else { return false };
@@ -195,10 +195,10 @@ impl CandidateTester<'_> {
     pub(super) fn gets_a_reply(
         &self,
         draft: &CandidateScenario,
-        failed: &Outcome,
+        failed: &RunOutcome,
         runs: &mut u64,
     ) -> bool {
-        let is_answered = |outcome: &Outcome| !outcome.operations.latencies.is_empty();
+        let is_answered = |outcome: &RunOutcome| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
             return true;
         }
@@ -230,9 +230,8 @@ impl CandidateTester<'_> {
 
     /// Returns the variants of a candidate that must pass for it to be accepted. The first variant runs the correct
     /// implementation. If the failure depends on faults, another variant has the faults removed.
-    fn comparisons(&self, draft: &CandidateScenario) -> Vec<ComparisonScenario> {
-        let comparison =
-            |draft, tries| ComparisonScenario { draft, tries, scenario: OnceCell::new() };
+    fn comparisons(&self, draft: &CandidateScenario) -> Vec<ControlScenario> {
+        let comparison = |draft, tries| ControlScenario { draft, tries, scenario: OnceCell::new() };
         let with_control = self.control.replacing(draft).map(|control| comparison(control, 1));
         let without_faults = (self.needs_faults || self.fault_free_attempts > 0)
             .then(|| comparison(draft.without_faults(), self.fault_free_attempts.max(1)));
@@ -279,7 +278,7 @@ impl CandidateTester<'_> {
     /// Compiles a candidate. Returns `None` if the loader rejects it.
     pub(super) fn load(&self, draft: &CandidateScenario) -> Option<Box<dyn PreparedScenario>> {
         let text = if self.bounds(draft) { self.bounded(draft).text() } else { draft.text() };
-        self.catalogue.prepare(&Source::new("shrunk.yaml", text)).ok()
+        self.catalogue.prepare(&ScenarioSource::new("shrunk.yaml", text)).ok()
     }
 
     /// Returns whether the shrinker should add its event limit to the candidate. Candidates that set their own limits
@@ -295,7 +294,7 @@ impl CandidateTester<'_> {
     }
 
     /// Creates a worker that records the data needed to compare a failure with the original.
-    fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn Worker + 's> {
+    fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn SimulationWorker + 's> {
         let signatures = self.signature.strictness == MatchStrictness::Moment;
         scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() })
     }
@@ -306,29 +305,29 @@ impl CandidateTester<'_> {
     pub(super) fn with_stricter_matching(
         self,
         draft: &CandidateScenario,
-        outcome: &Outcome,
+        outcome: &RunOutcome,
     ) -> Self {
         if !self.is_scripted() || self.fault_free_attempts > 0 || self.control.is_same_code() {
             return self;
         }
         let strict =
-            Self { signature: FailureMatcher::of(outcome, MatchStrictness::Result), ..self };
+            Self { signature: FailureFingerprint::of(outcome, MatchStrictness::Result), ..self };
         let fault_free_attempts = strict.fault_free_attempts(draft);
         if fault_free_attempts > 0 {
             return Self { fault_free_attempts, ..strict };
         }
         let noting =
-            Self { signature: FailureMatcher::of(outcome, MatchStrictness::Moment), ..self };
+            Self { signature: FailureFingerprint::of(outcome, MatchStrictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
         let outcome = noting.worker(&*scenario).run(draft.seed);
-        Self { signature: FailureMatcher::of(&outcome, MatchStrictness::Moment), ..self }
+        Self { signature: FailureFingerprint::of(&outcome, MatchStrictness::Moment), ..self }
     }
 
     /// If the script fails in the same way with `config.flaw` removed, returns that simpler scenario and its outcome.
     pub(super) fn without_irrelevant_flaw(
         &self,
         draft: &CandidateScenario,
-    ) -> Option<(CandidateScenario, Outcome)> {
+    ) -> Option<(CandidateScenario, RunOutcome)> {
         let correct =
             draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
         let outcome = self.load(&correct)?.worker().run(correct.seed);
@@ -336,14 +335,14 @@ impl CandidateTester<'_> {
     }
 
     /// Whether a run violated the same property as the original, in the same way.
-    pub(super) fn has_failed(&self, outcome: &Outcome) -> bool {
+    pub(super) fn has_failed(&self, outcome: &RunOutcome) -> bool {
         let Verdict::Violated(violation) = &outcome.verdict else { return false };
         violation.property == self.property && self.signature.matches(outcome)
     }
 
     /// Returns whether a run with the bug or the faults removed counts as a pass. Reaching the event limit that the
     /// shrinker added also counts, because the original run may only have been short because the bug ended it early.
-    fn passes_as_control(&self, control: &CandidateScenario, outcome: &Outcome) -> bool {
+    fn passes_as_control(&self, control: &CandidateScenario, outcome: &RunOutcome) -> bool {
         match &outcome.verdict {
             Verdict::Passed => true,
             Verdict::Violated(violation) if violation.property == builtin::NO_RUNAWAY => {

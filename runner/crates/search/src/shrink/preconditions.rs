@@ -22,7 +22,7 @@ use super::times::instants;
 
 /// The features of the original scenario that shrinking must preserve so that a correct system can still pass.
 #[derive(Clone, Copy)]
-pub(super) struct Preconditions<'a> {
+pub(super) struct ShrinkConstraints<'a> {
     property: &'a str,
     /// Whether the preconditions apply. They are unnecessary if candidates are tested against the same code without the
     /// bug.
@@ -40,12 +40,12 @@ pub(super) struct Preconditions<'a> {
     script: u64,
     /// The number of faults that the shrinker must not remove, because the script's expected results depend on them.
     faults: usize,
-    time_limit: Option<TimeLimit>,
+    time_limit: Option<LivenessTimeLimit>,
 }
 
 /// The time limit of a liveness property.
 #[derive(Clone, Copy)]
-struct TimeLimit {
+struct LivenessTimeLimit {
     whole: Duration,
     /// How much of the time limit remained after the last request, in nanoseconds.
     left: u64,
@@ -61,7 +61,7 @@ enum RequestScope {
     Scripted,
 }
 
-impl<'a> Preconditions<'a> {
+impl<'a> ShrinkConstraints<'a> {
     /// Returns preconditions that allow every candidate. Used when candidates are tested against the same code without
     /// the bug.
     pub(super) const fn waived(property: &'a str) -> Self {
@@ -93,7 +93,7 @@ impl<'a> Preconditions<'a> {
         let time_limit = limit.filter(|_| property != builtin::REPLY).and_then(|whole| {
             [RequestScope::All, RequestScope::Scripted].into_iter().find_map(|requests| {
                 let left = whole.as_nanos().saturating_sub(after_faults(original, requests));
-                (left > 0).then_some(TimeLimit { whole, left, requests })
+                (left > 0).then_some(LivenessTimeLimit { whole, left, requests })
             })
         });
         let needs_a_request = limit.is_some() && has_requests(original);
@@ -173,7 +173,7 @@ impl<'a> Preconditions<'a> {
         if !has_its_pauses || !has_its_requests || candidate.list("faults").len() < self.faults {
             return None;
         }
-        let Some(TimeLimit { whole, left, requests }) = self.time_limit else {
+        let Some(LivenessTimeLimit { whole, left, requests }) = self.time_limit else {
             return Some(candidate);
         };
         let needed = left.saturating_add(after_faults(&candidate, requests));
@@ -295,7 +295,7 @@ expect: { always: [all_delivered] }
     #[test]
     fn a_scripted_request_keeps_the_pause_before_it() {
         let mut draft = CandidateScenario::new(ORIGINAL, 0);
-        let preconditions = Preconditions::of(&mut draft, "all_delivered", Time::MAX, false);
+        let preconditions = ShrinkConstraints::of(&mut draft, "all_delivered", Time::MAX, false);
         let moved = |draft: &CandidateScenario, line, at: &str| {
             preconditions.apply(draft.with_text(&entry("script", line, "at"), at)).is_some()
         };
@@ -314,7 +314,7 @@ run: { for: 20s }
 expect: { eventually: { converged: 3s } }
 ";
         let mut draft = CandidateScenario::new(text, 0);
-        let preconditions = Preconditions::of(&mut draft, "converged", Time::MAX, false);
+        let preconditions = ShrinkConstraints::of(&mut draft, "converged", Time::MAX, false);
         let limit = |draft: CandidateScenario| {
             preconditions.apply(draft)?.text_at(&limit_of("converged")).map(str::to_owned)
         };

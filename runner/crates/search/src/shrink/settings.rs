@@ -5,7 +5,7 @@ use sim_core::chance::DelayDistribution;
 use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, PathSegment, YamlPath, entry, length};
-use super::preconditions::Preconditions;
+use super::preconditions::ShrinkConstraints;
 use super::search::Shrinker;
 use super::times::{round_down, rounder};
 
@@ -75,7 +75,7 @@ pub(super) fn round_lengths(search: &mut Shrinker<'_>) -> bool {
 /// that `preconditions` does not allow to change are left alone.
 pub(super) fn with_short_quantities(
     draft: &CandidateScenario,
-    preconditions: &Preconditions<'_>,
+    preconditions: &ShrinkConstraints<'_>,
 ) -> CandidateScenario {
     let shortened = |text: &str| {
         let (sign, size) = split_sign(text);
@@ -100,7 +100,7 @@ pub(super) fn with_short_quantities(
 /// Returns the path and text of each value in the scenario that may be rounded. Points in time are not included.
 fn quantities(
     draft: &CandidateScenario,
-    preconditions: &Preconditions<'_>,
+    preconditions: &ShrinkConstraints<'_>,
 ) -> Vec<(YamlPath, String)> {
     let sections = ["network", "disk", "config", "nodes", "clients", "schedule", "faults"];
     let scalars = sections.into_iter().flat_map(|key| draft.scalars(key));
@@ -241,7 +241,7 @@ fn delay(node: &Node) -> Option<DelayDistribution> {
 /// Returns how many of the candidate values from [`lengths()`] may be tried in place of a random range. If the
 /// preconditions are enforced, only the shortest duration is allowed. With the longest delay on every message, even a
 /// correct system might keep timing out.
-pub(super) const fn usable_lengths(preconditions: &Preconditions<'_>) -> usize {
+pub(super) const fn usable_lengths(preconditions: &ShrinkConstraints<'_>) -> usize {
     if preconditions.are_enforced { 1 } else { 3 }
 }
 
@@ -272,7 +272,7 @@ fn is_a_time(path: &YamlPath) -> bool {
 pub(super) fn without_randomness(
     draft: &CandidateScenario,
     which: usize,
-    preconditions: &Preconditions<'_>,
+    preconditions: &ShrinkConstraints<'_>,
 ) -> CandidateScenario {
     let mut fixed = draft.clone();
     for (path, delay) in ranges(draft).into_iter().filter(|(path, _)| !preconditions.protects(path))
@@ -318,7 +318,7 @@ mod tests {
     fn all_quantities_are_shortened_at_once() {
         let draft =
             CandidateScenario::new("network: { latency: 1ms..65122815ns, loss: 100000ppm }\n", 0);
-        let short = with_short_quantities(&draft, &Preconditions::waived("any"));
+        let short = with_short_quantities(&draft, &ShrinkConstraints::waived("any"));
         assert_eq!(short.text(), "network: { latency: 1ms..65ms, loss: 10% }\n");
     }
 
@@ -331,8 +331,11 @@ config: { election_timeout: 150ms..300ms }
 faults:
   - { link: all, latency: 1ms..3ms, loss: 5%, at: 1s }
 ";
-        let fixed =
-            without_randomness(&CandidateScenario::new(text, 0), 1, &Preconditions::waived("any"));
+        let fixed = without_randomness(
+            &CandidateScenario::new(text, 0),
+            1,
+            &ShrinkConstraints::waived("any"),
+        );
         let expected = "\
 network: { latency: 60ms, links: { A -> B: { loss: 0% } } }
 disk: { fsync: 2ms }

@@ -6,12 +6,12 @@ use sim_core::check::builtin;
 use sim_core::hash::content;
 
 use sim_record::anomaly;
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 
 /// A hash of the details of a failure, such as the result of a scripted request or the kind of anomaly in the run's
 /// history. All violations of the same invariant have the same hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct FailureMatcher {
+pub(super) struct FailureFingerprint {
     pub(super) strictness: MatchStrictness,
     hash: u64,
 }
@@ -32,12 +32,12 @@ pub(super) enum MatchStrictness {
     Wording,
 }
 
-impl FailureMatcher {
+impl FailureFingerprint {
     /// The value for a run that did not fail.
     #[cfg(test)]
     pub(super) const NONE: Self = Self { strictness: MatchStrictness::Kind, hash: 0 };
 
-    pub(super) fn of(outcome: &Outcome, strictness: MatchStrictness) -> Self {
+    pub(super) fn of(outcome: &RunOutcome, strictness: MatchStrictness) -> Self {
         let hash = match &outcome.verdict {
             Verdict::Violated(violation) if violation.property == builtin::SCRIPT => {
                 let (_, result) = violation.message.rsplit_once(": expected ").unwrap_or_default();
@@ -65,7 +65,7 @@ impl FailureMatcher {
     }
 
     /// Returns whether `outcome` is the same kind of failure as the failure that this matcher was created from.
-    pub(super) fn matches(self, outcome: &Outcome) -> bool {
+    pub(super) fn matches(self, outcome: &RunOutcome) -> bool {
         Self::of(outcome, self.strictness) == self
     }
 }

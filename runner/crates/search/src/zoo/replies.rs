@@ -15,10 +15,10 @@ use sim_core::check::builtin::NO_PANIC;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 
 /// A protocol to test, and the scenario to run while swapping its replies.
-pub struct ReplySwapTarget {
+pub struct ReplySwapScenario {
     protocol: &'static str,
     /// The kinds of requests whose replies cannot be checked, each with the reason.
     unjudged: &'static [CoveragePoint],
@@ -51,18 +51,18 @@ pub fn swaps(
     catalogue: &Catalogue,
     names: &[String],
     folder: &Path,
-) -> anyhow::Result<Vec<ReplySwapTarget>> {
+) -> anyhow::Result<Vec<ReplySwapScenario>> {
     let is_wanted = |entry: &&dyn CatalogueEntry| {
         names.is_empty() || names.iter().any(|name| name == entry.name())
     };
     let mut swaps = Vec::new();
     for entry in catalogue.entries().filter(is_wanted) {
         let path = path_of(folder, &format!("{}/swarm", entry.name()));
-        if Source::exists(&path, catalogue.scenarios()) {
+        if ScenarioSource::exists(&path, catalogue.scenarios()) {
             let about = || format!("cannot swap replies of {}", entry.name());
             let source = catalogue.read(&path).with_context(about)?;
             let scenario = catalogue.prepare(&source).with_context(about)?;
-            swaps.push(ReplySwapTarget {
+            swaps.push(ReplySwapScenario {
                 protocol: entry.name(),
                 unjudged: entry.unjudged(),
                 scenario,
@@ -75,7 +75,7 @@ pub fn swaps(
 /// Runs each target's scenario `runs` times, swapping one reply in each run. No results are returned for a protocol
 /// whose runs were interrupted.
 pub fn swap(
-    swaps: &[ReplySwapTarget],
+    swaps: &[ReplySwapScenario],
     runs: u64,
     options: &FlawSearchOptions<'_>,
 ) -> Vec<ReplySwapResult> {
@@ -84,7 +84,7 @@ pub fn swap(
     swapped.into_iter().flatten().flatten().collect()
 }
 
-impl ReplySwapTarget {
+impl ReplySwapScenario {
     fn run(&self, runs: u64, options: &FlawSearchOptions<'_>) -> Option<Vec<ReplySwapResult>> {
         let mut kinds: BTreeMap<String, (u64, BTreeMap<&'static str, u64>)> = BTreeMap::new();
         let mut worker = self.scenario.worker();

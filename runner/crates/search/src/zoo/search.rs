@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::{Duration, Time};
 
-use sim_record::outcome::{Outcome, Verdict};
+use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::run::prepared::PreparedScenario;
 
 /// The result of one search.
@@ -47,7 +47,7 @@ pub(super) fn search(
 ) -> Option<SearchResult> {
     let messages = flawed.expectations().words.messages;
     let kind = messages.iter().position(|message| *message == trigger);
-    let is_triggered = |outcome: &Outcome| {
+    let is_triggered = |outcome: &RunOutcome| {
         let counters = &outcome.counters;
         let sent = kind.and_then(|kind| counters.kinds.get(kind)).copied().unwrap_or(0);
         sent > 0 || counters.reached.iter().any(|(point, _)| *point == trigger)
@@ -86,7 +86,7 @@ pub(super) fn search(
 
 /// Returns the name of the property that the run violated or whose check was inconclusive. Returns `None` if the run
 /// passed.
-const fn failure(outcome: &Outcome) -> Option<&'static str> {
+const fn failure(outcome: &RunOutcome) -> Option<&'static str> {
     match &outcome.verdict {
         Verdict::Passed => None,
         Verdict::Violated(violation) => Some(violation.property),

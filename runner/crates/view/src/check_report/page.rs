@@ -1,7 +1,7 @@
 //! The HTML report for a checked history, with a timeline of the offending operations and any dependency cycle. It
 //! needs no network access or scripts.
 
-use sim_histories::{Explanation, FormattedOperation, Verdict};
+use sim_histories::{FormattedOperation, Verdict, ViolationExplanation};
 
 use super::CheckedHistory;
 use super::wording::{capitalised, title, weaker};
@@ -66,8 +66,8 @@ const STYLE: &str = include_str!("page.css");
 
 /// Renders the evidence for a violation. Each operation is labelled with its line number in the history file, to match
 /// the text that explains the violation.
-fn evidence(found: &Explanation, place: &str) -> String {
-    let Explanation { anomaly, object, operations, because, stuck, cycle } = found;
+fn evidence(found: &ViolationExplanation, place: &str) -> String {
+    let ViolationExplanation { anomaly, object, operations, because, stuck, cycle } = found;
     let on = object.as_ref().map(|object| format!(" on key <code>{}</code>", escaped(object)));
     let mut page = format!("<h2>{}{}</h2>\n", escaped(title(anomaly)), on.unwrap_or_default());
     page.push_str(&bars(operations, *stuck));

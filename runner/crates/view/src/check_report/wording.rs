@@ -1,6 +1,6 @@
 //! The wording of verdicts, shared by the terminal and HTML reports.
 
-use sim_histories::Guarantee;
+use sim_histories::ConsistencyGuarantee;
 
 use super::CheckedHistory;
 
@@ -46,12 +46,12 @@ impl CheckedHistory {
 }
 
 /// Returns whether the guarantee's name is an adjective, such as `linearizable`, and so can follow "the history is".
-fn is_adjective(guarantee: Guarantee) -> bool {
+fn is_adjective(guarantee: ConsistencyGuarantee) -> bool {
     guarantee.name().ends_with("izable")
 }
 
 /// Returns the name of a consistency model as it should appear in a sentence, such as "causal consistency".
-fn in_prose(guarantee: Guarantee) -> String {
+fn in_prose(guarantee: ConsistencyGuarantee) -> String {
     match guarantee.name() {
         name if name == "sequential" || name == "causal" => format!("{name} consistency"),
         name => name,
@@ -60,7 +60,7 @@ fn in_prose(guarantee: Guarantee) -> String {
 
 /// Returns a sentence telling the user that the history does satisfy `guarantee`, which should be the strongest model
 /// that it satisfies.
-pub(super) fn weaker(guarantee: Guarantee) -> String {
+pub(super) fn weaker(guarantee: ConsistencyGuarantee) -> String {
     format!("The history does satisfy a weaker consistency model: {}.", guarantee.name())
 }
 

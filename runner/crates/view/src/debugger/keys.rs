@@ -5,7 +5,7 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use super::branch;
 use super::model::{DebuggerSession, Prompt, PromptKind};
 use sim_record::run_trace::EventId;
-use sim_scenario::AddedEntry;
+use sim_scenario::AddedScenarioEntry;
 
 /// What the main loop should do after a key press.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -95,7 +95,7 @@ pub(super) fn describe(
     session: &DebuggerSession<'_>,
     chosen: &sim_core::schedule::Chosen,
 ) -> String {
-    AddedEntry::decision(&session.edited.scenario.entry(chosen)).to_string()
+    AddedScenarioEntry::decision(&session.edited.scenario.entry(chosen)).to_string()
 }
 
 fn move_selection(session: &mut DebuggerSession<'_>, by: isize) {
@@ -154,7 +154,7 @@ fn submit_prompt(session: &mut DebuggerSession<'_>, prompt: Prompt) {
             let chosen = branch::parse(&decision, &typed);
             let changed = chosen.and_then(|chosen| {
                 let entry = session.edited.scenario.entry(&chosen);
-                session.change(AddedEntry::decision(&entry))
+                session.change(AddedScenarioEntry::decision(&entry))
             });
             if let Err(error) = changed {
                 session.status = error;
@@ -162,7 +162,8 @@ fn submit_prompt(session: &mut DebuggerSession<'_>, prompt: Prompt) {
             }
         }
         PromptKind::Entry(to) => {
-            if let Err(error) = session.change(AddedEntry::typed(to, &typed, session.now())) {
+            if let Err(error) = session.change(AddedScenarioEntry::typed(to, &typed, session.now()))
+            {
                 session.status = error;
                 open_prompt_with(session, PromptKind::Entry(to), typed);
             }

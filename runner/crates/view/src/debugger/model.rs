@@ -6,18 +6,18 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::run::editable::{EditableRun, EditedRun};
+use sim_record::run::editable::{EditableRun, EditedScenario};
 use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_record::variation::{RandomDecision, RunVariation};
-use sim_scenario::AddedEntry;
+use sim_scenario::AddedScenarioEntry;
 
 /// A debugger session.
 pub(super) struct DebuggerSession<'a> {
     pub(super) original: EditableRun<'a>,
     /// The user's changes, oldest first.
-    changes: Vec<AddedEntry>,
+    changes: Vec<AddedScenarioEntry>,
     /// The scenario with the user's changes applied.
-    pub(super) edited: EditedRun,
+    pub(super) edited: EditedScenario,
     pub(super) run: RunTrace,
     /// The event at which the debugger is stopped. The display shows the state just after this event.
     pub(super) at: EventId,
@@ -242,7 +242,7 @@ impl<'a> DebuggerSession<'a> {
         made.into_iter().filter(|decision| decision.event == event.number).collect()
     }
 
-    pub(super) fn changes(&self) -> &[AddedEntry] {
+    pub(super) fn changes(&self) -> &[AddedScenarioEntry] {
         &self.changes
     }
 
@@ -250,7 +250,7 @@ impl<'a> DebuggerSession<'a> {
     ///
     /// # Errors
     /// Returns a message that explains the failure.
-    pub(super) fn change(&mut self, change: AddedEntry) -> Result<(), String> {
+    pub(super) fn change(&mut self, change: AddedScenarioEntry) -> Result<(), String> {
         let changes = [self.changes.as_slice(), std::slice::from_ref(&change)].concat();
         self.run_with(changes)?;
         let lost = if self.edited.has_lost_goals { "; liveness is no longer checked" } else { "" };
@@ -271,7 +271,7 @@ impl<'a> DebuggerSession<'a> {
     }
 
     /// Reruns the scenario with these changes, keeping the current position.
-    fn run_with(&mut self, changes: Vec<AddedEntry>) -> Result<(), String> {
+    fn run_with(&mut self, changes: Vec<AddedScenarioEntry>) -> Result<(), String> {
         self.edited = self.original.with(&changes).map_err(|errors| errors.first())?;
         self.run = self.edited.chronicle(self.original.seed);
         self.changes = changes;

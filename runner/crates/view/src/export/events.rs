@@ -9,6 +9,7 @@ use serde_json::{Value as Json, json};
 use super::exact;
 use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
 
+/// An event in an exported trace.
 #[derive(Serialize)]
 struct EventRecord<'a> {
     #[serde(rename = "type")]

@@ -10,7 +10,7 @@ use sim_histories::{Model, NO_CHECK};
 use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
 use sim_record::history::{Operation, OperationStatus};
-use sim_record::outcome::Outcome;
+use sim_record::outcome::RunOutcome;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::PreparedScenario;
 use sim_text::words::{clipped, many};
@@ -24,7 +24,7 @@ const ALTERNATIVES: &str =
 pub(super) struct HistoryExporter<'a> {
     operations: Vec<Operation>,
     is_maelstrom: bool,
-    outcome: Outcome,
+    outcome: RunOutcome,
     /// The properties that the scenario checks.
     properties: Vec<&'static str>,
     /// The models that the user has defined.

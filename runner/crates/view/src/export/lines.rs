@@ -12,6 +12,7 @@ use super::jepsen::is_transaction;
 use super::maelstrom::MaelstromOperation;
 use sim_record::history::{Operation, OperationStatus};
 
+/// A client operation in the JSON Lines export.
 #[derive(Serialize)]
 struct OperationRecord<'a> {
     id: String,
@@ -31,6 +32,7 @@ struct OperationRecord<'a> {
     sim_skip: bool,
 }
 
+/// An operation split into its function, object, argument and result.
 #[derive(Serialize)]
 struct StructuredOperation {
     function: &'static str,

@@ -3,7 +3,7 @@
 use sim_core::check::consistency::Anomaly;
 use sim_histories::{CheckRequest, CheckSettings, HistoryError, Model, RecordedHistory, Verdict};
 
-use sim_record::outcome::{Outcome, Verdict as RunVerdict};
+use sim_record::outcome::{RunOutcome, Verdict as RunVerdict};
 
 /// Maps each protocol property that `sim check` also supports to the name of the equivalent workload or consistency
 /// model. Stronger properties come first.
@@ -51,7 +51,7 @@ pub(super) fn has_user_model(text: &str, models: &[Model]) -> bool {
 
 /// Checks the exported history `text`, and compares the result with the run's outcome. `properties` lists the
 /// properties that the scenario checks.
-pub(super) fn compare(text: &str, outcome: &Outcome, properties: &[&str]) -> VerdictComparison {
+pub(super) fn compare(text: &str, outcome: &RunOutcome, properties: &[&str]) -> VerdictComparison {
     let compared = sim_histories::read(text.as_bytes(), None)
         .and_then(|mut history| compared(&mut history, outcome, properties));
     compared.unwrap_or_else(|error| VerdictComparison::Unusable { why: reason(error) })
@@ -59,7 +59,7 @@ pub(super) fn compare(text: &str, outcome: &Outcome, properties: &[&str]) -> Ver
 
 fn compared(
     history: &mut RecordedHistory,
-    outcome: &Outcome,
+    outcome: &RunOutcome,
     properties: &[&str],
 ) -> Result<VerdictComparison, HistoryError> {
     let violated = match &outcome.verdict {

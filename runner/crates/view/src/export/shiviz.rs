@@ -13,17 +13,17 @@ use sim_record::run_trace::{EventId, RunTrace, WORLD};
 /// The regular expression that ShiViz uses to parse the log.
 const EXPRESSION: &str = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)";
 
-/// A vector clock, indexed as described by [`ClockIndices`].
+/// A vector clock, indexed as described by [`VectorClockIndices`].
 type VectorClock = Rc<[u32]>;
 
 /// Assigns each node and client an index in the vector clock. Global events share one additional index.
-struct ClockIndices {
+struct VectorClockIndices {
     names: BTreeMap<String, usize>,
     /// The vector clock index of each endpoint. The last element is the index for global events.
     numbers: Vec<usize>,
 }
 
-impl ClockIndices {
+impl VectorClockIndices {
     fn of(run: &RunTrace) -> Self {
         let names = run.places.iter().map(|place| run.name(*place)).chain([WORLD.into()]);
         let names: Vec<String> = names.collect();
@@ -40,7 +40,7 @@ impl ClockIndices {
 
 pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     write!(out, "{EXPRESSION}\n\n")?;
-    let (lanes, last_use) = (ClockIndices::of(run), last_use(run));
+    let (lanes, last_use) = (VectorClockIndices::of(run), last_use(run));
     // Faults are independent, but ShiViz treats them as events on one host, so each fault's clock includes all earlier
     // faults.
     let nothing: VectorClock = vec![0; lanes.names.len()].into();

@@ -9,11 +9,11 @@ use serde_json::Value as Json;
 use super::{events, mermaid, perfetto, shiviz};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 
 fn run(scenario: &str, seed: u64) -> RunTrace {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios").join(scenario);
-    let mut source = Source::read(path).expect("the file exists");
+    let mut source = ScenarioSource::read(path).expect("the file exists");
     if scenario.contains("swarm") {
         let short = ["run.chaos=3s", "run.calm=1s", "expect.eventually=~"].map(String::from);
         source = source.with_overrides(&short).expect("the override is valid");

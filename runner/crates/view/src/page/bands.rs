@@ -11,7 +11,7 @@ use sim_record::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.
 #[derive(Serialize)]
-pub(super) struct FaultBand {
+pub(super) struct FaultInterval {
     /// The fault's name as written in a scenario, or `down` for a crashed node.
     kind: &'static str,
     text: String,
@@ -25,10 +25,10 @@ pub(super) struct FaultBand {
 }
 
 /// All bands, in the order in which they begin.
-pub(super) fn bands(run: &RunTrace) -> Vec<FaultBand> {
+pub(super) fn bands(run: &RunTrace) -> Vec<FaultInterval> {
     let events = (0..).map(EventId).zip(&run.events);
     let bands = events.filter_map(|(id, event)| match &event.what {
-        EventKind::Crash { .. } => Some(FaultBand {
+        EventKind::Crash { .. } => Some(FaultInterval {
             kind: "down",
             text: "down".into(),
             groups: vec![run.index(event.place?).into_iter().collect()],
@@ -38,7 +38,7 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultBand> {
                 later == event.place && matches!(what, EventKind::Start { .. })
             }),
         }),
-        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(FaultBand {
+        EventKind::FaultBegins { fault, text } if is_drawn(&fault.kind) => Some(FaultInterval {
             kind: fault.kind.family().name(),
             text: text.clone(),
             groups: groups(run, fault),

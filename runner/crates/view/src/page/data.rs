@@ -8,7 +8,7 @@ use sim_core::world::Endpoint;
 use sim_core::{RequestId, Time};
 
 use super::RunMetadata;
-use super::bands::{FaultBand, bands, instants};
+use super::bands::{FaultInterval, bands, instants};
 use sim_record::outcome::Verdict;
 use sim_record::run_trace::{
     self, DeliveryStatus, Effect, Event, EventId, EventKind, Message, RunTrace,
@@ -39,7 +39,7 @@ pub(super) struct TimelineData<'a> {
     events: EventColumns,
     messages: MessageColumns,
     operations: Vec<OperationData>,
-    bands: Vec<FaultBand>,
+    bands: Vec<FaultInterval>,
     /// The indices of the events for instantaneous faults.
     instants: Vec<usize>,
     violation: Option<usize>,
@@ -49,6 +49,7 @@ pub(super) struct TimelineData<'a> {
     texts: Vec<Box<str>>,
 }
 
+/// A node or client shown on the timeline.
 #[derive(Serialize)]
 struct Participant {
     name: String,
@@ -103,6 +104,7 @@ struct MessageColumns {
     lies: Vec<[usize; 2]>,
 }
 
+/// A client operation, as embedded in the timeline page.
 #[derive(Serialize)]
 struct OperationData {
     id: String,
@@ -341,7 +343,7 @@ mod tests {
     use sim_record::run::catalogue::Catalogue;
     use sim_record::run_trace::TraceCaptureOptions;
     use sim_record::text_trace_options::TextTraceOptions;
-    use sim_scenario::Source;
+    use sim_scenario::ScenarioSource;
     use sim_text::words::grouped;
 
     use super::*;
@@ -352,7 +354,7 @@ mod tests {
     #[test]
     fn the_timeline_and_the_trace_count_the_same_events_and_clients() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios/partition.yaml");
-        let source = Source::read(&path).expect("the scenario exists");
+        let source = ScenarioSource::read(&path).expect("the scenario exists");
         let catalogue = Catalogue::from_iter(sim_protocols::engines());
         let scenario = catalogue.prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
         let mut trace = Vec::new();

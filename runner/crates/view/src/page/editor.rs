@@ -6,13 +6,13 @@ use anyhow::bail;
 
 use super::origin::RunOrigin;
 use super::query::PageQuery;
-use super::{InteractiveState, ScenarioDownload};
-use crate::invocation::SimCommandLine;
+use super::{InteractiveTimelineState, ScenarioDownload};
+use crate::invocation::CommandPrefix;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::editable::{EditableRun, EditedRun, FAULT_DURATION};
+use sim_record::run::editable::{EditableRun, EditedScenario, FAULT_DURATION};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::TraceCaptureOptions;
-use sim_scenario::{AddedEntry, Source};
+use sim_scenario::{AddedScenarioEntry, ScenarioSource};
 use sim_text::words::grouped;
 
 /// The maximum number of events in a timeline. A browser takes about a second to load this many.
@@ -23,7 +23,7 @@ pub struct TimelineEditor<'a> {
     /// The available protocols, which are needed to compile the modified scenario.
     pub catalogue: &'a Catalogue,
     /// The scenario's text and overrides.
-    pub source: &'a Source,
+    pub source: &'a ScenarioSource,
     /// The unchanged scenario, ready to run.
     pub scenario: &'a dyn PreparedScenario,
     /// The seed to use if the URL does not specify one.
@@ -48,8 +48,8 @@ pub enum SaveMethod {
 pub struct EditResult {
     seed: u64,
     /// The scenario with the accepted changes applied.
-    pub played: EditedRun,
-    changes: Vec<AddedEntry>,
+    pub played: EditedScenario,
+    changes: Vec<AddedScenarioEntry>,
     /// One message for each rejected change, explaining why it was rejected.
     refused: Vec<String>,
 }
@@ -84,8 +84,8 @@ impl TimelineEditor<'_> {
         }
         let entry = self.catalogue.entry_of(self.scenario);
         let blocking = self.playable(seed).blocking(&changes, &played, &run.outcome.verdict);
-        about.play = Some(InteractiveState {
-            blocking: blocking.into_iter().map(AddedEntry::to_string).collect(),
+        about.play = Some(InteractiveTimelineState {
+            blocking: blocking.into_iter().map(AddedScenarioEntry::to_string).collect(),
             fault_duration: FAULT_DURATION.as_nanos(),
             changes: changes.into_iter().map(|change| (change.to, change.to_string())).collect(),
             refused,
@@ -95,7 +95,7 @@ impl TimelineEditor<'_> {
             sweep: address
                 .saved
                 .as_ref()
-                .map(|file| sweep(&SimCommandLine::of_this_process(), file)),
+                .map(|file| sweep(&CommandPrefix::of_this_process(), file)),
             download,
         });
         let mut page = Vec::new();
@@ -135,12 +135,12 @@ impl EditResult {
 
     fn download(&self) -> ScenarioDownload {
         let file = format!("{}.yaml", self.stem());
-        let sweep = sweep(&SimCommandLine::installed(), &file);
+        let sweep = sweep(&CommandPrefix::installed(), &file);
         ScenarioDownload { file, text: self.played.source.text.clone(), sweep }
     }
 }
 
 /// Returns the shell command that runs a saved scenario on 10,000 seeds.
-fn sweep(sim: &SimCommandLine, file: &str) -> String {
+fn sweep(sim: &CommandPrefix, file: &str) -> String {
     sim.run(file, &[String::from("--seeds 10000")], &[])
 }

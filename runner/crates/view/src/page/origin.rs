@@ -5,13 +5,13 @@ use std::path::Path;
 use sim_core::check::builtin;
 
 use super::RunMetadata;
-use crate::invocation::SimCommandLine;
+use crate::invocation::CommandPrefix;
 use sim_record::file_parts::BuildInfo;
 use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_text::paths;
 
 /// The scenario that a run came from.
@@ -21,7 +21,7 @@ pub struct RunOrigin<'a> {
     /// The path of the scenario or saved failure.
     pub path: &'a Path,
     /// The scenario's text and overrides.
-    pub source: &'a Source,
+    pub source: &'a ScenarioSource,
     /// The scenario, ready to run.
     pub scenario: &'a dyn PreparedScenario,
     /// The part of the run that the timeline includes.
@@ -46,7 +46,7 @@ impl<'a> RunOrigin<'a> {
                 .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
             flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
-            replay: SimCommandLine::installed().replay(&path, run.outcome.seed, &source.overrides),
+            replay: CommandPrefix::installed().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),

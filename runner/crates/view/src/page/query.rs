@@ -1,7 +1,7 @@
 //! The URL of an interactive timeline. It encodes the seed and every change that the user has made to the run, so the
 //! browser's Back button undoes the last change.
 
-use sim_scenario::{AddedEntry, LISTS};
+use sim_scenario::{AddedScenarioEntry, LISTS};
 
 /// The parsed query string.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
@@ -9,7 +9,7 @@ pub struct PageQuery {
     /// A seed that overrides the one from the command line.
     pub(crate) seed: Option<u64>,
     /// The user's changes, oldest first.
-    pub(crate) changes: Vec<AddedEntry>,
+    pub(crate) changes: Vec<AddedScenarioEntry>,
     /// The index of the event that is selected when the timeline opens.
     pub(crate) event: Option<usize>,
     /// The file to which the run was just saved.
@@ -27,7 +27,7 @@ impl PageQuery {
                 "saved" => address.saved = Some(value.into_owned()),
                 key => {
                     let list = LISTS.into_iter().find(|list| *list == key);
-                    let added = list.map(|to| AddedEntry { to, entry: value.into_owned() });
+                    let added = list.map(|to| AddedScenarioEntry { to, entry: value.into_owned() });
                     address.changes.extend(added);
                 }
             }
@@ -43,7 +43,7 @@ mod tests {
     #[test]
     fn an_address_names_the_seed_and_the_changes_in_their_order() {
         let read = PageQuery::read("seed=7&faults=crash%3A+A&other=1&schedule=x%26y&event=12");
-        let added = |to, entry: &str| AddedEntry { to, entry: entry.into() };
+        let added = |to, entry: &str| AddedScenarioEntry { to, entry: entry.into() };
         let changes = vec![added("faults", "crash: A"), added("schedule", "x&y")];
         assert_eq!(read, PageQuery { seed: Some(7), changes, event: Some(12), saved: None });
     }

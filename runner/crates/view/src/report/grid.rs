@@ -10,7 +10,7 @@ use crate::report::json::SCHEMA;
 use crate::report::service::{ServiceMetrics, ratio};
 use crate::report::{FinalVerdict, VerdictKind, human};
 use sim_record::file_parts::BuildInfo;
-use sim_scenario::{Matrix, MatrixCell, Source};
+use sim_scenario::{Matrix, MatrixCell, ScenarioSource};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::table::{Cell as Text, aligned};
@@ -187,28 +187,34 @@ fn numbers(row: &MatrixRow<'_>, measures: &[&str]) -> Vec<String> {
 }
 
 /// Formats the results as JSON, using exact totals rather than rounded metrics.
-pub fn json(source: &Source, matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
+pub fn json(
+    source: &ScenarioSource,
+    matrix: &Matrix,
+    rows: &[MatrixRow<'_>],
+) -> anyhow::Result<String> {
     let grid = MatrixReport {
         schema: SCHEMA,
         build: BuildInfo::this(),
         scenario: paths::shown(&source.path),
         axes: &matrix.axes,
-        cells: rows.iter().map(CellTotals::of).collect(),
+        cells: rows.iter().map(MatrixCellReport::of).collect(),
     };
     Ok(serde_json::to_string_pretty(&grid)? + "\n")
 }
 
+/// The JSON report for a scenario's parameter matrix.
 #[derive(Serialize)]
 struct MatrixReport<'a> {
     schema: u32,
     build: BuildInfo,
     scenario: String,
     axes: &'a [String],
-    cells: Vec<CellTotals<'a>>,
+    cells: Vec<MatrixCellReport<'a>>,
 }
 
+/// The results for one combination of values in a [`MatrixReport`].
 #[derive(Serialize)]
-struct CellTotals<'a> {
+struct MatrixCellReport<'a> {
     values: &'a [String],
     overrides: &'a [String],
     verdict: &'static str,
@@ -229,7 +235,7 @@ struct CellTotals<'a> {
     reached: &'a BTreeMap<&'static str, u64>,
 }
 
-impl<'a> CellTotals<'a> {
+impl<'a> MatrixCellReport<'a> {
     fn of(row: &'a MatrixRow<'a>) -> Self {
         let MatrixRow { cell, ending, seeds, service, figures, reached } = row;
         Self {

@@ -28,12 +28,14 @@ struct ReportData<'a> {
     scenarios: Vec<ScenarioData<'a>>,
 }
 
+/// A verdict and its reasons, as embedded in the HTML report.
 #[derive(Serialize)]
 struct VerdictData<'a> {
     word: &'static str,
     why: &'a [String],
 }
 
+/// The results of one scenario, as embedded in the HTML report.
 #[derive(Serialize)]
 struct ScenarioData<'a> {
     path: &'a str,

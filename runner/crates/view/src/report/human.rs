@@ -20,7 +20,7 @@ use self::properties::{measured, properties};
 use crate::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
@@ -89,7 +89,7 @@ pub(super) fn about(text: &str) -> Vec<String> {
 }
 
 /// Describes the seeds that ran, such as `100 seeds (500..600)`.
-pub fn seeds_of(summary: &Summary) -> String {
+pub fn seeds_of(summary: &SweepSummary) -> String {
     match (summary.ran, summary.seeds.start) {
         (0, _) => String::from("no seeds"),
         (1, from) => format!("seed {from}"),

@@ -18,7 +18,7 @@ use sim_record::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::run::stopwatch::{per_second, speed_up};
 use sim_record::signature;
-use sim_record::summary::{FailingSeeds, FailureGroup, Summary, UndecidedSeeds};
+use sim_record::summary::{FailingSeeds, FailureGroup, SweepSummary, UndecidedSeeds};
 use sim_text::words::hex;
 
 /// The version of the JSON format.
@@ -41,16 +41,16 @@ pub struct JsonSweepReport<'a> {
     properties: Vec<PropertyReport>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     measured: Vec<EstimateReport>,
-    exercised: ActivityTotals,
+    exercised: SimulationTotals,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     schedule: Vec<ScheduleEntryReport<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     coverage: Option<CoverageReport>,
     failures: Vec<PropertyFailures>,
     undecided: Vec<UndecidedRuns<'a>>,
-    determinism: Option<DeterminismCheck>,
+    determinism: Option<DeterminismReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    session: Option<SessionInfo>,
+    session: Option<ExecutionStats>,
 }
 
 #[derive(Serialize)]
@@ -60,6 +60,7 @@ struct SeedRange {
     ran: String,
 }
 
+/// The verdict and run counts for one property.
 #[derive(Serialize)]
 struct PropertyReport {
     name: &'static str,
@@ -74,8 +75,9 @@ struct PropertyReport {
     times: Option<u64>,
 }
 
+/// Counts of events, faults, messages and requests, summed over all runs.
 #[derive(Serialize)]
-struct ActivityTotals {
+struct SimulationTotals {
     events: u64,
     steps: u64,
     cut_steps: u64,
@@ -114,6 +116,7 @@ struct LatencyPercentiles {
     max: u64,
 }
 
+/// How often something occurred, and in how many seeds.
 #[derive(Serialize)]
 struct HitCount {
     times: u64,
@@ -179,6 +182,7 @@ struct AnomalyReport {
     replay: String,
 }
 
+/// The runs in which a checker could not decide whether a property held.
 #[derive(Serialize)]
 struct UndecidedRuns<'a> {
     property: &'static str,
@@ -187,13 +191,15 @@ struct UndecidedRuns<'a> {
     why: Option<&'a str>,
 }
 
+/// The result of running seeds twice to check that both runs are identical.
 #[derive(Serialize)]
-struct DeterminismCheck {
+struct DeterminismReport {
     seeds: u64,
     differing_seed: Option<String>,
     first_differing_event: Option<FirstDifference>,
 }
 
+/// The first event at which two runs of the same seed differ.
 #[derive(Serialize)]
 struct FirstDifference {
     event: usize,
@@ -203,7 +209,7 @@ struct FirstDifference {
 
 /// The machine-dependent details of a sweep.
 #[derive(Serialize)]
-struct SessionInfo {
+struct ExecutionStats {
     elapsed_ms: u64,
     seeds_per_second: u64,
     simulated_seconds_per_second: u64,
@@ -234,7 +240,7 @@ impl<'a> JsonSweepReport<'a> {
             simulated_ns: summary.simulated_ns.to_string(),
             properties: property_results(summary).into_iter().map(PropertyReport::from).collect(),
             measured: summary.estimates.iter().map(EstimateReport::of).collect(),
-            exercised: ActivityTotals::new(summary),
+            exercised: SimulationTotals::new(summary),
             schedule: decisions(summary),
             coverage: summary
                 .coverage
@@ -245,7 +251,7 @@ impl<'a> JsonSweepReport<'a> {
             determinism: report.determinism.as_ref().map(|determinism| {
                 let difference = determinism.difference.as_ref();
                 let parting = difference.and_then(|difference| difference.parting.clone());
-                DeterminismCheck {
+                DeterminismReport {
                     seeds: determinism.seeds,
                     differing_seed: difference.map(|difference| difference.seed.to_string()),
                     first_differing_event: parting.map(|parting| FirstDifference {
@@ -267,7 +273,7 @@ impl<'a> JsonSweepReport<'a> {
             Some((*property, session.replay(report, shown.seed)))
         });
         Self {
-            session: Some(SessionInfo {
+            session: Some(ExecutionStats {
                 elapsed_ms: session.elapsed.as_nanos() / 1_000_000,
                 seeds_per_second: per_second(summary.ran, session.elapsed),
                 simulated_seconds_per_second: speed_up(summary.simulated_ns, session.elapsed),
@@ -296,8 +302,8 @@ impl From<PropertyResult> for PropertyReport {
     }
 }
 
-impl ActivityTotals {
-    fn new(summary: &Summary) -> Self {
+impl SimulationTotals {
+    fn new(summary: &SweepSummary) -> Self {
         let totals = &summary.totals;
         let faults = FaultCategory::ALL
             .into_iter()
@@ -341,7 +347,7 @@ impl ActivityTotals {
 }
 
 impl CoverageReport {
-    fn new(summary: &Summary, coverage: &Coverage) -> Self {
+    fn new(summary: &SweepSummary, coverage: &Coverage) -> Self {
         let mut handled: BTreeMap<&'static str, BTreeMap<String, HitCount>> = BTreeMap::new();
         for ((role, what), &HitCounts { times, seeds }) in &coverage.handled {
             handled.entry(role).or_default().insert(what.clone(), HitCount { times, seeds });
@@ -388,7 +394,7 @@ impl PropertyFailures {
     }
 }
 
-fn decisions(summary: &Summary) -> Vec<ScheduleEntryReport<'_>> {
+fn decisions(summary: &SweepSummary) -> Vec<ScheduleEntryReport<'_>> {
     let decisions = summary.expectations.schedule.iter().zip(&summary.taken);
     decisions
         .map(|((line, anchor), &runs)| ScheduleEntryReport { line: *line, anchor, runs })

@@ -3,7 +3,7 @@
 use sim_core::Duration;
 
 use sim_record::outcome::AvailabilitySamples;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::durations::rough;
 
 /// The raw totals from which a sweep's service metrics are computed. They are stored as integers so that the output is
@@ -28,7 +28,7 @@ pub struct ServiceMetrics {
 
 impl ServiceMetrics {
     /// Extracts the totals from a summary.
-    pub fn of(summary: &Summary) -> Self {
+    pub fn of(summary: &SweepSummary) -> Self {
         let asked = &summary.latencies;
         Self {
             sent: summary.totals.sent,

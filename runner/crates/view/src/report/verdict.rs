@@ -4,7 +4,7 @@ use super::DeterminismResult;
 use sim_record::checklist::ChecklistVerdict;
 use sim_record::property_results::groups;
 use sim_record::run::signals;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_search::progress::so_far;
 use sim_text::words::{grouped, listed, many};
 
@@ -23,7 +23,7 @@ pub struct FinalVerdict {
 impl FinalVerdict {
     /// Determines the verdict from the results of all runs and of the optional determinism check.
     pub fn of(
-        summary: &Summary,
+        summary: &SweepSummary,
         determinism: Option<&DeterminismResult>,
         interrupted: bool,
     ) -> Self {
@@ -39,7 +39,7 @@ impl FinalVerdict {
     }
 
     fn of_the_runs(
-        summary: &Summary,
+        summary: &SweepSummary,
         determinism: Option<&DeterminismResult>,
         interrupted: bool,
     ) -> Self {
@@ -176,7 +176,7 @@ fn ordinal(number: usize) -> String {
     format!("{number}{ending}")
 }
 
-fn passed(summary: &Summary, is_complete: bool) -> String {
+fn passed(summary: &SweepSummary, is_complete: bool) -> String {
     let (expected_violations, runs) =
         (describe_violations(summary, true), many(summary.ran, "run"));
     match (expected_violations.is_empty(), is_complete) {
@@ -188,7 +188,7 @@ fn passed(summary: &Summary, is_complete: bool) -> String {
 
 /// Describes the violations that the scenario expected if `expected` is `true`, and the unexpected violations
 /// otherwise. Returns an empty string if there are none.
-fn describe_violations(summary: &Summary, expected: bool) -> String {
+fn describe_violations(summary: &SweepSummary, expected: bool) -> String {
     let failed = groups(summary);
     let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);
     let (names, counts): (Vec<&str>, Vec<u64>) =

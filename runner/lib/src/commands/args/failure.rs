@@ -12,7 +12,7 @@ use super::{OutputFormat, ScenarioArgs, duration, jobs, seed};
 /// The options that select a control: a known-correct implementation that must pass the shrunk scenario, to show that
 /// the scenario still exposes a real bug.
 #[derive(Args, Debug)]
-pub(crate) struct ControlArgs {
+pub(crate) struct ReferenceImplementationArgs {
     /// A correct program that must pass the shrunk scenario [default: the built-in solution for
     /// the workload]
     #[arg(long, value_name = "FILE")]
@@ -28,7 +28,7 @@ pub(crate) struct ControlArgs {
     no_control: bool,
 }
 
-impl ControlArgs {
+impl ReferenceImplementationArgs {
     /// Whether `--control-program` was given.
     pub(crate) const fn names_a_program(&self) -> bool {
         self.control_program.is_some()
@@ -75,7 +75,7 @@ pub(crate) struct ShrinkArgs {
     pub(crate) needs_faults: bool,
 
     #[command(flatten)]
-    pub(crate) control: ControlArgs,
+    pub(crate) control: ReferenceImplementationArgs,
 
     /// The maximum wall-clock time to spend
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]
@@ -112,7 +112,7 @@ pub(crate) struct ExplainArgs {
     shrink: bool,
 
     #[command(flatten)]
-    pub(crate) control: ControlArgs,
+    pub(crate) control: ReferenceImplementationArgs,
 
     /// The maximum wall-clock time to spend, including the time for shrinking
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]

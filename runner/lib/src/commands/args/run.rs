@@ -76,7 +76,7 @@ pub(crate) struct RunArgs {
     /// Run the first N seeds (or `all`) twice and check that both runs are identical
     #[arg(long, value_name = "N|all", num_args = 0..=1, require_equals = true,
           default_missing_value = "100")]
-    pub(crate) verify_determinism: Option<SeedsToVerify>,
+    pub(crate) verify_determinism: Option<DeterminismSeedCount>,
 
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
@@ -94,9 +94,9 @@ pub(crate) struct RunArgs {
 
 /// The number of seeds to run twice as a determinism check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct SeedsToVerify(pub(crate) u64);
+pub(crate) struct DeterminismSeedCount(pub(crate) u64);
 
-impl FromStr for SeedsToVerify {
+impl FromStr for DeterminismSeedCount {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {

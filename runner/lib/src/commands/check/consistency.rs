@@ -5,20 +5,21 @@ use std::sync::LazyLock;
 use clap::ValueEnum;
 use clap::builder::PossibleValue;
 use sim_histories::{
-    CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory, inapplicable,
+    CheckRequest, CheckSettings, ConsistencyGuarantee, HistoryError, Model, RecordedHistory,
+    inapplicable,
 };
 
 /// The value of `--consistency`: either an ordering guarantee or eventual consistency.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ConsistencyArg {
-    Ordering(Guarantee),
+    Ordering(ConsistencyGuarantee),
     Eventual,
 }
 
 impl ValueEnum for ConsistencyArg {
     fn value_variants<'a>() -> &'a [Self] {
         static ALL: LazyLock<Vec<ConsistencyArg>> = LazyLock::new(|| {
-            Guarantee::all()
+            ConsistencyGuarantee::all()
                 .map(ConsistencyArg::Ordering)
                 .chain([ConsistencyArg::Eventual])
                 .collect()
@@ -28,8 +29,8 @@ impl ValueEnum for ConsistencyArg {
 
     fn to_possible_value(&self) -> Option<PossibleValue> {
         match self {
-            Self::Ordering(Guarantee::Consistency(consistency)) => consistency.to_possible_value(),
-            Self::Ordering(Guarantee::ReadUncommitted) => {
+            Self::Ordering(ConsistencyGuarantee::Consistency(consistency)) => consistency.to_possible_value(),
+            Self::Ordering(ConsistencyGuarantee::ReadUncommitted) => {
                 Some(PossibleValue::new("read-uncommitted").help("No dirty writes (G0)"))
             }
             Self::Ordering(_) => None,

@@ -15,11 +15,11 @@ use super::traced::TraceEvent;
 /// The etcd trace lines read so far.
 #[derive(Default)]
 pub(super) struct EtcdTrace {
-    lines: Vec<TraceLine>,
+    lines: Vec<LocatedEvent>,
 }
 
 /// A parsed trace event, with the file and line that it came from.
-struct TraceLine {
+struct LocatedEvent {
     file: usize,
     number: u64,
     time: f64,
@@ -79,7 +79,7 @@ impl EtcdTrace {
     pub(super) fn read(&mut self, file: usize, number: u64, text: &str) -> Result<(), String> {
         let logged: LogRecord = serde_json::from_str(text)
             .map_err(|error| format!("this is not a valid etcd raft trace event: {error}"))?;
-        self.lines.push(TraceLine { file, number, time: logged.ts, event: logged.event });
+        self.lines.push(LocatedEvent { file, number, time: logged.ts, event: logged.event });
         Ok(())
     }
 
@@ -90,7 +90,7 @@ impl EtcdTrace {
         let mut nodes: BTreeMap<String, NodeState> = BTreeMap::new();
         let mut sent: BTreeMap<RaftMessage, Vec<u64>> = BTreeMap::new();
         let mut events = Vec::new();
-        for TraceLine { file, number: line, event, .. } in self.lines {
+        for LocatedEvent { file, number: line, event, .. } in self.lines {
             let name = format!("n{}", event.nid);
             let mut emit = |kind: &str, fields: serde_json::Value| {
                 let mut text = json!({ "node": name, "event": kind });

@@ -5,8 +5,8 @@ use std::path::Path;
 use sim_core::Duration;
 use sim_core::check::consistency::Anomaly;
 use sim_histories::{
-    Assumption, CheckRequest, CheckSettings, Guarantee, HistoryError, Model, RecordedHistory,
-    ShouldContinue, Verdict,
+    Assumption, CheckRequest, CheckSettings, ConsistencyGuarantee, HistoryError, Model,
+    RecordedHistory, ShouldContinue, Verdict,
 };
 
 use super::consistency::ConsistencyArg;
@@ -130,7 +130,7 @@ fn select_settings(
 fn verdict(
     history: &mut RecordedHistory,
     settings: &CheckSettings,
-    guarantee: Guarantee,
+    guarantee: ConsistencyGuarantee,
     should_continue: ShouldContinue<'_>,
 ) -> Option<Verdict> {
     let mut settings = settings.clone();
@@ -147,7 +147,7 @@ fn all(
     let mut promises = ModelsByVerdict::default();
     // Do not check any of these guarantees for a workload such as Jepsen's `bank`, which can only be checked against
     // its own specific guarantee.
-    for guarantee in Guarantee::all().filter(|_| settings.model.promise().is_none()) {
+    for guarantee in ConsistencyGuarantee::all().filter(|_| settings.model.promise().is_none()) {
         let list = match verdict(history, settings, guarantee, should_continue) {
             Some(Verdict::Holds) => &mut promises.kept,
             Some(Verdict::Violated(_)) => &mut promises.ruled_out,

@@ -12,7 +12,7 @@ use sim_histories::{HistoryError, unreadable};
 use super::InputFile;
 use super::etcd::EtcdTrace;
 use sim_record::run::catalogue::Catalogue;
-use sim_text::names::Names;
+use sim_text::names::NodeNames;
 use sim_text::suggest::closest;
 use sim_view::check_report::trace::{CheckedTrace, InvariantResult};
 
@@ -58,7 +58,7 @@ pub(super) fn check(
         let found = found.map_err(|what| here(line_error(&event.text, event.line, what, 0)))?;
         *kinds.entry(&event.kind).or_default() += 1;
         for (property, message) in found {
-            let message = Names::new(nodes.clone()).rename(&message);
+            let message = NodeNames::new(nodes.clone()).rename(&message);
             let place = match &files[..] {
                 [_] => format!("line {}", event.line),
                 files => format!("line {} of {}", event.line, files[event.file]),

@@ -12,14 +12,14 @@ use sim_record::checklist::{
 use sim_record::property_results::ExpectationKind;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::signals;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::words::{WIDTH, listed, many, wrapped};
 use sim_view::terminal::{BAD, DOUBTFUL, GOOD};
 
 /// The results of the searches so far.
 pub(super) struct ExplorationResults {
     /// An empty summary, which is only used to access the scenario's expectations and warnings.
-    scenario: Summary,
+    scenario: SweepSummary,
     checklist: Checklist,
     /// The properties that the next search checks.
     open: Vec<&'static str>,

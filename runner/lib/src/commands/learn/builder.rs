@@ -14,6 +14,7 @@ use sim_text::files;
 use sim_text::paths::{absolute, shown};
 use sim_text::words::listed;
 
+/// Builds the exercise solution in a folder.
 pub(super) struct SolutionBuilder {
     pub(super) folder: PathBuf,
     pub(super) language: Language,
@@ -86,13 +87,13 @@ pub(super) fn language_in(
 
 /// Temporary build folders, one per language. Solutions in the same language reuse a folder, so the support library is
 /// only built once.
-pub(super) struct ScratchDirs {
+pub(super) struct TempBuildDirs {
     folder: TempDir,
     python: PythonRuntime,
     builders: BTreeMap<Language, SolutionBuilder>,
 }
 
-impl ScratchDirs {
+impl TempBuildDirs {
     pub(super) fn new(python: PythonRuntime) -> anyhow::Result<Self> {
         let folder = tempfile::tempdir().context("cannot create a temporary folder")?;
         Ok(Self { folder, python, builders: BTreeMap::new() })

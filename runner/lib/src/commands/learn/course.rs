@@ -9,7 +9,7 @@ use serde::Deserialize;
 
 use super::language::Language;
 use crate::assets::{Assets, Files};
-use sim_scenario::{Source, files_below};
+use sim_scenario::{ScenarioSource, files_below};
 use sim_text::paths::shown;
 use sim_text::suggest::did_you_mean;
 
@@ -80,7 +80,7 @@ fn read(course: &Path) -> anyhow::Result<Files> {
         for file in files_below(&folder).with_context(cannot)?.into_iter().chain(others) {
             let parts: Vec<_> =
                 file.strip_prefix(course)?.iter().map(|part| part.to_string_lossy()).collect();
-            files.insert(parts.join("/"), Source::read(&file)?.text.replace("\r\n", "\n"));
+            files.insert(parts.join("/"), ScenarioSource::read(&file)?.text.replace("\r\n", "\n"));
         }
     }
     Ok(files)
@@ -143,8 +143,8 @@ impl Exercise {
         libraries: fn() -> Files,
     ) -> anyhow::Result<Self> {
         let place = shown(&folder.join(MANIFEST));
-        let manifest =
-            Source::new(folder.join(MANIFEST), files[MANIFEST].clone()).read_as("exercise")?;
+        let manifest = ScenarioSource::new(folder.join(MANIFEST), files[MANIFEST].clone())
+            .read_as("exercise")?;
         let exercise = Self { name: name.into(), folder, files, libraries, manifest };
         let lacks = |what: &str| format!("{} is missing {what}", shown(&exercise.folder));
         ensure!(exercise.files.contains_key(TEXT), lacks("README.md, which describes the task"));
@@ -208,9 +208,9 @@ impl Exercise {
 
     /// Returns the scenarios as the course provides them, ignoring any edits that the learner has made to their own
     /// copies.
-    pub(super) fn sources(&self) -> impl Iterator<Item = (&str, Source)> {
+    pub(super) fn sources(&self) -> impl Iterator<Item = (&str, ScenarioSource)> {
         self.scenarios()
-            .map(|(name, text)| (name, Source::new(self.folder.join(file_of(name)), text)))
+            .map(|(name, text)| (name, ScenarioSource::new(self.folder.join(file_of(name)), text)))
     }
 
     pub(super) fn languages(&self) -> impl Iterator<Item = Language> {

@@ -10,7 +10,7 @@ use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
 use sim_record::outcome::Verdict;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
 
@@ -57,7 +57,7 @@ pub(super) fn check(
         )
     });
     let text = shrunk.text("A shrunk failure.", false);
-    let scenario = grader.prepare(Source::new("shrunk.yaml", text.clone()), reference)?;
+    let scenario = grader.prepare(ScenarioSource::new("shrunk.yaml", text.clone()), reference)?;
     let mut worker = scenario.worker();
     let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
         let outcome = worker.run(seed);

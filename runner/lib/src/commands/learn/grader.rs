@@ -11,7 +11,7 @@ use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::sweep::{SweepSettings, sweep};
 use sim_view::report::{FinalVerdict, VerdictKind};
 
@@ -60,7 +60,7 @@ pub(super) fn check_linux_programs(catalogue: &Catalogue) -> anyhow::Result<()> 
     let probe = "{ protocol: maelstrom, nodes: [n0], config: { program: /usr/bin/env }, \
                  run: { for: 1s }, expect: { always: [no_panic] } }";
     anyhow::ensure!(
-        catalogue.prepare(&Source::new("probe.yaml", probe)).is_ok(),
+        catalogue.prepare(&ScenarioSource::new("probe.yaml", probe)).is_ok(),
         "`--python native` needs x86-64 Linux, and permission to use ptrace: use `--python wasi`"
     );
     Ok(())
@@ -69,7 +69,7 @@ pub(super) fn check_linux_programs(catalogue: &Catalogue) -> anyhow::Result<()> 
 impl Grader<'_> {
     pub(super) fn prepare(
         &self,
-        source: Source,
+        source: ScenarioSource,
         program: &Path,
     ) -> anyhow::Result<Box<dyn PreparedScenario>> {
         Ok(self.catalogue.prepare(&source.with_overrides(&overrides(program))?)?)
@@ -79,7 +79,7 @@ impl Grader<'_> {
     /// `should_continue` is called with the number of runs so far.
     pub(super) fn sweep(
         &self,
-        (name, source): (&str, Source),
+        (name, source): (&str, ScenarioSource),
         program: &Path,
         mut should_continue: impl FnMut(u64) -> bool,
     ) -> anyhow::Result<ScenarioVerdict> {

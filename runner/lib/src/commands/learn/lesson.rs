@@ -18,12 +18,12 @@ use super::hints::{self, HINTS};
 use super::language::Language;
 use super::progress::LearnerProgress;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_scenario::Source;
+use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
-use sim_view::invocation::{SimCommandLine, quoted};
+use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::VerdictKind;
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
@@ -306,7 +306,7 @@ impl<'a> ExerciseSession<'a> {
     /// Runs another `sim` command and shows its output as a hint. The command line is printed first, to make it clear
     /// that any options suggested in the output apply to that command and not to `sim learn`.
     fn show(&mut self, command: &str, scenario: &Path, options: &[&str]) -> anyhow::Result<()> {
-        let program = SimCommandLine::of_this_process().program();
+        let program = CommandPrefix::of_this_process().program();
         let line = [&[&*program, command, &quoted(&shown(scenario))], options].concat().join(" ");
         writeln!(
             self.out,
@@ -369,8 +369,8 @@ impl<'a> ExerciseSession<'a> {
 
     /// Reads a scenario from the learner's exercise folder. The commands shown to the learner refer to this file, so
     /// testing with it ensures that they reproduce the same runs.
-    fn source(&self, name: &str) -> anyhow::Result<Source> {
-        Ok(Source::read(self.at(&course::file_of(name)))?)
+    fn source(&self, name: &str) -> anyhow::Result<ScenarioSource> {
+        Ok(ScenarioSource::read(self.at(&course::file_of(name)))?)
     }
 
     fn at(&self, path: &str) -> PathBuf {

@@ -12,7 +12,7 @@ use clap::ValueEnum;
 use serde::Serialize;
 
 use super::LearnArgs;
-use super::builder::{self, ScratchDirs};
+use super::builder::{self, TempBuildDirs};
 use super::course::{Course, Exercise};
 use super::grader::{Grader, SolutionFailure};
 use super::isolated::{self, TestResult};
@@ -32,6 +32,7 @@ pub(super) enum GradeFormat {
 /// The maximum size of a solution, in bytes.
 const MAX_SIZE: u64 = 1 << 20;
 
+/// The result of grading one learner's folder.
 #[derive(Default, Serialize)]
 struct Grade {
     folder: String,
@@ -57,7 +58,7 @@ pub(super) fn mark(
     args: &LearnArgs,
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    let (mut out, mut scratch) = (BufferedStdout::new(color), ScratchDirs::new(grader.python)?);
+    let (mut out, mut scratch) = (BufferedStdout::new(color), TempBuildDirs::new(grader.python)?);
     let format = args.format.unwrap_or(GradeFormat::Json);
     if format == GradeFormat::Csv {
         let seeds = if args.seeds.is_some() { ",seeds" } else { "" };
@@ -98,7 +99,7 @@ fn check_exercise(
     exercise: &Exercise,
     language: Language,
     grader: &Grader<'_>,
-    scratch: &mut ScratchDirs,
+    scratch: &mut TempBuildDirs,
 ) -> anyhow::Result<()> {
     let reference = scratch.build(exercise, language, exercise.reference(language)?.as_bytes())?;
     let reference = reference.map_err(anyhow::Error::msg)?;

@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use super::builder::ScratchDirs;
+use super::builder::TempBuildDirs;
 use super::course::{Course, Exercise, WrongSolution};
 use super::grader::{Grader, SolutionFailure};
 use super::language::Language;
@@ -20,7 +20,7 @@ pub(super) fn verify(
     args: &LearnArgs,
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    let (scratch, out) = (ScratchDirs::new(grader.python)?, BufferedStdout::new(color));
+    let (scratch, out) = (TempBuildDirs::new(grader.python)?, BufferedStdout::new(color));
     let folder = args.shrink.then(tempfile::tempdir).transpose()?;
     let reference = folder.as_ref().map(|folder| folder.path().join("reference"));
     let mut check = SolutionVerifier { grader, scratch, reference, out, solutions: 0, wrong: 0 };
@@ -120,7 +120,7 @@ impl BundledSolution<'_> {
 /// expects.
 struct SolutionVerifier<'a> {
     grader: &'a Grader<'a>,
-    scratch: ScratchDirs,
+    scratch: TempBuildDirs,
     /// The path of a copy of the built reference solution, if `--shrink` was given. The copy is needed because building
     /// the next solution overwrites the original.
     reference: Option<PathBuf>,

@@ -7,7 +7,7 @@
 use anyhow::anyhow;
 
 /// Authorises requests using a secret URL.
-pub(super) struct AccessGuard {
+pub(super) struct RequestAuthorizer {
     port: u16,
     secret: String,
 }
@@ -21,7 +21,7 @@ pub(super) struct RequestInfo<'a> {
     pub(super) origin: Option<&'a str>,
 }
 
-impl AccessGuard {
+impl RequestAuthorizer {
     pub(super) fn new(port: u16) -> anyhow::Result<Self> {
         let mut bytes = [0; 16];
         getrandom::fill(&mut bytes).map_err(|error| {
@@ -52,7 +52,7 @@ mod tests {
     const GUARDED: &str = "/5ec/";
 
     fn authorise(target: &str, host: Option<&str>, origin: Option<&str>) -> bool {
-        let guard = AccessGuard { port: 8_000, secret: "5ec".into() };
+        let guard = RequestAuthorizer { port: 8_000, secret: "5ec".into() };
         guard.authorise(RequestInfo { target, host, origin }).is_some()
     }
 

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use form_urlencoded::Serializer;
 use tiny_http::{Header, Method, Request, Response};
 
-use super::guard::{AccessGuard, RequestInfo};
+use super::guard::{RequestAuthorizer, RequestInfo};
 use sim_text::files;
 use sim_view::page::editor::TimelineEditor;
 use sim_view::page::query::PageQuery;
@@ -14,7 +14,7 @@ use sim_view::page::query::PageQuery;
 type HttpResponse = Response<Cursor<Vec<u8>>>;
 
 /// Handles one HTTP request. If the response cannot be sent because the client has disconnected, the error is ignored.
-pub(super) fn answer(stage: &TimelineEditor<'_>, guard: &AccessGuard, request: Request) {
+pub(super) fn answer(stage: &TimelineEditor<'_>, guard: &RequestAuthorizer, request: Request) {
     let value = |name: &'static str| {
         let header = request.headers().iter().find(|header| header.field.equiv(name));
         header.map(|header| header.value.as_str())

@@ -52,7 +52,7 @@ fn config(id: ChitchatId, seed_nodes: Vec<String>, grace_period: Duration) -> Ch
     }
 }
 
-async fn serve(node: Node<SimulatedCluster>) {
+async fn serve(node: Node<ChitchatSubject>) {
     let seeds = node.peers().into_iter().map(|peer| id(peer).gossip_advertise_addr.to_string());
     let grace_period = Duration::from_nanos(node.config().grace_period.as_nanos());
     let config = config(id(node.me()), seeds.collect(), grace_period);
@@ -91,8 +91,8 @@ struct Convergence {
     since: Option<Time>,
 }
 
-impl LivenessChecker<Process<SimulatedCluster>> for Convergence {
-    fn observe(&mut self, step: &Step<'_, Process<SimulatedCluster>>) {
+impl LivenessChecker<Process<ChitchatSubject>> for Convergence {
+    fn observe(&mut self, step: &Step<'_, Process<ChitchatSubject>>) {
         let Some(view) = step.state.map(Process::state) else { return };
         if self.views.get(&step.node) != Some(&view) {
             self.views.insert(step.node, view.clone());
@@ -113,9 +113,10 @@ impl LivenessChecker<Process<SimulatedCluster>> for Convergence {
     }
 }
 
-struct SimulatedCluster;
+/// Describes the chitchat cluster to `sim`.
+struct ChitchatSubject;
 
-impl Program for SimulatedCluster {
+impl Program for ChitchatSubject {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -133,7 +134,7 @@ impl Program for SimulatedCluster {
     }
 }
 
-impl Subject for SimulatedCluster {
+impl Subject for ChitchatSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -148,7 +149,7 @@ impl Subject for SimulatedCluster {
 }
 
 fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<SimulatedCluster>()
+    Catalogue::empty().with::<ChitchatSubject>()
 }
 
 fn main() -> ExitCode {

@@ -35,7 +35,7 @@ struct Config {
     memtable_bytes: usize,
 }
 
-async fn serve(node: Node<SimulatedStore>) {
+async fn serve(node: Node<SlateDbSubject>) {
     if !node.has_crashed() {
         BUCKET.take();
     }
@@ -71,9 +71,10 @@ async fn handle(db: Db, command: Command) -> Option<Output> {
     }
 }
 
-struct SimulatedStore;
+/// Describes the SlateDB store to `sim`.
+struct SlateDbSubject;
 
-impl Program for SimulatedStore {
+impl Program for SlateDbSubject {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -91,7 +92,7 @@ impl Program for SimulatedStore {
     }
 }
 
-impl Subject for SimulatedStore {
+impl Subject for SlateDbSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -105,5 +106,5 @@ impl Subject for SimulatedStore {
 }
 
 pub(crate) fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<SimulatedStore>()
+    Catalogue::empty().with::<SlateDbSubject>()
 }

@@ -15,7 +15,7 @@ static CANONICAL_NAME: &CStr = c"simulated";
 
 /// An `addrinfo` list entry and the socket address that it points to, in a single allocation.
 #[repr(C)]
-struct Entry {
+struct AddrInfoEntry {
     info: addrinfo,
     address: sockaddr_in,
 }
@@ -56,7 +56,7 @@ pub(super) unsafe extern "C" fn getaddrinfo(
 
 fn entry(address: Ipv4Addr, port: u16, kind: c_int, next: *mut addrinfo) -> *mut addrinfo {
     // SAFETY: these C structures contain only integers and pointers, for which zero is valid.
-    let mut entry: Box<Entry> = Box::new(unsafe { std::mem::zeroed() });
+    let mut entry: Box<AddrInfoEntry> = Box::new(unsafe { std::mem::zeroed() });
     entry.address.sin_family = libc::AF_INET as _;
     entry.address.sin_port = port.to_be();
     entry.address.sin_addr.s_addr = u32::from(address).to_be();
@@ -88,7 +88,7 @@ pub(super) unsafe extern "C" fn freeaddrinfo(list: *mut addrinfo) {
     }
     while !list.is_null() {
         // SAFETY: this pointer came from `Box::into_raw` in `entry`, and the caller frees the list only once.
-        let first = unsafe { Box::from_raw(list.cast::<Entry>()) };
+        let first = unsafe { Box::from_raw(list.cast::<AddrInfoEntry>()) };
         list = first.info.ai_next;
     }
 }

@@ -43,7 +43,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
 pub use self::status::metadata;
-use crate::{Escape, with_system};
+use crate::{SimulationEscape, with_system};
 
 pub(super) fn link() {
     exit::link();
@@ -61,7 +61,7 @@ fn is_simulating() -> bool {
 
 /// Asks the installed `System` whether a call may affect the real machine. Returns `None` if it may. Otherwise, sets
 /// `errno` to `EPERM` and returns the value that the failed call should return.
-fn refusal(function: &'static str, escape: Escape<'_>) -> Option<c_int> {
+fn refusal(function: &'static str, escape: SimulationEscape<'_>) -> Option<c_int> {
     let is_allowed = with_system(|system| Some(system.allows(function, escape)))?;
     (!is_allowed).then(|| failure(libc::EPERM))
 }

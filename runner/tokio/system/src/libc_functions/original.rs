@@ -5,12 +5,12 @@ use std::ptr;
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 /// A `libc` function whose address is looked up on first use.
-pub(super) struct OriginalFunction {
+pub(super) struct LazyLibcFunction {
     name: &'static CStr,
     address: AtomicPtr<c_void>,
 }
 
-impl OriginalFunction {
+impl LazyLibcFunction {
     pub(super) const fn named(name: &'static CStr) -> Self {
         Self { name, address: AtomicPtr::new(ptr::null_mut()) }
     }
@@ -35,8 +35,8 @@ impl OriginalFunction {
 /// Calls the original `libc` function with the given name and signature.
 macro_rules! original {
     ($name:ident($($argument:ident: $type:ty),*) -> $returns:ty) => {{
-        static ORIGINAL: $crate::libc_functions::original::OriginalFunction =
-            $crate::libc_functions::original::OriginalFunction::named(
+        static ORIGINAL: $crate::libc_functions::original::LazyLibcFunction =
+            $crate::libc_functions::original::LazyLibcFunction::named(
                 // Build the C string by hand, because stable Rust has no macro that turns an identifier into a C
                 // string.
                 match ::std::ffi::CStr::from_bytes_with_nul(concat!(stringify!($name), "\0").as_bytes()) {

@@ -5,18 +5,18 @@ use std::ffi::c_int;
 use libc::{clockid_t, timespec};
 
 use super::original::original;
-use crate::{Clock, with_system};
+use crate::{ClockKind, with_system};
 
 /// Overrides clock_gettime(2) to read the simulated clock.
 #[unsafe(no_mangle)]
 pub(super) unsafe extern "C" fn clock_gettime(clock: clockid_t, into: *mut timespec) -> c_int {
     let kind = match clock {
-        libc::CLOCK_REALTIME => Clock::Wall,
+        libc::CLOCK_REALTIME => ClockKind::Wall,
         #[cfg(target_os = "linux")]
-        libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Clock::Wall,
+        libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => ClockKind::Wall,
         // Treat every other clock as monotonic. This includes the CPU-time clocks, whose real readings would differ
         // between runs.
-        _ => Clock::Monotonic,
+        _ => ClockKind::Monotonic,
     };
     match with_system(|system| system.clock(kind)) {
         Some(reading) => {

@@ -2,7 +2,7 @@
 
 use sim_core::{Duration, Time};
 
-use super::{Connection, NetworkInterface, PacketType, SendState};
+use super::{Connection, ConnectionContext, PacketType, SendState};
 use crate::Errno;
 
 const MILLISECOND: u64 = 1_000_000;
@@ -49,7 +49,7 @@ impl Connection {
 
     pub(in crate::net) fn set_timeouts(
         &mut self,
-        interface: &NetworkInterface,
+        interface: &ConnectionContext,
         timeouts: TcpTimeouts,
     ) {
         self.timeouts = timeouts;
@@ -66,7 +66,7 @@ impl Connection {
         self.incoming.acknowledge_at
     }
 
-    pub(in crate::net) fn on_timer(&mut self, interface: &mut NetworkInterface, now: Time) {
+    pub(in crate::net) fn on_timer(&mut self, interface: &mut ConnectionContext, now: Time) {
         if self.incoming.acknowledge_at.is_some_and(|at| at <= now) {
             self.acknowledge(interface);
         }
@@ -88,7 +88,7 @@ impl Connection {
     }
 
     /// Sends a keepalive probe. A peer that has restarted answers it with a reset.
-    fn probe(&mut self, interface: &mut NetworkInterface, now: Time) {
+    fn probe(&mut self, interface: &mut ConnectionContext, now: Time) {
         match self.timeouts.keepalive.zip(self.next_probe) {
             Some((keepalive, (_, sent))) if sent < keepalive.probes => {
                 self.next_probe = Some((now + keepalive.interval, sent + 1));

@@ -40,6 +40,7 @@ fn directory() -> Option<PathBuf> {
     Some(base.or_else(|| Some(absolute("HOME")?.join(".cache")))?.join("sim"))
 }
 
+/// An on-disk cache of compiled WebAssembly modules.
 struct ModuleCache {
     directory: PathBuf,
 }

@@ -42,23 +42,24 @@ const MAX_NODES: usize = 32;
 
 /// Holds each node's resolved configuration, and the contents of its disk after the servers have been installed. The
 /// disk contents are computed on first use.
-pub(super) struct Installation {
+pub(super) struct ClusterInstallation {
     configs: Vec<Config>,
     plans: Vec<Arc<LaunchPlan>>,
     installed: OnceLock<Result<InstalledDisks, ConfigError>>,
 }
 
+/// The contents of each node's disk after installation.
 struct InstalledDisks {
     disks: Vec<Vec<FileOperation>>,
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
 }
 
-impl Installation {
-    /// Returns the `Installation` for `cluster`. Installations are cached so that they can be reused by the hundreds of
+impl ClusterInstallation {
+    /// Returns the `ClusterInstallation` for `cluster`. Installations are cached so that they can be reused by the hundreds of
     /// scenarios that `sim shrink` compiles.
     pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, ConfigError> {
-        static KNOWN: Mutex<Vec<Arc<Installation>>> = Mutex::new(Vec::new());
+        static KNOWN: Mutex<Vec<Arc<ClusterInstallation>>> = Mutex::new(Vec::new());
         if cluster.len() > MAX_NODES {
             let what = format!("a cluster of real servers can have at most {MAX_NODES} nodes");
             return Err(ConfigError {
@@ -100,7 +101,8 @@ impl Installation {
 
     fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
         let installed = self.installed.get_or_init(|| {
-            let (disks, inputs) = inputs::collect(|| Installer::boot(&self.plans)?.install());
+            let (disks, inputs) =
+                inputs::collect(|| ClusterInstaller::boot(&self.plans)?.install());
             Ok(InstalledDisks { disks: disks?, inputs })
         });
         installed.as_ref().map_err(ConfigError::clone)
@@ -108,7 +110,7 @@ impl Installation {
 }
 
 /// Runs a cluster's hosts with a network and disks that never fail.
-struct Installer {
+struct ClusterInstaller {
     hosts: Vec<Host>,
     now: Time,
     /// The scheduled inputs and their target nodes, ordered by time and sequence number.
@@ -118,7 +120,7 @@ struct Installer {
     reply: Option<Request>,
 }
 
-impl Installer {
+impl ClusterInstaller {
     fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
         let boot = |(seed, plan): (u64, &Arc<LaunchPlan>)| {
             Host::boot(plan.clone(), &plan.files, ChaCha8Rng::seed_from_u64(seed))

@@ -9,7 +9,7 @@ use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::files::FileOperation;
 use sim_core::subject::Subject as _;
-use sim_linux::{Command, Executable, GuestOptions, HostImage};
+use sim_linux::{Command, Executable, GuestOptions, HostFileSystemView};
 use sim_os::net::address;
 
 use super::ConfigError;
@@ -21,7 +21,7 @@ const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
 
 /// Everything that is needed to start a node.
 pub(super) struct LaunchPlan {
-    pub(super) image: HostImage,
+    pub(super) image: HostFileSystemView,
     pub(super) machine: GuestOptions,
     /// The files that are on the disk before the set-up script runs.
     pub(super) files: Vec<FileOperation>,

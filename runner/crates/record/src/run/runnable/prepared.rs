@@ -18,15 +18,15 @@ use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
 use crate::json_log::JsonLogRecorder;
 use crate::log_capture;
-use crate::outcome::Outcome;
+use crate::outcome::RunOutcome;
 use crate::recording::{CompactEventLog, Recording, ReplayResult};
 use crate::run::exploration::exploration;
-use crate::run::prepared::{PreparedScenario, Worker, WorkerOptions};
+use crate::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use crate::run::runnable::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
-use crate::run_trace::{EffectSourceLocations, RunRecorder, RunTrace, TraceCaptureOptions};
-use crate::summary::{Expectations, Summary};
+use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions, TraceRecorder};
+use crate::summary::{Expectations, SweepSummary};
 use crate::text_trace::{TextTrace, build_header};
 use crate::text_trace_options::TextTraceOptions;
 use crate::variation::{DecisionRecorder, RandomDecision, RunVariation};
@@ -85,8 +85,8 @@ impl PreparedScenario for RunnableScenario {
         )
     }
 
-    fn summary(&self, seeds: Range<u64>, remembered: usize) -> Summary {
-        let summary = Summary::new(self.expectations(), seeds, remembered);
+    fn summary(&self, seeds: Range<u64>, remembered: usize) -> SweepSummary {
+        let summary = SweepSummary::new(self.expectations(), seeds, remembered);
         summary.expecting(self.scenario.measured.clone()).under(self.conditions())
     }
 
@@ -94,7 +94,7 @@ impl PreparedScenario for RunnableScenario {
         self.outline().quorum_remains
     }
 
-    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn Worker + '_> {
+    fn worker_noting(&self, notes: WorkerOptions) -> Box<dyn SimulationWorker + '_> {
         Box::new(SeedRunner::new(self).with_options(notes))
     }
 
@@ -194,10 +194,10 @@ impl PreparedScenario for RunnableScenario {
         recording: Option<&Recording>,
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
-    ) -> io::Result<Outcome> {
+    ) -> io::Result<RunOutcome> {
         let _seed_guard = panics::enter_seed(seed);
         let _notes = log_capture::capture(self.log_level(options.everything));
-        let recorder = RunRecorder::for_text_trace(self.named_environment(seed), options);
+        let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
             self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
         let outcome = self.on_its_own(outcome);
@@ -357,7 +357,7 @@ fn record_trace(
     runs: &RunnableScenario,
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
-    recorder: RunRecorder,
+    recorder: TraceRecorder,
 ) -> (RunTrace, EffectSourceLocations) {
     let _seed_guard = panics::enter_seed(seed);
     let _notes = log_capture::capture(runs.log_level(false));
@@ -365,6 +365,6 @@ fn record_trace(
     recorder.chronicle(outcome)
 }
 
-fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &TraceCaptureOptions) -> RunRecorder {
-    RunRecorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
+fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &TraceCaptureOptions) -> TraceRecorder {
+    TraceRecorder::for_causal_trace(runs.named_environment(seed), &runs.facts, excerpt)
 }

@@ -8,7 +8,7 @@ use sim_core::id::{ClientId, NodeId};
 use sim_core::world::Endpoint;
 use sim_core::{MachineId, RequestId, Time};
 
-use super::RunRecorder;
+use super::TraceRecorder;
 use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::run_trace::in_flight::OutgoingMessage;
@@ -16,7 +16,7 @@ use crate::run_trace::{Effect, EventId, EventKind, Operation};
 use sim_text::durations;
 
 /// An operation that has not completed yet.
-pub(super) struct OpenOperation {
+pub(super) struct PendingOperation {
     /// The operation's index in the trace.
     number: usize,
     since: Time,
@@ -26,7 +26,7 @@ pub(super) struct OpenOperation {
     is_retry: bool,
 }
 
-impl RunRecorder {
+impl TraceRecorder {
     pub(super) fn invoked(&mut self, time: Time, id: RequestId, asked: &dyn Debug) {
         let (me, asked) = (Some(Endpoint::Client(id.client)), self.environment.print(asked));
         let line = TraceLine::new(
@@ -48,11 +48,11 @@ impl RunRecorder {
         id: RequestId,
         asked: String,
         invoked: EventId,
-    ) -> OpenOperation {
+    ) -> PendingOperation {
         let (number, request) = (self.operations.next(), asked.clone());
         let (completed, told, is_ok, is_blamed) = (None, None, false, false);
         self.operations.push(Operation { id, asked, invoked, completed, told, is_ok, is_blamed });
-        OpenOperation { number, since, request, is_retry: false }
+        PendingOperation { number, since, request, is_retry: false }
     }
 
     /// Records a client request, which may be a first attempt, a copy for another node, or a retry.

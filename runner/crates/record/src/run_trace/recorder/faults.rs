@@ -7,14 +7,14 @@ use sim_core::fault::{Fault, FaultKind};
 use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
 
-use super::{ProcessTraceState, RunRecorder};
+use super::{ProcessTraceState, TraceRecorder};
 use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::run_trace::forged::HonestMessages;
 use crate::run_trace::{DeliveryStatus, Effect, EventKind};
 use sim_text::names;
 
-impl RunRecorder {
+impl TraceRecorder {
     pub(super) fn fault(&mut self, time: Time, fault: &Fault, begins: bool) {
         if let FaultKind::Disk { seats, ails } = &fault.kind
             && ails.may_refuse()

@@ -6,13 +6,13 @@ use sim_core::events::NonDeliveryReason;
 use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, Time};
 
-use super::RunRecorder;
+use super::TraceRecorder;
 use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::run_trace::in_flight::{OutgoingMessage, PendingDelivery};
 use crate::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, MessageId};
 
-impl RunRecorder {
+impl TraceRecorder {
     /// Records what the simulated network will do with the message that was just sent, such as deliver it or drop it.
     pub(super) fn fate(&mut self, time: Time, to: Endpoint, fate: DeliveryOutcome) {
         self.trace_buffer.fate(to, fate);

@@ -7,7 +7,7 @@ use sim_core::protocol::SyncOutcome;
 use sim_core::world::Endpoint;
 use sim_core::{MachineId, Time};
 
-use super::{RunRecorder, displayed_role};
+use super::{TraceRecorder, displayed_role};
 use crate::descriptions;
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::run_trace::in_flight::OutgoingMessage;
@@ -20,7 +20,7 @@ const MAX_STATE_BYTES: usize = 1 << 30;
 
 const NO_MORE_STATES: &str = "(later states are omitted because those so far exceed a gigabyte of text; use --from to see them)";
 
-impl RunRecorder {
+impl TraceRecorder {
     pub(super) fn input(
         &mut self,
         time: Time,

@@ -18,11 +18,11 @@ pub(super) use sim_core::{
 use super::super::{TextTrace, build_header};
 pub(super) use crate::descriptions::headline;
 pub(super) use crate::log_capture::capture;
-use crate::named_environment::NamedEnvironment;
-pub(super) use crate::outcome::{OperationStats, Outcome, Verdict};
-use crate::run_trace::RunRecorder;
+use crate::named_environment::EnvironmentWithNames;
+pub(super) use crate::outcome::{OperationStats, RunOutcome, Verdict};
+use crate::run_trace::TraceRecorder;
 pub(super) use crate::text_trace_options::{StateFilter, TextTraceOptions};
-pub(super) use sim_text::names::Names;
+pub(super) use sim_text::names::NodeNames;
 
 #[derive(Debug)]
 pub(super) struct PrimaryBackupRegister {
@@ -171,11 +171,11 @@ pub(super) fn run(
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
 ) -> String {
-    run_as(&Names::letters(3), world, script, options)
+    run_as(&NodeNames::letters(3), world, script, options)
 }
 
 pub(super) fn run_as(
-    names: &Names,
+    names: &NodeNames,
     world: EnvironmentSettings,
     script: Vec<ScriptedTask<Request, u64>>,
     options: TextTraceOptions,
@@ -186,7 +186,7 @@ pub(super) fn run_as(
 /// Runs the script and returns the text trace. If `judge` is set, it is reported at the end of the trace as a violation
 /// found by a history checker.
 pub(super) fn render(
-    names: &Names,
+    names: &NodeNames,
     world: EnvironmentSettings,
     base: &EnvironmentSettings,
     script: Vec<ScriptedTask<Request, u64>>,
@@ -196,7 +196,7 @@ pub(super) fn render(
     let _listening = capture(tracing::Level::TRACE);
     let scripted = world.clients.count..u32::MAX;
     let recorder =
-        RunRecorder::for_text_trace(NamedEnvironment::drawn(names, world.clone()), &options);
+        TraceRecorder::for_text_trace(EnvironmentWithNames::drawn(names, world.clone()), &options);
     let recorder = Rc::new(RefCell::new(recorder));
     let cluster = Cluster::new(vec![(); world.nodes as usize]);
     let mut setup =
@@ -208,7 +208,7 @@ pub(super) fn render(
     simulation.run();
     let judged = judge.map(|says| simulation.violation_at_end("linearizable", says.into()));
     let violation = simulation.violation().cloned().or(judged);
-    let outcome = Outcome {
+    let outcome = RunOutcome {
         readings: Vec::new(),
         seed: 7,
         fingerprint: simulation.fingerprint(),

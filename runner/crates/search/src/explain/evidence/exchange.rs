@@ -15,7 +15,7 @@ use sim_record::run_trace::{Effect, EventId, EventKind, Message, RunTrace, State
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
-pub struct StateAboutPeer {
+pub struct PeerRelatedState {
     /// The name of the node that the state mentions.
     pub of: String,
     /// The state fields that mention that node, each formatted as `path = value`.
@@ -54,7 +54,7 @@ impl EvidenceSelector<'_> {
         };
         let of = run.name(to);
         let parts = parts_about(run, from, to);
-        let view = (!parts.is_empty()).then_some(StateAboutPeer { of, parts });
+        let view = (!parts.is_empty()).then_some(PeerRelatedState { of, parts });
         Some(EvidenceRow { view, ..self.rows.iter().find(is_it)?.clone() })
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{EvidenceRow, EvidenceSelector, PassingRuns, TOP_ROWS, step_start};
+use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, TOP_ROWS, step_start};
 use sim_record::run_trace::{Effect, EventId, EventKind};
 
 /// The maximum number of inputs and effects that an explanation shows.
@@ -21,7 +21,7 @@ impl EvidenceSelector<'_> {
     /// the steps with the highest [scores](super::signals).
     pub(super) fn ranked(
         &self,
-        passing: &PassingRuns,
+        passing: &PassingRunCoverage,
         first_difference: Option<EventId>,
     ) -> Vec<&EvidenceRow> {
         let scored = self.scored(passing);

@@ -64,14 +64,14 @@ mod tests {
     use super::*;
     use sim_record::run::catalogue::Catalogue;
     use sim_record::variation::RunVariation;
-    use sim_scenario::Source;
+    use sim_scenario::ScenarioSource;
 
     /// Tests that lost writes are shown even if all other evidence comes from a different node. This happens in a tokio
     /// service, where replies come from the node that runs the client library rather than the node that lost the data.
     #[test]
     fn lost_writes_are_shown_though_all_other_evidence_is_at_another_node() {
         let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
-        let source = Source::read(scenarios.join("raft/flaws/unsynced_tail.yaml")).unwrap();
+        let source = ScenarioSource::read(scenarios.join("raft/flaws/unsynced_tail.yaml")).unwrap();
         let scenario = Catalogue::from_iter(sim_protocols::engines()).prepare(&source).unwrap();
         let (run, lines) = scenario.chronicle_with_lines(0, &RunVariation::default(), false);
         let evidence = EvidenceSelector::of(&run, &lines, &run.past_of_violation()).unwrap();

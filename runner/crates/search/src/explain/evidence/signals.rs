@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::world::Endpoint;
 
-use super::{EvidenceRow, EvidenceSelector, PassingRuns, shapes, step_start};
+use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, shapes, step_start};
 use sim_record::run_trace::{Effect, EventId, EventKind};
 
 /// The weight for a step whose [shape](super::shapes) has not occurred earlier in the run. A step's shape consists of
@@ -63,7 +63,10 @@ pub(super) struct ScoredStep<'a> {
 
 impl EvidenceSelector<'_> {
     /// Scores every step. The result is keyed by the event in which the step began.
-    pub(super) fn scored<'e>(&'e self, passing: &PassingRuns) -> BTreeMap<EventId, ScoredStep<'e>> {
+    pub(super) fn scored<'e>(
+        &'e self,
+        passing: &PassingRunCoverage,
+    ) -> BTreeMap<EventId, ScoredStep<'e>> {
         let run = self.run;
         let mut steps: BTreeMap<EventId, Vec<&EvidenceRow>> = BTreeMap::new();
         for row in &self.rows {

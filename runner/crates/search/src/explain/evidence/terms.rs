@@ -104,6 +104,7 @@ pub(super) struct TermIndex {
     steps: u32,
 }
 
+/// The frequency and relevance of one search term.
 #[derive(Clone)]
 struct TermStats {
     text: String,

@@ -10,7 +10,7 @@ use crate::report::fault_counts::noun;
 use crate::report::{ExecutionDetails, SweepReport, human};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::summary::over_time::{IntervalTotals, TimeSeries};
-use sim_record::summary::{FailingSeeds, Failure, Summary};
+use sim_record::summary::{FailingSeeds, Failure, SweepSummary};
 
 /// The maximum number of failure groups to show for each property. `summary.json` lists all of them.
 const MAX_CAUSES: usize = 10;
@@ -63,6 +63,7 @@ struct FailureGroupData {
     replay: String,
 }
 
+/// A row in the report's table of properties and coverage points.
 #[derive(Serialize)]
 struct PropertyRow {
     name: String,
@@ -152,7 +153,7 @@ fn causes(
     by_cause.map(|(name, group)| cause(name, group.count, &group.cheapest)).collect()
 }
 
-fn property(result: &PropertyResult, summary: &Summary) -> PropertyRow {
+fn property(result: &PropertyResult, summary: &SweepSummary) -> PropertyRow {
     let name = result.property;
     PropertyRow {
         name: match (result.within, result.tense) {
@@ -182,7 +183,7 @@ fn occurring(counts: &[(&'static str, u64)]) -> Vec<(&'static str, u64)> {
 /// Lists everything that never occurred in any run, grouped under headings. Roles and timers are only included if the
 /// sweep ran with `--coverage`.
 fn never(
-    summary: &Summary,
+    summary: &SweepSummary,
     messages: &[(&'static str, u64)],
     points: &[(&'static str, u64)],
 ) -> Vec<(&'static str, Vec<&'static str>)> {

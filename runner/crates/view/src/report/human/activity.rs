@@ -6,13 +6,13 @@ use sim_core::counters::RunCounters;
 use super::{INDENT, paragraph};
 use crate::report::fault_counts::faults;
 use crate::terminal::DOUBTFUL;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{grouped, many};
 
 /// Formats the counts of faults, messages and requests, which let the reader see how much the runs actually tested.
-pub(super) fn exercised(summary: &Summary) -> Vec<String> {
+pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
     let totals = &summary.totals;
     let faults = faults(totals.faults, totals.cut_steps);
     let mut kinds: Vec<(&str, u64)> = summary
@@ -102,7 +102,7 @@ fn breakdown(what: &str, parts: &[(&str, u64)]) -> Vec<String> {
 }
 
 /// Shows how many runs applied each entry in the scenario's `schedule`, or just a total if there are many entries.
-fn schedule(summary: &Summary) -> Vec<String> {
+fn schedule(summary: &SweepSummary) -> Vec<String> {
     const SHOWN: usize = 8;
     let decisions = &summary.expectations.schedule;
     if decisions.len() > SHOWN {

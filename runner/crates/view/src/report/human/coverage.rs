@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::untested::never_seen;
 use super::{INDENT, paragraph};
 use crate::report::SweepReport;
-use sim_record::summary::Summary;
-use sim_scenario::Source;
+use sim_record::summary::SweepSummary;
+use sim_scenario::ScenarioSource;
 use sim_text::words::grouped;
 
 /// Formats the coverage: the inputs that each role handled, the role transitions, and anything that no run exercised.
-pub(super) fn coverage(summary: &Summary) -> Vec<String> {
+pub(super) fn coverage(summary: &SweepSummary) -> Vec<String> {
     let Some(coverage) = &summary.coverage else { return Vec::new() };
     let words = &summary.expectations.words;
     let roles: BTreeSet<&str> = coverage.handled.keys().map(|(role, _)| *role).collect();
@@ -54,7 +54,7 @@ pub(super) fn coverage(summary: &Summary) -> Vec<String> {
 /// Lists the conditions that no run exercised. This is only done for swarm scenarios, which generate their faults at
 /// random. Other scenarios deliberately test one narrow situation, so gaps are expected.
 pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
-    if report.summary.ran == 0 || !Source::new(report.name, report.text).has_swarm() {
+    if report.summary.ran == 0 || !ScenarioSource::new(report.name, report.text).has_swarm() {
         return Vec::new();
     }
     let mut lines = paragraph("not varied", report.prepared.unvaried());

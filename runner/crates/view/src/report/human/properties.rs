@@ -9,12 +9,12 @@ use sim_record::measure::QuantityKind;
 use sim_record::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, property_results,
 };
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{grouped, many};
 
 /// Formats a table with the result of each property that the scenario checks.
-pub(super) fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> {
+pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<String> {
     let mut before = None;
     let row = |row: &PropertyResult| {
         let label =
@@ -57,7 +57,7 @@ pub(super) fn properties(summary: &Summary, invariants: &[&str]) -> Vec<String> 
 }
 
 /// Formats the result of one property, such as `held in 100 runs`.
-fn result_cell(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> Cell {
+fn result_cell(row: &PropertyResult, summary: &SweepSummary, invariants: &[&str]) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
     let broken = grouped(row.broken);
@@ -135,7 +135,7 @@ fn result_cell(row: &PropertyResult, summary: &Summary, invariants: &[&str]) -> 
 }
 
 /// Formats the measured quantities and any theoretical predictions.
-pub(super) fn measured(summary: &Summary) -> Vec<String> {
+pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
     let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
     for figures in summary.estimates.iter().map(EstimateReport::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);

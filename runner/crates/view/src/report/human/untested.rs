@@ -1,7 +1,7 @@
 //! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
 use sim_core::fault::FaultCategory;
-use sim_record::summary::Summary;
+use sim_record::summary::SweepSummary;
 
 /// The categories of faults that most protocols should survive, with the fault kinds in each.
 const FAULTS: [(&str, &[FaultCategory]); 4] = [
@@ -22,7 +22,7 @@ const FAULTS: [(&str, &[FaultCategory]); 4] = [
 
 /// Returns the faults, messages and coverage points that never occurred in any run, grouped by category. Empty
 /// categories are omitted.
-pub(super) fn never_seen(summary: &Summary) -> Vec<(&'static str, Vec<&'static str>)> {
+pub(super) fn never_seen(summary: &SweepSummary) -> Vec<(&'static str, Vec<&'static str>)> {
     let (totals, words) = (&summary.totals, &summary.expectations.words);
     let injected = |families: &[FaultCategory]| {
         families.iter().map(|family| totals.faults[*family as usize]).sum::<u64>()

@@ -36,7 +36,7 @@ const BANK: NodeId = NodeId(0);
 const TELLER: NodeId = NodeId(1);
 
 /// The program that every node runs, as either the bank or a teller.
-struct SimulatedPaymentService;
+struct PaymentServiceSubject;
 
 #[derive(Clone, Hash)]
 struct PaymentRequest;
@@ -53,7 +53,7 @@ impl fmt::Debug for PaymentRequest {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Paid;
 
-impl Program for SimulatedPaymentService {
+impl Program for PaymentServiceSubject {
     type Config = Config;
     type Message = Packet;
     type Request = PaymentRequest;
@@ -76,7 +76,7 @@ impl Program for SimulatedPaymentService {
     }
 }
 
-async fn run_bank(node: &Node<SimulatedPaymentService>) {
+async fn run_bank(node: &Node<PaymentServiceSubject>) {
     let bank = Bank::open(node.config().flaw).await.expect("disk operations succeed");
     // Publish the ledger so that the invariant checkers can inspect it. The service's own code does not need to know
     // about the checkers.
@@ -91,7 +91,7 @@ async fn run_bank(node: &Node<SimulatedPaymentService>) {
     service::serve(bank).await.expect("the port is free");
 }
 
-async fn run_teller(node: &Node<SimulatedPaymentService>) {
+async fn run_teller(node: &Node<PaymentServiceSubject>) {
     let client = Client::builder(TokioExecutor::new()).build_http();
     loop {
         let (id, PaymentRequest) = node.request().await;
@@ -140,7 +140,7 @@ struct LedgerCursor {
 impl LedgerCursor {
     /// Returns the entries added since the last call, and whether the bank has restarted. After a restart, all entries
     /// are returned again.
-    fn next(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) -> (Vec<u64>, bool) {
+    fn next(&mut self, step: &Step<'_, Process<PaymentServiceSubject>>) -> (Vec<u64>, bool) {
         let Some(process) = step.state.filter(|_| step.node == BANK) else {
             return (Vec::new(), false);
         };
@@ -163,8 +163,8 @@ struct NoDuplicateCredits {
     credited: BTreeSet<u64>,
 }
 
-impl Invariant<Process<SimulatedPaymentService>> for NoDuplicateCredits {
-    fn observe(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) -> Result<(), String> {
+impl Invariant<Process<PaymentServiceSubject>> for NoDuplicateCredits {
+    fn observe(&mut self, step: &Step<'_, Process<PaymentServiceSubject>>) -> Result<(), String> {
         let (new, has_restarted) = self.entries.next(step);
         if has_restarted {
             self.credited.clear();
@@ -186,8 +186,8 @@ struct NoLostPayments {
     since: Option<Time>,
 }
 
-impl LivenessChecker<Process<SimulatedPaymentService>> for NoLostPayments {
-    fn observe(&mut self, step: &Step<'_, Process<SimulatedPaymentService>>) {
+impl LivenessChecker<Process<PaymentServiceSubject>> for NoLostPayments {
+    fn observe(&mut self, step: &Step<'_, Process<PaymentServiceSubject>>) {
         let (new, has_restarted) = self.entries.next(step);
         if has_restarted {
             self.credited.clear();
@@ -225,7 +225,7 @@ impl LivenessChecker<Process<SimulatedPaymentService>> for NoLostPayments {
     }
 }
 
-impl Subject for SimulatedPaymentService {
+impl Subject for PaymentServiceSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -279,7 +279,7 @@ impl Subject for SimulatedPaymentService {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<SimulatedPaymentService>())
+    sim_runner::main(Catalogue::standard().with::<PaymentServiceSubject>())
 }
 
 #[cfg(test)]
@@ -288,17 +288,17 @@ mod recorded;
 
 #[cfg(test)]
 mod tests {
-    use sim_runner::scenario::Source;
+    use sim_runner::scenario::ScenarioSource;
 
     use super::*;
 
     #[test]
     fn each_payment_is_credited_once() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/payments.yaml");
-        let catalogue = Catalogue::standard().with::<SimulatedPaymentService>();
+        let catalogue = Catalogue::standard().with::<PaymentServiceSubject>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..30"]);
 
-        let scenario = Source::read(scenario)
+        let scenario = ScenarioSource::read(scenario)
             .and_then(|it| catalogue.prepare(&it))
             .expect("the scenario is valid");
         let mut worker = scenario.worker();

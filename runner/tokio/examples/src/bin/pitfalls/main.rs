@@ -33,9 +33,10 @@ struct Config {
     no_delays: bool,
 }
 
-struct SimulatedStore;
+/// Describes the example store and its pitfalls to `sim`.
+struct PitfallsSubject;
 
-impl Program for SimulatedStore {
+impl Program for PitfallsSubject {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -63,7 +64,7 @@ impl Program for SimulatedStore {
     }
 }
 
-impl Subject for SimulatedStore {
+impl Subject for PitfallsSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -78,5 +79,5 @@ impl Subject for SimulatedStore {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::empty().with::<SimulatedStore>())
+    sim_runner::main(Catalogue::empty().with::<PitfallsSubject>())
 }

@@ -11,6 +11,7 @@ use serde::Deserialize;
 use sim_protocol_parts::kv::{Command, Output};
 use tokio::sync::Mutex;
 
+/// A common mistake that the service can be configured to make.
 #[derive(Clone, Copy, PartialEq, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Pitfall {

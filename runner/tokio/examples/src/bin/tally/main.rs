@@ -25,7 +25,7 @@ use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
 
 /// The program that every node runs: the counter service, the audit service, or a tester that forwards client requests.
-struct SimulatedCounterService;
+struct CounterServiceSubject;
 
 const TALLY: NodeId = NodeId(0);
 const AUDIT: NodeId = NodeId(1);
@@ -59,7 +59,7 @@ fn parse(text: &str) -> Result<CounterRequest, String> {
     }
 }
 
-impl Program for SimulatedCounterService {
+impl Program for CounterServiceSubject {
     type Config = Config;
     type Message = Packet;
     type Request = CounterRequest;
@@ -154,7 +154,7 @@ impl Model for CounterModel {
     }
 }
 
-impl Subject for SimulatedCounterService {
+impl Subject for CounterServiceSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -186,7 +186,7 @@ impl Subject for SimulatedCounterService {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<SimulatedCounterService>())
+    sim_runner::main(Catalogue::standard().with::<CounterServiceSubject>())
 }
 
 #[cfg(test)]
@@ -195,7 +195,7 @@ mod recorded;
 
 #[cfg(test)]
 mod tests {
-    use sim_runner::scenario::Source;
+    use sim_runner::scenario::ScenarioSource;
 
     use super::*;
 
@@ -204,10 +204,10 @@ mod tests {
     #[test]
     fn no_addition_is_lost() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/tally.yaml");
-        let catalogue = Catalogue::standard().with::<SimulatedCounterService>();
+        let catalogue = Catalogue::standard().with::<CounterServiceSubject>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..20"]);
 
-        let scenario = Source::read(scenario)
+        let scenario = ScenarioSource::read(scenario)
             .and_then(|it| catalogue.prepare(&it))
             .expect("the scenario is valid");
         let mut worker = scenario.worker();

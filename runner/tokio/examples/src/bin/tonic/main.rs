@@ -30,7 +30,7 @@ use tonic::transport::Endpoint;
 const STORE: NodeId = NodeId(0);
 
 /// The program that every node runs, as either the store or a replica.
-struct ReplicatedStore;
+struct ReplicatedStoreSubject;
 
 /// A node's log, shared between its service and the [`LogConvergence`] check.
 #[derive(Default)]
@@ -42,7 +42,7 @@ impl fmt::Debug for SharedLog {
     }
 }
 
-impl Program for ReplicatedStore {
+impl Program for ReplicatedStoreSubject {
     type Config = Config;
     type Message = Packet;
     type Request = Command;
@@ -63,7 +63,7 @@ impl Program for ReplicatedStore {
     }
 }
 
-async fn run_store(node: &Node<ReplicatedStore>) {
+async fn run_store(node: &Node<ReplicatedStoreSubject>) {
     let store = Store::open(node.config().flaw).await.expect("the log file is intact");
     node.publish(SharedLog(store.log.clone()));
     let clients = node.clone();
@@ -76,7 +76,7 @@ async fn run_store(node: &Node<ReplicatedStore>) {
     store.serve(([0, 0, 0, 0], 50_051).into()).await.expect("the port is free");
 }
 
-async fn run_replica(node: &Node<ReplicatedStore>) {
+async fn run_replica(node: &Node<ReplicatedStoreSubject>) {
     let store = Endpoint::from_static("http://10.0.0.1:50051");
     let replica = Replica::of(store, node.config().flaw);
     node.publish(SharedLog(replica.log.clone()));
@@ -121,8 +121,8 @@ struct LogConvergence {
     since: Option<Time>,
 }
 
-impl LivenessChecker<Process<ReplicatedStore>> for LogConvergence {
-    fn observe(&mut self, step: &Step<'_, Process<ReplicatedStore>>) {
+impl LivenessChecker<Process<ReplicatedStoreSubject>> for LogConvergence {
+    fn observe(&mut self, step: &Step<'_, Process<ReplicatedStoreSubject>>) {
         let Some(process) = step.state else { return };
         let place = step.node.index();
         self.lengths.resize(self.lengths.len().max(place + 1), 0);
@@ -144,7 +144,7 @@ impl LivenessChecker<Process<ReplicatedStore>> for LogConvergence {
     }
 }
 
-impl Subject for ReplicatedStore {
+impl Subject for ReplicatedStoreSubject {
     type Protocol = Process<Self>;
     type Client = SingleReplyClient<Process<Self>>;
 
@@ -195,7 +195,7 @@ impl Subject for ReplicatedStore {
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<ReplicatedStore>())
+    sim_runner::main(Catalogue::standard().with::<ReplicatedStoreSubject>())
 }
 
 #[cfg(test)]
@@ -204,17 +204,17 @@ mod recorded;
 
 #[cfg(test)]
 mod tests {
-    use sim_runner::scenario::Source;
+    use sim_runner::scenario::ScenarioSource;
 
     use super::*;
 
     #[test]
     fn the_store_is_linearizable() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/store.yaml");
-        let catalogue = Catalogue::standard().with::<ReplicatedStore>();
+        let catalogue = Catalogue::standard().with::<ReplicatedStoreSubject>();
         sim_runner::assert_passes(&catalogue, scenario, &["run.seeds=0..10"]);
 
-        let scenario = Source::read(scenario)
+        let scenario = ScenarioSource::read(scenario)
             .and_then(|it| catalogue.prepare(&it))
             .expect("the scenario is valid");
         let mut worker = scenario.worker();

@@ -14,7 +14,7 @@ use sim_core::process::Node;
 use sim_core::subject::{self, Flaws, OperationTable};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_tokio::clients;
-use sim_tokio_published::{SimulatedStore, Store};
+use sim_tokio_published::{Store, StoreSubject};
 use tokio::net::TcpListener;
 
 const HOSTS: [&str; 3] = ["redis", "spare", "client"];
@@ -39,7 +39,7 @@ impl Store for RedisStore {
         OperationTable { names: &["put", "get"], ..kv::OPERATIONS };
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<SimulatedStore<Self>>) {
+    async fn run(node: Node<StoreSubject<Self>>) {
         let program = async {
             let flaw = node.config().flaw;
             clients::answer(

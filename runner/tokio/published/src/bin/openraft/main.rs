@@ -22,7 +22,7 @@ use sim_core::process::Node;
 use sim_core::subject::{self, Flaws};
 use sim_protocol_parts::kv::{Command, Output, parse_output};
 use sim_tokio::clients;
-use sim_tokio_published::{SimulatedStore, Store};
+use sim_tokio_published::{Store, StoreSubject};
 use tokio::time::{sleep, timeout};
 
 use crate::network::HttpNetwork;
@@ -51,7 +51,7 @@ impl Store for OpenraftStore {
     const NAME: &'static str = "openraft";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<SimulatedStore<Self>>) {
+    async fn run(node: Node<StoreSubject<Self>>) {
         let program = async {
             let http = reqwest::Client::new();
             clients::answer(&node, |_| CLIENT, move |_, command| execute(http.clone(), command));

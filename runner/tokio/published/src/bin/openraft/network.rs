@@ -24,6 +24,7 @@ use tokio::net::TcpListener;
 use super::Flaw;
 use super::store::{KvStateMachine, TypeConfig};
 
+/// The network layer for openraft, which sends RPCs over HTTP.
 #[derive(Clone, Default)]
 pub struct HttpNetwork(reqwest::Client);
 

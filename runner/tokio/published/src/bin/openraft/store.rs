@@ -177,6 +177,7 @@ type Meta = SnapshotMeta<u64, BasicNode>;
 #[derive(Clone, Default)]
 pub struct KvStateMachine(Arc<Mutex<AppliedState>>);
 
+/// The state that results from the log entries applied so far.
 #[derive(Default)]
 struct AppliedState {
     applied: Option<LogId<u64>>,

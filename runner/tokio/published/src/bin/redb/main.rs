@@ -17,7 +17,7 @@ use sim_core::subject::{self, Flaws};
 use sim_protocol_parts::kv::{Command, Output};
 use sim_tokio::clients;
 use sim_tokio::fs::BlockingFile;
-use sim_tokio_published::{SimulatedStore, Store};
+use sim_tokio_published::{Store, StoreSubject};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, Flaws)]
 #[serde(rename_all = "snake_case")]
@@ -35,7 +35,7 @@ impl Store for RedbStore {
     const NAME: &'static str = "redb";
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    async fn run(node: Node<SimulatedStore<Self>>) {
+    async fn run(node: Node<StoreSubject<Self>>) {
         let program = async {
             let file = BlockingFile::open("store.redb").expect("the path is valid");
             let disk = SimulatedDiskBackend { file, flaw: node.config().flaw };

@@ -7,7 +7,7 @@ use std::{ptr, slice};
 use libc::{AT_FDCWD, FILE, iovec, mode_t, off_t, off64_t};
 
 use super::{CStrArg, failure, refusal};
-use crate::{Escape, with_system};
+use crate::{SimulationEscape, with_system};
 
 replace! {
     fn open | open64(path: CStrArg, flags: c_int, mode: mode_t) -> c_int { opens(NAME, path.path(), flags) }
@@ -76,19 +76,19 @@ fn opens(function: &'static str, path: &Path, flags: c_int) -> Option<c_int> {
     }
     let access = flags & libc::O_ACCMODE;
     if (access != libc::O_RDONLY || flags & (libc::O_CREAT | libc::O_TRUNC) != 0)
-        && let Some(refused) = refusal(function, Escape::Write(path))
+        && let Some(refused) = refusal(function, SimulationEscape::Write(path))
     {
         return Some(refused);
     }
-    if access == libc::O_WRONLY { None } else { refusal(function, Escape::Read(path)) }
+    if access == libc::O_WRONLY { None } else { refusal(function, SimulationEscape::Read(path)) }
 }
 
 fn changes(function: &'static str, base: c_int, path: CStrArg) -> Option<c_int> {
-    refusal(function, Escape::Write(&resolve(base, path)))
+    refusal(function, SimulationEscape::Write(&resolve(base, path)))
 }
 
 fn writes(function: &'static str, file: c_int) -> Option<isize> {
-    refusal(function, Escape::Write(&path_of(file)?)).map(|_| -1)
+    refusal(function, SimulationEscape::Write(&path_of(file)?)).map(|_| -1)
 }
 
 /// Resolves a path relative to an open directory.

@@ -4,7 +4,7 @@ use std::ffi::{c_int, c_long, c_void};
 
 use libc::{c_ulong, pid_t, time_t, timeval};
 
-use crate::{Clock, with_system};
+use crate::{ClockKind, with_system};
 
 /// The number of processors that simulated code sees. It must be the same on every host, because libraries use it to
 /// size their shards and pools.
@@ -24,7 +24,7 @@ replace! {
         })
     }
     fn time(into: *mut time_t) -> time_t {
-        let now = with_system(|system| system.clock(Clock::Wall)).map(|now| now.as_secs() as time_t);
+        let now = with_system(|system| system.clock(ClockKind::Wall)).map(|now| now.as_secs() as time_t);
         if let Some(now) = now.filter(|_| !into.is_null()) {
             // SAFETY: time(2) requires a non-null pointer to be writable.
             unsafe { into.write(now) };
@@ -32,7 +32,7 @@ replace! {
         now
     }
     fn gettimeofday(into: *mut timeval, zone: *mut c_void) -> c_int {
-        with_system(|system| system.clock(Clock::Wall)).filter(|_| !into.is_null() && zone.is_null()).map(|now| {
+        with_system(|system| system.clock(ClockKind::Wall)).filter(|_| !into.is_null() && zone.is_null()).map(|now| {
             // SAFETY: gettimeofday(2) requires a non-null pointer to be writable.
             unsafe { into.write(timeval { tv_sec: now.as_secs() as _, tv_usec: now.subsec_micros() as _ }) };
             0

@@ -7,27 +7,27 @@ use std::net::IpAddr;
 use libc::{msghdr, socklen_t};
 
 use super::refusal;
-use crate::{Address, Escape};
+use crate::{RealSocketAddress, SimulationEscape};
 
 replace! {
     fn bind(socket: c_int, at: *const c_void, length: socklen_t) -> c_int {
         // SAFETY: bind(2) requires `at` to point to a socket address of `length` bytes.
-        unsafe { address(at, length) }.and_then(|at| refusal(NAME, Escape::Bind(&at)))
+        unsafe { address(at, length) }.and_then(|at| refusal(NAME, SimulationEscape::Bind(&at)))
     }
     fn connect(socket: c_int, to: *const c_void, length: socklen_t) -> c_int {
         // SAFETY: connect(2) requires `to` to point to a socket address of `length` bytes.
-        unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to)))
+        unsafe { address(to, length) }.and_then(|to| refusal(NAME, SimulationEscape::Send(&to)))
     }
     fn sendto(
         socket: c_int, bytes: *const c_void, count: usize, flags: c_int, to: *const c_void, length: socklen_t
     ) -> isize {
         // SAFETY: sendto(2) requires `to` to be null or to point to a socket address of `length` bytes.
-        unsafe { address(to, length) }.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
+        unsafe { address(to, length) }.and_then(|to| refusal(NAME, SimulationEscape::Send(&to))).map(|_| -1)
     }
     fn sendmsg(socket: c_int, message: Option<&msghdr>, flags: c_int) -> isize {
         // SAFETY: sendmsg(2) requires `msg_name` to be null or to point to a socket address of `msg_namelen` bytes.
         let to = message.and_then(|it| unsafe { address(it.msg_name, it.msg_namelen) });
-        to.and_then(|to| refusal(NAME, Escape::Send(&to))).map(|_| -1)
+        to.and_then(|to| refusal(NAME, SimulationEscape::Send(&to))).map(|_| -1)
     }
 }
 
@@ -35,7 +35,7 @@ replace! {
 ///
 /// # Safety
 /// `pointer` must be null, or valid for reads of `length` bytes.
-unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<Address> {
+unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<RealSocketAddress> {
     if pointer.is_null() {
         return None;
     }
@@ -47,10 +47,12 @@ unsafe fn address(pointer: *const c_void, length: socklen_t) -> Option<Address> 
         libc::AF_INET6 => IpAddr::from(*rest.get(6..)?.first_chunk::<16>()?),
         libc::AF_UNIX => {
             let path = rest.split(|byte| *byte == 0).find(|part| !part.is_empty());
-            return Some(Address::Other(String::from_utf8_lossy(path.unwrap_or_default()).into()));
+            return Some(RealSocketAddress::Other(
+                String::from_utf8_lossy(path.unwrap_or_default()).into(),
+            ));
         }
-        libc::AF_NETLINK => return Some(Address::Other("a netlink address".into())),
-        family => return Some(Address::Other(format!("an address of family {family}"))),
+        libc::AF_NETLINK => return Some(RealSocketAddress::Other("a netlink address".into())),
+        family => return Some(RealSocketAddress::Other(format!("an address of family {family}"))),
     };
-    Some(Address::Internet((ip, u16::from_be_bytes(*rest.first_chunk()?)).into()))
+    Some(RealSocketAddress::Internet((ip, u16::from_be_bytes(*rest.first_chunk()?)).into()))
 }

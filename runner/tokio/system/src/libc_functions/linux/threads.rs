@@ -9,7 +9,7 @@ use libc::timespec;
 use super::{CStrArg, failure, is_simulating, refusal};
 use crate::libc_functions::original::original;
 use crate::libc_functions::random::fill;
-use crate::{Clock, Escape, FatalCall, unobserved, with_system};
+use crate::{ClockKind, FatalCall, SimulationEscape, unobserved, with_system};
 
 /// A pointer argument that is forwarded to the real function without being inspected.
 type OpaquePointer = *mut c_void;
@@ -20,9 +20,9 @@ const DEADLOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 replace! {
     fn pthread_create(thread: OpaquePointer, options: OpaquePointer, start: OpaquePointer, argument: OpaquePointer) -> c_int {
-        refusal(NAME, Escape::Thread).map(|_| libc::EPERM)
+        refusal(NAME, SimulationEscape::Thread).map(|_| libc::EPERM)
     }
-    fn fork() -> libc::pid_t { refusal(NAME, Escape::Process(None)) }
+    fn fork() -> libc::pid_t { refusal(NAME, SimulationEscape::Process(None)) }
     fn posix_spawn | posix_spawnp(
         id: OpaquePointer, program: CStrArg, actions: OpaquePointer, options: OpaquePointer, arguments: OpaquePointer, variables: OpaquePointer
     ) -> c_int {
@@ -32,16 +32,16 @@ replace! {
     fn system(command: CStrArg) -> c_int { starts(NAME, command) }
     fn popen(command: CStrArg, mode: CStrArg) -> OpaquePointer { starts(NAME, command).map(|_| ptr::null_mut()) }
 
-    fn sleep(seconds: c_uint) -> c_uint { refusal(NAME, Escape::Sleep).map(|_| 0) }
-    fn usleep(microseconds: c_uint) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
-    fn nanosleep(time: OpaquePointer, left: OpaquePointer) -> c_int { refusal(NAME, Escape::Sleep).map(|_| 0) }
+    fn sleep(seconds: c_uint) -> c_uint { refusal(NAME, SimulationEscape::Sleep).map(|_| 0) }
+    fn usleep(microseconds: c_uint) -> c_int { refusal(NAME, SimulationEscape::Sleep).map(|_| 0) }
+    fn nanosleep(time: OpaquePointer, left: OpaquePointer) -> c_int { refusal(NAME, SimulationEscape::Sleep).map(|_| 0) }
     fn clock_nanosleep(clock: c_int, flags: c_int, time: OpaquePointer, left: OpaquePointer) -> c_int {
-        refusal(NAME, Escape::Sleep).map(|_| 0)
+        refusal(NAME, SimulationEscape::Sleep).map(|_| 0)
     }
 }
 
 fn starts(function: &'static str, program: CStrArg) -> Option<c_int> {
-    refusal(function, Escape::Process(Some(program.path())))
+    refusal(function, SimulationEscape::Process(Some(program.path())))
 }
 
 /// Replaces syscall(2). `getrandom` 0.2 calls this function to get random bytes, and locks and channels call it for
@@ -85,12 +85,12 @@ fn wait(
     let (simulated_start, real_start) = match operation & libc::FUTEX_CMD_MASK {
         libc::FUTEX_WAIT => Default::default(),
         _ if operation & libc::FUTEX_CLOCK_REALTIME != 0 => {
-            readings(Clock::Wall, libc::CLOCK_REALTIME)
+            readings(ClockKind::Wall, libc::CLOCK_REALTIME)
         }
-        _ => readings(Clock::Monotonic, libc::CLOCK_MONOTONIC),
+        _ => readings(ClockKind::Monotonic, libc::CLOCK_MONOTONIC),
     };
     let limit = timeout.map(|timeout| duration(timeout).saturating_sub(simulated_start));
-    if limit.is_none() || refusal("futex", Escape::Sleep).is_none() {
+    if limit.is_none() || refusal("futex", SimulationEscape::Sleep).is_none() {
         let end = real_start + limit.map_or(DEADLOCK_TIMEOUT, |limit| limit.min(DEADLOCK_TIMEOUT));
         let result =
             call(&timespec { tv_sec: end.as_secs() as _, tv_nsec: end.subsec_nanos() as _ });
@@ -109,7 +109,7 @@ fn wait(
 }
 
 /// Returns the simulated time and the real time of a clock.
-fn readings(clock: Clock, id: libc::clockid_t) -> (Duration, Duration) {
+fn readings(clock: ClockKind, id: libc::clockid_t) -> (Duration, Duration) {
     let mut real = timespec { tv_sec: 0, tv_nsec: 0 };
     // SAFETY: the pointer refers to a local variable.
     unobserved(|| unsafe { libc::clock_gettime(id, &raw mut real) });
