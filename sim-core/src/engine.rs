@@ -5,8 +5,8 @@
 //! instantiate the engine for that protocol.
 //!
 //! - An [`Engine`] lists the names that a scenario can use ([`ProtocolMetadata`]).
-//! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other code
-//!   refers to them by [ID](ConfigId).
+//! - A [`ValueStore`] parses and stores the scenario's protocol-specific values (configs, tasks and results). Other
+//!   code refers to them by [ID](ConfigId).
 //! - A [`Simulator`] runs a [`RunPlan`], and can be reused for further runs. Unless tracing is enabled, it makes only a
 //!   few virtual calls per run, regardless of the number of events.
 //! - A [`TraceCodec`] checks the event logs of another implementation of the protocol.

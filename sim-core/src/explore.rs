@@ -2,14 +2,14 @@
 //!
 //! The search visits every reachable state, using the same handlers as a [`Simulation`](crate::Simulation). Time is not
 //! modelled: messages in flight may arrive in any order or never, and a pending timer may fire at any point. Every
-//! outcome of each random choice is tried. To keep the state space finite, a [`StateSpaceBounds`] limits the number of timer
-//! firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and never
-//! time out.
+//! outcome of each random choice is tried. To keep the state space finite, a [`StateSpaceBounds`] limits the number of
+//! timer firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and
+//! never time out.
 //!
-//! The [invariants](crate::check::Invariant) check every step on every path, so [their state](crate::check::ExplorableInvariant)
-//! is part of the global state. The same goes for the client history, if the scenario checks it. The search is breadth
-//! first and therefore finds a shortest path to a violation. It reports the path as a [`Counterexample`], which a
-//! simulation can replay.
+//! The [invariants](crate::check::Invariant) check every step on every path, so [their
+//! state](crate::check::ExplorableInvariant) is part of the global state. The same goes for the client history, if the
+//! scenario checks it. The search is breadth first and therefore finds a shortest path to a violation. It reports the
+//! path as a [`Counterexample`], which a simulation can replay.
 //!
 //! ```
 //! use std::ops::ControlFlow;
@@ -27,8 +27,8 @@
 //! assert!(matches!(found.ending, StopReason::Complete));
 //! ```
 //!
-//! If nodes are [interchangeable](ExplorationModel::alike), the search visits only one of each group of states that differ only in
-//! node names. The other states in the group are [still counted](SearchResult::stand_for).
+//! If nodes are [interchangeable](ExplorationModel::alike), the search visits only one of each group of states that
+//! differ only in node names. The other states in the group are [still counted](SearchResult::stand_for).
 //!
 //! # Assumptions
 //!

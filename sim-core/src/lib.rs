@@ -41,9 +41,9 @@
 //! assert_eq!(run.process(MachineId(2)).map(|node| node.seen), Some(7));
 //! ```
 //!
-//! The examples in this crate use the `MaxGossipNode` protocol, whose source is shown under [`Protocol`]. Unless an example
-//! builds its own `setup`, it runs three nodes for 100 ms. Every 10 ms, each node broadcasts the highest number it has
-//! seen. Messages take 1 ms to arrive, and a client sends the number 7 to `n0` at the start of the run.
+//! The examples in this crate use the `MaxGossipNode` protocol, whose source is shown under [`Protocol`]. Unless an
+//! example builds its own `setup`, it runs three nodes for 100 ms. Every 10 ms, each node broadcasts the highest number
+//! it has seen. Messages take 1 ms to arrive, and a client sends the number 7 to `n0` at the start of the run.
 //!
 //! # The contract
 //!

@@ -1,8 +1,8 @@
 //! Checks a history of transactions against a consistency model, and names the anomalies that it finds.
 //!
 //! The checker handles long histories over registers and lists. [`TransactionHistory`] represents objects and values as
-//! integers. [`ListAppendChecker`] converts a simulated run to that form, and formats the counterexample. The check has these
-//! stages:
+//! integers. [`ListAppendChecker`] converts a simulated run to that form, and formats the counterexample. The check has
+//! these stages:
 //!
 //! * `reads` matches each read to the transaction that wrote the value. A read is already an anomaly if its value was
 //!   written by an aborted transaction, was later overwritten within the writing transaction, or was never written
@@ -357,8 +357,8 @@ impl TransactionHistory {
         self.judge_while(level, required_order, budget, &|| true)
     }
 
-    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `should_continue` returns `false`. This lets the
-    /// caller limit wall-clock time or memory, which this crate cannot measure.
+    /// Like [`judge_keeping`](Self::judge_keeping), but gives up soon after `should_continue` returns `false`. This
+    /// lets the caller limit wall-clock time or memory, which this crate cannot measure.
     #[must_use]
     pub fn judge_while(
         &self,

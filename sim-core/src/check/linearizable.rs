@@ -181,8 +181,8 @@ impl<M: Model> Checker<M> {
         self.check_while(history, &|| true)
     }
 
-    /// Like [`check`](Self::check), but gives up soon after `should_continue` returns `false`. This lets a caller limit time or
-    /// memory, which this crate cannot measure.
+    /// Like [`check`](Self::check), but gives up soon after `should_continue` returns `false`. This lets a caller limit
+    /// time or memory, which this crate cannot measure.
     ///
     /// ```
     /// use sim_core::check::linearizable::{Checker, Verdict};

@@ -99,8 +99,8 @@ impl ChoiceGenerator {
         self.stream
     }
 
-    /// Sets or clears the `DecisionHook` that may override subsequent choices. `seat` tells the decider which machine is
-    /// making the choices.
+    /// Sets or clears the `DecisionHook` that may override subsequent choices. `seat` tells the decider which machine
+    /// is making the choices.
     #[inline]
     pub(crate) fn decided_by(&mut self, decider: Option<&SharedDecider>, seat: MachineId) {
         match decider {
@@ -179,8 +179,8 @@ impl ChoiceGenerator {
         fires
     }
 
-    /// Gives the run's `DecisionHook` a chance to override `drawn`, a duration that the process chose at random. The decider
-    /// sees it as the duration of a timer named `timer`.
+    /// Gives the run's `DecisionHook` a chance to override `drawn`, a duration that the process chose at random. The
+    /// decider sees it as the duration of a timer named `timer`.
     pub(crate) fn duration(&self, timer: &str, drawn: Duration) -> Duration {
         let ChoiceSource::Decided { seat, decider } = &self.source else { return drawn };
         decider.borrow_mut().timer(*seat, &format_args!("{timer}"), drawn)

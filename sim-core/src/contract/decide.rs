@@ -1,7 +1,7 @@
 //! The random decisions of a run, and an interface to override them.
 //!
-//! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`DecisionHook`], which
-//! can record or override it. If there is no decider, the overhead is one branch per decision. The decider is not
+//! Every random decision about messages, timers, disks, choices and clients is passed to the run's [`DecisionHook`],
+//! which can record or override it. If there is no decider, the overhead is one branch per decision. The decider is not
 //! consulted about clock errors, which can be given fixed values in the settings, or about the order of simultaneous
 //! events (rule 7 in the crate docs).
 

@@ -2,9 +2,9 @@
 //! syncs.
 //!
 //! To use this interface, set the protocol's [`DISK`](crate::Protocol::DISK) to
-//! [`FILES`](crate::protocol::StorageFormat::FILES). The protocol then writes [`FileOperation`]s as its disk records, and
-//! recovers its [`RecoveredFiles`] when it restarts. It waits for durability in the same way as any other protocol: a
-//! [`Sync`](FileOperation::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
+//! [`FILES`](crate::protocol::StorageFormat::FILES). The protocol then writes [`FileOperation`]s as its disk records,
+//! and recovers its [`RecoveredFiles`] when it restarts. It waits for durability in the same way as any other protocol:
+//! a [`Sync`](FileOperation::Sync) only takes effect once a subsequent [`flush`](crate::Context::flush) or
 //! [`sync`](crate::Context::sync) has completed.
 //!
 //! The effects of a crash are modelled on real file systems (Pillai et al. 2014, "All File Systems Are Not Created

@@ -2,8 +2,8 @@
 //!
 //! `sim shrink` writes the requests of a run into a script. Reading them back normally requires the protocol's parser
 //! to accept their `Debug` output, but the parser will not accept the output of a derived `Debug`. In that case, the
-//! script line records the arguments that were passed to [`OperationTable::draw`](crate::subject::OperationTable::draw), so
-//! that the same request can be generated again:
+//! script line records the arguments that were passed to
+//! [`OperationTable::draw`](crate::subject::OperationTable::draw), so that the same request can be generated again:
 //!
 //! ```text
 //! Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]

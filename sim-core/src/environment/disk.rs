@@ -249,8 +249,8 @@ impl<P: Protocol> Disk<P> {
         self.drain_buffer(self.covered(upto), |_| SurvivingWrites::ALL, None);
     }
 
-    /// Handles a failed sync of the first `upto` writes. `survivors` selects the writes that become durable anyway, and the
-    /// rest are lost permanently. Returns `true` if any write was affected.
+    /// Handles a failed sync of the first `upto` writes. `survivors` selects the writes that become durable anyway, and
+    /// the rest are lost permanently. Returns `true` if any write was affected.
     pub(crate) fn fail(
         &mut self,
         upto: u64,

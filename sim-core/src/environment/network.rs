@@ -191,8 +191,8 @@ impl Network {
         }
     }
 
-    /// Samples the latency of a message, or returns `None` if the fast path is disabled. `message_id` identifies the message
-    /// among those sent at this instant (see [`LinkCounters`]).
+    /// Samples the latency of a message, or returns `None` if the fast path is disabled. `message_id` identifies the
+    /// message among those sent at this instant (see [`LinkCounters`]).
     #[inline(always)]
     pub(crate) fn fast_path_delay(&self, message_id: u64, now: Time) -> Option<Duration> {
         if !self.fast_path {

@@ -24,8 +24,8 @@ use crate::values::time::{Duration, Time};
 
 /// The type-erased interface to a [`StepExecutor`].
 pub(super) trait DynStepExecutor {
-    /// Enables checks on client results. `checkers` must be a [`HistoryCheckers`](super::clients::HistoryCheckers) with the client's
-    /// operation and result types.
+    /// Enables checks on client results. `checkers` must be a [`HistoryCheckers`](super::clients::HistoryCheckers) with
+    /// the client's operation and result types.
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool);
 
     /// Returns the properties that the search has not been able to check, each with the reason.

@@ -1,9 +1,9 @@
 //! Type-erased events, for tools that work with any protocol.
 //!
-//! An [`Observer`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed, and
-//! messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This costs
-//! one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types should
-//! implement [`TraceObserver`](crate::trace::TraceObserver), which sees the same events in the same order.
+//! An [`Observer`] is compiled once for all protocols, and sees each value as a trait object. Values can be printed,
+//! and messages can be compared by kind and content hash. Nothing is formatted unless the observer prints it. This
+//! costs one virtual call per event, but only in runs that have an observer. Code that needs the protocol's own types
+//! should implement [`TraceObserver`](crate::trace::TraceObserver), which sees the same events in the same order.
 
 mod observer;
 mod untyped;

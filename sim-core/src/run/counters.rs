@@ -45,8 +45,8 @@ pub struct RunCounters {
     pub timers: u64,
     /// The number of disk syncs and flushes.
     pub syncs: u64,
-    /// How many times each event-triggered fault fired, indexed like [`EnvironmentSettings::traps`](crate::world::EnvironmentSettings::traps).
-    /// Trailing zeros are omitted.
+    /// How many times each event-triggered fault fired, indexed like
+    /// [`EnvironmentSettings::traps`](crate::world::EnvironmentSettings::traps). Trailing zeros are omitted.
     pub sprung: Vec<u64>,
     /// The number of faults that occurred in each category, indexed by [`FaultCategory`].
     pub faults: [u64; FaultCategory::ALL.len()],

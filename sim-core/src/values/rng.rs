@@ -1,9 +1,9 @@
 //! Deterministic random numbers, with an independent stream for each decision.
 //!
-//! ChaCha8 expands the seed into one [`RngKey`] for each category of decision. Each random value is then a pure function
-//! of that key and of the values that identify the decision, such as a message's link and send time. There is no shared
-//! generator state, so removing a message or a fault does not affect any other random decision. This makes it possible
-//! to shrink a run and to compare similar runs.
+//! ChaCha8 expands the seed into one [`RngKey`] for each category of decision. Each random value is then a pure
+//! function of that key and of the values that identify the decision, such as a message's link and send time. There is
+//! no shared generator state, so removing a message or a fault does not affect any other random decision. This makes it
+//! possible to shrink a run and to compare similar runs.
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::{Rng, SeedableRng};

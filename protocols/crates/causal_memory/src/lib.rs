@@ -47,11 +47,11 @@
 //!
 //! # Read first
 //!
-//! Mustaque Ahamad, Gil Neiger, James Burns, Prince Kohli and Phillip Hutto, *Causal Memory: Definitions, Implementation,
-//! and Programming*, Distributed Computing 9 (1995). Wyatt Lloyd, Michael Freedman, Michael Kaminsky and David Andersen,
-//! *Don't Settle for Eventual: Scalable Causal Consistency for Wide-Area Storage with COPS* (SOSP 2011). Douglas Terry et
-//! al., *Session Guarantees for Weakly Consistent Replicated Data* (PDIS 1994). Karin Petersen et al., *Flexible Update
-//! Propagation for Weakly Consistent Replication* (SOSP 1997).
+//! Mustaque Ahamad, Gil Neiger, James Burns, Prince Kohli and Phillip Hutto, *Causal Memory: Definitions,
+//! Implementation, and Programming*, Distributed Computing 9 (1995). Wyatt Lloyd, Michael Freedman, Michael Kaminsky
+//! and David Andersen, *Don't Settle for Eventual: Scalable Causal Consistency for Wide-Area Storage with COPS* (SOSP
+//! 2011). Douglas Terry et al., *Session Guarantees for Weakly Consistent Replicated Data* (PDIS 1994). Karin Petersen
+//! et al., *Flexible Update Propagation for Weakly Consistent Replication* (SOSP 1997).
 
 mod checks;
 mod config;

@@ -1,5 +1,5 @@
-//! An incremental version of [`ReplicaConvergence`](sim_protocol_parts::copies::ReplicaConvergence), which copies and compares only the
-//! keys that a step wrote.
+//! An incremental version of [`ReplicaConvergence`](sim_protocol_parts::copies::ReplicaConvergence), which copies and
+//! compares only the keys that a step wrote.
 
 use sim_protocol_parts::prelude::*;
 

@@ -2,7 +2,8 @@
 
 /// The former name of [`AccurateMovedKeyCount`](crate::AccurateMovedKeyCount), kept for backward compatibility.
 pub use crate::AccurateMovedKeyCount as CountsTheAffected;
-/// The former name of [`AtMostOnceMembershipChanges`](crate::AtMostOnceMembershipChanges), kept for backward compatibility.
+/// The former name of [`AtMostOnceMembershipChanges`](crate::AtMostOnceMembershipChanges), kept for backward
+/// compatibility.
 pub use crate::AtMostOnceMembershipChanges as ChangesOnce;
 /// The former name of [`ConsistentHashingSubject`](crate::ConsistentHashingSubject), kept for backward compatibility.
 pub use crate::ConsistentHashingSubject as ConsistentHashing;

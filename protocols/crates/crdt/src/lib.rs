@@ -48,11 +48,11 @@
 //! # Read first
 //!
 //! Marc Shapiro, Nuno Preguiça, Carlos Baquero and Marek Zawirski, *A comprehensive study of Convergent and Commutative
-//! Replicated Data Types* (INRIA RR-7506, 2011). Annette Bieniusa et al., *An Optimized Conflict-free Replicated Set* (2012,
-//! arXiv:1210.3368). Paulo Sérgio Almeida, Ali Shoker and Carlos Baquero, *Delta State Replicated Data Types* (JPDC 111,
-//! 2018; arXiv:1603.01529). Vitor Enes, Paulo Sérgio Almeida, Carlos Baquero and João Leitão, *Efficient Synchronization of
-//! State-based CRDTs* (ICDE 2019; arXiv:1803.02750). Sebastian Burckhardt, Alexey Gotsman, Hongseok Yang and Marek Zawirski,
-//! *Replicated Data Types: Specification, Verification, Optimality* (POPL 2014).
+//! Replicated Data Types* (INRIA RR-7506, 2011). Annette Bieniusa et al., *An Optimized Conflict-free Replicated Set*
+//! (2012, arXiv:1210.3368). Paulo Sérgio Almeida, Ali Shoker and Carlos Baquero, *Delta State Replicated Data Types*
+//! (JPDC 111, 2018; arXiv:1603.01529). Vitor Enes, Paulo Sérgio Almeida, Carlos Baquero and João Leitão, *Efficient
+//! Synchronization of State-based CRDTs* (ICDE 2019; arXiv:1803.02750). Sebastian Burckhardt, Alexey Gotsman, Hongseok
+//! Yang and Marek Zawirski, *Replicated Data Types: Specification, Verification, Optimality* (POPL 2014).
 
 mod anti_entropy;
 mod checks;

@@ -1,7 +1,7 @@
 //! The decisions on which the protocol's correctness depends.
 //!
-//! Each function implements the correct behaviour and explains why it is needed. It also implements the *flaws* that
-//! get the decision wrong: known bugs that a scenario can enable.
+//! Each function makes one decision, and its comment explains why that decision matters. The correct behaviour comes
+//! first, followed by deliberately wrong variants (*flaws*) that a scenario can enable.
 
 use sim_protocol_parts::prelude::*;
 

@@ -23,8 +23,8 @@ pub struct Broker {
     pub(super) log: ReplicatedLogNode,
 }
 
-/// Converts the effects of the embedded `ReplicatedLogNode` into effects of the enclosing broker. Holds a reference to the
-/// broker's current metadata.
+/// Converts the effects of the embedded `ReplicatedLogNode` into effects of the enclosing broker. Holds a reference to
+/// the broker's current metadata.
 struct LogEffectAdapter<'a>(&'a PartitionState);
 
 impl EffectAdapter<ReplicatedLogNode> for LogEffectAdapter<'_> {
@@ -137,8 +137,8 @@ impl Broker {
         self.log.restore(RecoveredRecords::new(vec![RecoveredEntry::Record(stored)]));
     }
 
-    /// Runs a handler of the embedded `ReplicatedLogNode`. That protocol assumes that there is only one controller, so any
-    /// message that it addresses to the controller is sent to all the controllers here.
+    /// Runs a handler of the embedded `ReplicatedLogNode`. That protocol assumes that there is only one controller, so
+    /// any message that it addresses to the controller is sent to all the controllers here.
     pub(super) fn run(
         &mut self,
         cx: &mut Context<KraftNode>,

@@ -1,8 +1,8 @@
 //! Support for embedding Raft in another protocol.
 //!
-//! The embedding protocol implements [`HostProtocol<Raft<M>>`](sim_protocol_parts::embed::HostProtocol), and appends commands with
-//! [`Raft::propose`](crate::Raft::propose). Its [`Subject`] implementation can reuse the invariants, coverage points
-//! and known bugs that apply to a Raft group with fixed membership and pre-votes: see
+//! The embedding protocol implements [`HostProtocol<Raft<M>>`](sim_protocol_parts::embed::HostProtocol), and appends
+//! commands with [`Raft::propose`](crate::Raft::propose). Its [`Subject`] implementation can reuse the invariants,
+//! coverage points and known bugs that apply to a Raft group with fixed membership and pre-votes: see
 //! [`with_raft_invariants!`](crate::with_raft_invariants), [`with_raft_points!`](crate::with_raft_points) and
 //! [`FLAWS`].
 

@@ -215,9 +215,9 @@ impl Protocol for NamedSagaNode {
     }
 }
 
-/// The variants that wrap a plain [`SagaNode`] value have the same hash as the wrapped value. A run's fingerprint includes
-/// the hashes of its requests, replies and records, so this leaves the fingerprint unchanged for runs that do not use
-/// named definitions.
+/// The variants that wrap a plain [`SagaNode`] value have the same hash as the wrapped value. A run's fingerprint
+/// includes the hashes of its requests, replies and records, so this leaves the fingerprint unchanged for runs that do
+/// not use named definitions.
 impl Hash for Request {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {

@@ -8,8 +8,8 @@ use sim_protocol_parts::rows::grow_to;
 use super::wire::{Health, MemberStatus, ProbePayload, Timer};
 use super::{Config, SwimNode};
 
-/// A node with a failure detector. Implementing this lets [`FailureDetectorCompleteness`] and [`FailureDetectorAccuracy`] check protocols other than
-/// SWIM.
+/// A node with a failure detector. Implementing this lets [`FailureDetectorCompleteness`] and
+/// [`FailureDetectorAccuracy`] check protocols other than SWIM.
 pub trait FailureDetector: Protocol {
     /// Returns the members that this node believes to be dead.
     fn dead(&self) -> &NodeSet;

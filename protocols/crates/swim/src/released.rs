@@ -4,7 +4,8 @@
 pub use crate::FailureDetector as Detector;
 /// The former name of [`FailureDetectorAccuracy`](crate::FailureDetectorAccuracy), kept for backward compatibility.
 pub use crate::FailureDetectorAccuracy as Accuracy;
-/// The former name of [`FailureDetectorCompleteness`](crate::FailureDetectorCompleteness), kept for backward compatibility.
+/// The former name of [`FailureDetectorCompleteness`](crate::FailureDetectorCompleteness), kept for backward
+/// compatibility.
 pub use crate::FailureDetectorCompleteness as Completeness;
 /// The former name of `IncarnationValidity`, kept for backward compatibility.
 pub use crate::IncarnationValidity as OwnIncarnation;

@@ -1,8 +1,8 @@
 //! Running one protocol inside another.
 //!
 //! The outer protocol is called the *host*, and each instance of the inner protocol is a *guest*. A host implements
-//! [`HostProtocol`] and calls a guest's handlers through [`run`]. After a restart, it restores each guest from the records that
-//! [`records_of`] returns. Scenarios can still refer to the following parts of a guest by name:
+//! [`HostProtocol`] and calls a guest's handlers through [`run`]. After a restart, it restores each guest from the
+//! records that [`records_of`] returns. Scenarios can still refer to the following parts of a guest by name:
 //!
 //! * its invariants, through [`GuestInvariant`];
 //! * its messages, through [`Protocol::EMBEDDED_MESSAGES`] and [`kind`];

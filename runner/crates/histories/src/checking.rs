@@ -182,8 +182,8 @@ impl Assumption {
 }
 
 impl RecordedHistory {
-    /// Checks a history from an outside source, and reports the assumptions behind the verdict. The search gives up soon
-    /// after `should_continue` returns `false`.
+    /// Checks a history from an outside source, and reports the assumptions behind the verdict. The search gives up
+    /// soon after `should_continue` returns `false`.
     ///
     /// ```
     /// use sim_histories::{CheckRequest, CheckSettings, Verdict};

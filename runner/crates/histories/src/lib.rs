@@ -110,8 +110,8 @@ pub use ShouldContinue as GoesOn;
 /// A history file format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
 pub enum Format {
-    /// Jepsen's history.edn, or its JSON equivalent: one map per invocation or completion, either one per line or all in
-    /// one list
+    /// Jepsen's history.edn, or its JSON equivalent: one map per invocation or completion, either one per line or all
+    /// in one list
     Jepsen,
     /// Jepsen's history.txt or jepsen.log; lines that are not operations are ignored
     Log,

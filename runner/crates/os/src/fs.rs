@@ -1,8 +1,8 @@
 //! The file system: inodes, their contents and their metadata.
 //!
 //! There are three kinds of entries. Files that the program writes are stored on the node's simulated disk (see
-//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinFsEntry`] entries, such as
-//! devices, are installed by the front end.
+//! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinFsEntry`] entries, such
+//! as devices, are installed by the front end.
 
 mod image;
 mod names;

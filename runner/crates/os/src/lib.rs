@@ -14,8 +14,8 @@
 //! | open file description, with its position and flags | [`FileHandle`] | the machine |
 //! | file or directory | [`InodeId`] | the machine's [`FileSystem`] |
 //!
-//! A node's sockets belong to a [`net::NetworkStack`], which also never blocks. To give a socket a descriptor, the front end
-//! registers it as an [external file](Machine::external).
+//! A node's sockets belong to a [`net::NetworkStack`], which also never blocks. To give a socket a descriptor, the
+//! front end registers it as an [external file](Machine::external).
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
 

@@ -1,8 +1,9 @@
 //! The TCP and UDP stack of a node, and its Unix stream sockets.
 //!
-//! A [`NetworkStack`] performs no I/O and never blocks. The caller is responsible for setting its clock, delivering incoming
-//! packets and firing its timer. An operation that would block fails with [`Errno::Again`]. After each operation, the
-//! caller collects the resulting [`NetworkEvent`]s: packets to send, and sockets that may have become ready.
+//! A [`NetworkStack`] performs no I/O and never blocks. The caller is responsible for setting its clock, delivering
+//! incoming packets and firing its timer. An operation that would block fails with [`Errno::Again`]. After each
+//! operation, the caller collects the resulting [`NetworkEvent`]s: packets to send, and sockets that may have become
+//! ready.
 //!
 //! A socket is identified by a lightweight handle that is valid until the socket is closed. Methods panic if given an
 //! invalid handle.

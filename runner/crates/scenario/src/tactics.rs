@@ -131,8 +131,8 @@ impl SwarmRandomizer {
             swarm.traps = None;
         }
         let mut world = swarm.draw(&base, keys);
-        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to inject
-        // more faults than the protocol tolerates.
+        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
+        // inject more faults than the protocol tolerates.
         world.safety_only |= safety_only;
         if swarm.traps.is_some() {
             self.add_triggered_faults(&mut world, &mut about("steps"));

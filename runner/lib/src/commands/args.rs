@@ -124,9 +124,9 @@ pub(crate) enum Command {
     Explain(ExplainArgs),
     /// Check a recorded history for linearizability, serializability or another guarantee
     ///
-    /// Reads histories from Jepsen and Maelstrom (EDN, JSON or log files) and from `sim replay --export`, and prints each
-    /// verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the guarantee, 2 if
-    /// one cannot be read, and 3 if a result is inconclusive.
+    /// Reads histories from Jepsen and Maelstrom (EDN, JSON or log files) and from `sim replay --export`, and prints
+    /// each verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the
+    /// guarantee, 2 if one cannot be read, and 3 if a result is inconclusive.
     Check(CheckArgs),
     /// Work through exercises: implement protocols in Rust, Go or Python
     ///

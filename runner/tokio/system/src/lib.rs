@@ -12,8 +12,8 @@
 //! | `clock_gettime` | `Instant`, `SystemTime`, `chrono`, `jiff`, `time` | both |
 //! | `getaddrinfo` | `ToSocketAddrs`, HTTP clients | both |
 //!
-//! On Linux, the crate also reports each [`SimulationEscape`] to the [`LibcCallHandler`] before it happens, and intercepts standard
-//! output, `std::process::exit`, `time`, `gettimeofday` and the processor count.
+//! On Linux, the crate also reports each [`SimulationEscape`] to the [`LibcCallHandler`] before it happens, and
+//! intercepts standard output, `std::process::exit`, `time`, `gettimeofday` and the processor count.
 //!
 //! On other platforms, and where `libc` is statically linked as with musl, [`answer_with`] has no effect. Processor
 //! instructions such as `rdtsc`, `rdrand` and a direct `syscall` cannot be intercepted.

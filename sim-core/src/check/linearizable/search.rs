@@ -14,7 +14,8 @@
 //!    changes the state from `s` to `t`, and that the next operation in a solution has the same effect and result in
 //!    both states. Removing `w` then gives a solution of the configuration before `w`, which has been visited. If
 //!    `t = s`, no operation observes `w`.
-//! 3. *A configuration is skipped if it was already reached using fewer optional operations* (see [`VisitedConfigurations`]).
+//! 3. *A configuration is skipped if it was already reached using fewer optional operations* (see
+//!    [`VisitedConfigurations`]).
 //!
 //! To see that the rules are complete in combination, consider the visited configuration with the shortest solution.
 //! Unless that solution is empty, each rule yields another visited configuration with a shorter one, which is a
@@ -73,8 +74,8 @@ pub(super) enum SearchOutcome {
 pub(super) struct DeadEnd<S> {
     /// The index of the return event that the search could not get past.
     pub(super) event: usize,
-    /// Up to [`MAX_REPORTED_STATES`] states that were reached at this event. The returning operation does not produce its recorded
-    /// result in any of them.
+    /// Up to [`MAX_REPORTED_STATES`] states that were reached at this event. The returning operation does not produce
+    /// its recorded result in any of them.
     pub(super) states: Vec<S>,
     /// A partial linearization that leads to `states[0]`. Each element is the index of an operation in the history.
     pub(super) order: Vec<u32>,

@@ -65,8 +65,8 @@ pub(super) struct SubhistoryChecker<'a, M: Model> {
     open: Vec<u32>,
     /// The operations of unknown outcome, in order of invocation.
     unknown: Vec<u32>,
-    /// The distinct completed writes, computed on first use. Deduplication stops once the list exceeds [`MAX_START_STATES`]
-    /// entries.
+    /// The distinct completed writes, computed on first use. Deduplication stops once the list exceeds
+    /// [`MAX_START_STATES`] entries.
     writes: Vec<u32>,
     /// The remaining budget, in calls to [`Model::apply`].
     effort: u64,

@@ -38,8 +38,8 @@ pub enum DiskFault {
         fsync: DelayDistribution,
     },
     /// Bit rot. A record no longer matches its checksum, and is recovered as
-    /// [`Corrupt`](crate::protocol::RecoveredEntry::Corrupt). On a disk with [files](crate::files), every bit of one sector is
-    /// silently inverted.
+    /// [`Corrupt`](crate::protocol::RecoveredEntry::Corrupt). On a disk with [files](crate::files), every bit of one
+    /// sector is silently inverted.
     Rots {
         /// The position of the record in the log, from 0% (oldest) to 100% (newest).
         place: Probability,

@@ -74,7 +74,8 @@ impl LinkCounters {
         first
     }
 
-    /// The slow path of [`next_message_id`](Self::next_message_id), for a slot that has already been used at this instant.
+    /// The slow path of [`next_message_id`](Self::next_message_id), for a slot that has already been used at this
+    /// instant.
     #[inline(never)]
     fn again(&mut self, now: Time, first: u64) -> u64 {
         let LinkCounterSlot { last, .. } = &mut self.slots[slot(first)];

@@ -1,7 +1,7 @@
 //! Converts the engine's typed events into type-erased ones.
 //!
-//! The engine emits typed events because they cannot be rebuilt from type-erased events. A [`TraceObserver`] needs references
-//! to the protocol's own effect, request and reply types, and these cannot be recovered from a `&dyn Debug`.
+//! The engine emits typed events because they cannot be rebuilt from type-erased events. A [`TraceObserver`] needs
+//! references to the protocol's own effect, request and reply types, and these cannot be recovered from a `&dyn Debug`.
 
 use std::fmt::Debug;
 use std::panic::Location;

@@ -43,7 +43,8 @@ pub(super) struct RunState {
     pub(super) fingerprint: Fingerprint,
     pub(super) violation: Option<Violation>,
     pub(super) decider: Option<SharedDecider>,
-    /// Whether anything can alter the effects of a step: a `DecisionHook`, a triggered fault, an adversary or a reply swap.
+    /// Whether anything can alter the effects of a step: a `DecisionHook`, a triggered fault, an adversary or a reply
+    /// swap.
     pub(super) intercepted: bool,
     /// Whether a checker, a trace or a fault trigger needs to see each completed step.
     pub(super) observed: bool,

@@ -37,8 +37,8 @@ impl<T: Copy> InputKind<T> {
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Returns how many of this step's effects are applied before the process crashes, or `None` if it does not crash.
-    /// `planned` is the crash point from the fault schedule. A fault trigger or a `DecisionHook` can make the crash happen
-    /// earlier than that.
+    /// `planned` is the crash point from the fault schedule. A fault trigger or a `DecisionHook` can make the crash
+    /// happen earlier than that.
     pub(super) fn crash_in_this_step(
         &mut self,
         seat: MachineId,

@@ -8,7 +8,8 @@ use sim_core::trace::HandlerInput;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that declares which parts of its state must survive a restart, so that [`StateDurability`] can check them.
+/// A protocol that declares which parts of its state must survive a restart, so that [`StateDurability`] can check
+/// them.
 ///
 /// To avoid rereading the whole disk, the checker calls [`Protocol::restore`] repeatedly on the same process, passing
 /// only the records written since the previous call. `restore` must not panic when it is used this way. If restoring

@@ -6,7 +6,8 @@ use sim_core::trace::HandlerInput;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that declares which timers it needs in order to make progress, so that [`NoMissingTimers`] can check them.
+/// A protocol that declares which timers it needs in order to make progress, so that [`NoMissingTimers`] can check
+/// them.
 pub trait TimerRequirements: Protocol {
     /// Calls `needs` once for each timer that must be pending in the process's current state. For example, a follower
     /// needs its election timer, and a process that grants leases needs a timer for each lease.

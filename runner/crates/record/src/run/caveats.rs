@@ -32,8 +32,8 @@ pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict>
     Some(Verdict::Inconclusive { property: builtin::NO_PANIC, why })
 }
 
-/// Holds each seed's warnings until they are added to the summary. They cannot be stored in `RunOutcome`, because adding a
-/// field to that public struct would be a breaking change.
+/// Holds each seed's warnings until they are added to the summary. They cannot be stored in `RunOutcome`, because
+/// adding a field to that public struct would be a breaking change.
 #[derive(Clone, Default, Debug)]
 pub(crate) struct WarningsBySeed(Arc<Mutex<BTreeMap<u64, Vec<String>>>>);
 

@@ -56,8 +56,8 @@ struct InstalledDisks {
 }
 
 impl ClusterInstallation {
-    /// Returns the `ClusterInstallation` for `cluster`. Installations are cached so that they can be reused by the hundreds of
-    /// scenarios that `sim shrink` compiles.
+    /// Returns the `ClusterInstallation` for `cluster`. Installations are cached so that they can be reused by the
+    /// hundreds of scenarios that `sim shrink` compiles.
     pub(super) fn of(cluster: &Cluster<Config>) -> Result<Arc<Self>, ConfigError> {
         static KNOWN: Mutex<Vec<Arc<ClusterInstallation>>> = Mutex::new(Vec::new());
         if cluster.len() > MAX_NODES {

@@ -74,8 +74,8 @@ impl EvidenceSelector<'_> {
         chosen
     }
 
-    /// If the violation happened while a node handled a message from another node, returns the step that sent the message.
-    /// That step often changes no state, so its score alone would not get it selected.
+    /// If the violation happened while a node handled a message from another node, returns the step that sent the
+    /// message. That step often changes no state, so its score alone would not get it selected.
     fn violating_message_sender(&self) -> Option<EventId> {
         let step = self.focus.violating_step(self.run)?;
         let EventKind::Received(id) = self.run.event(step).what else { return None };
@@ -83,8 +83,9 @@ impl EvidenceSelector<'_> {
         message.request.is_none().then(|| step_start(self.run, message.sent))
     }
 
-    /// Finds the step that computed a number quoted in the violation message, and returns the row of its input. A step is
-    /// taken to have computed a number if it stores the number in the node's state before any message or record has it.
+    /// Finds the step that computed a number quoted in the violation message, and returns the row of its input. A step
+    /// is taken to have computed a number if it stores the number in the node's state before any message or record has
+    /// it.
     pub(super) fn value_origin(&self) -> Option<&EvidenceRow> {
         let mut seen = BTreeSet::new();
         let mut origins = Vec::new();
