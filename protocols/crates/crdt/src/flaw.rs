@@ -20,7 +20,7 @@ pub enum Flaw {
     MergesBalances,
     /// A merge adds counts instead of taking their maximum, so anything sent twice is counted
     /// twice.
-    #[breaks(counts_what_it_knows, counter_bounds_checker, same_updates_same_state, same_state)]
+    #[breaks(counts_what_it_knows, within_what_was_asked, same_updates_same_state, same_state)]
     #[flaw(trigger = "Delta", scenario = "crdt/lossy")]
     AddsUpTallies,
     /// An update is acknowledged before it is durable, so a crash can lose it.
