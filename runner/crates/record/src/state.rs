@@ -397,7 +397,7 @@ mod tests {
             values: BTreeMap::from([(SampleNodeId(7), 1)]),
             ..node()
         };
-        let entry = "log + Entry { term: 4, what: \"a: text, with [brackets\" }";
+        let entry = "log + LogEntry { term: 4, what: \"a: text, with [brackets\" }";
         assert_eq!(change(&before, &after).lines(), [entry, "values {} -> {n7: 1}"]);
         let back = change(&after, &before).lines();
         assert_eq!(back[0], entry.replace('+', "-"));
@@ -427,8 +427,9 @@ mod tests {
     fn a_full_state_has_one_field_per_line() {
         let state = SampleNodeState { vote: Some(SampleNodeId(1)), log: entries(2), ..node() };
         let diff = change(&state, &state).all_before();
-        let entry =
-            |n| format!("log[{}] Entry {{ term: {n}, what: \"a: text, with [brackets\" }}", n - 1);
+        let entry = |n| {
+            format!("log[{}] LogEntry {{ term: {n}, what: \"a: text, with [brackets\" }}", n - 1)
+        };
         let expected = ["term 3", "vote n1", "role Follower", &entry(1), &entry(2), "values {}"];
         assert_eq!(diff, expected);
     }
