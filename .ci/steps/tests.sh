@@ -83,7 +83,7 @@ step_tokio() {
 # Large published crates on the simulated tokio, and its API against that of the real one.
 tokio_ecosystem() {
     (cd runner/tokio/ecosystem && show cargo fmt --check)
-    (cd runner/tokio/ecosystem && show cargo check -p sim-tokio-compiles)
+    (cd runner/tokio/ecosystem && show cargo clippy --workspace --all-targets -- -D warnings)
     (cd runner/tokio/ecosystem && show cargo test)
     if rustup run nightly rustdoc --version >/dev/null 2>&1; then
         (cd runner/tokio/conformance/real && show cargo test --features api --test api -- --nocapture)
