@@ -106,9 +106,9 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
     /// The client requests. Each client sends its requests in order, one at a time, but requests from different clients
     /// can interleave in any way. Any expected results in the script are not checked.
     pub script: Vec<ScriptedTask<C::Task, C::Told>>,
-    /// The invariants, by name.
+    /// The invariants to check, each paired with its name.
     pub invariants: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
-    /// The bounds of the search.
+    /// Limits on the number of crashes, duplicated messages and timer firings in each explored run.
     pub budget: StateSpaceBounds,
     /// Decides whether two nodes are interchangeable, for symmetry reduction. See
     /// [`Subject::alike`](crate::subject::Subject::alike).
@@ -119,7 +119,8 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
 pub use self::ExplorationModel as Model;
 
 impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
-    /// Creates a model with no requests, an empty budget and no interchangeable nodes.
+    /// Creates a model with no requests and no interchangeable nodes. Its bounds allow no crashes, duplicated messages
+    /// or timer firings.
     #[must_use]
     pub fn new(cluster: Cluster<P::Config>) -> Self {
         let (script, invariants) = (Vec::new(), Vec::new());
@@ -369,7 +370,7 @@ pub enum ExplorationError {
         /// The node that took the step.
         node: NodeId,
     },
-    /// A choice has too many alternatives.
+    /// A node made a random choice with too many alternatives to enumerate.
     Chooses {
         /// The node that made the choice.
         node: NodeId,

@@ -154,7 +154,7 @@ pub type TaskOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>
 pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Asked;
 /// The type of the results in the client history of `S`.
 pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
-/// The [`OperationTable`] table for the clients of `S`.
+/// The [`OperationTable`] for the clients of `S`.
 pub type OperationsOf<S> = OperationTable<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
 
 /// A function that prepares an exhaustive search of the protocol `S`.
@@ -507,7 +507,7 @@ pub struct CoveragePoint {
 /// The former name of [`CoveragePoint`], kept for backward compatibility.
 pub use self::CoveragePoint as Point;
 
-/// A forged message that a Byzantine node can send.
+/// A named way for a Byzantine node to forge the protocol's messages.
 ///
 /// ```
 /// use sim_core::subject::MessageForgery;
@@ -591,6 +591,6 @@ pub struct Flaw {
     pub trigger: &'static str,
     /// A scenario that exposes the flaw.
     pub scenario: &'static str,
-    /// A swarm scenario that may also find the flaw.
+    /// A scenario with randomly generated faults that may also expose the flaw, if there is one.
     pub swarm: Option<&'static str>,
 }

@@ -1,7 +1,7 @@
 //! Thin wrappers that keep the APIs of earlier releases working.
 
-/// The four isolation levels from earlier releases, and their checker. Both wrap [`consistency`](super::consistency),
-/// which supports more levels.
+/// The isolation checker and the four isolation levels that earlier releases provided. They are now wrappers around
+/// [`consistency`](super::consistency), which supports more levels.
 pub mod isolation {
     use std::fmt;
 

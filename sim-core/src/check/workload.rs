@@ -39,7 +39,7 @@ pub use self::ids::{Ids, UniqueIdChecker};
 pub use self::log::{KafkaLogChecker, Log, Message};
 pub use self::queue::{Queue, QueueChecker};
 
-/// The result of a checker.
+/// The anomalies that a workload checker found in a history.
 ///
 /// ```
 /// use sim_core::check::workload::{Anomaly, UniqueIdChecker};
@@ -84,7 +84,7 @@ pub struct Finding {
     pub among: Vec<u32>,
 }
 
-/// An anomaly, with the values involved.
+/// A kind of unexpected behaviour in a history, together with the values that it affects.
 ///
 /// ```
 /// use sim_core::check::workload::Anomaly;
@@ -94,7 +94,7 @@ pub struct Finding {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub enum Anomaly {
-    /// A value that was acknowledged is gone.
+    /// A value was known to have been added, but later disappeared permanently.
     Lost {
         /// The lost value.
         value: u32,
@@ -109,7 +109,7 @@ pub enum Anomaly {
         /// The missing value.
         value: u32,
     },
-    /// A value was returned that no operation added.
+    /// A read returned a value that was never added.
     Unexpected {
         /// The unexpected value.
         value: u32,

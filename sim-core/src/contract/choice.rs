@@ -45,7 +45,7 @@ pub(crate) struct ChoiceGenerator {
     made: Vec<Choice>,
 }
 
-/// Determines the outcome of each choice.
+/// Where the results of a handler's random choices come from.
 #[derive(Clone)]
 enum ChoiceSource {
     /// Choices are random.
@@ -200,7 +200,7 @@ impl ChoiceGenerator {
     }
 }
 
-/// Lets the decider override a choice. An out-of-range override is ignored.
+/// Lets `decider` override the random choice `drawn`. The override is ignored unless it is less than `of`.
 fn decide(decider: &SharedDecider, seat: MachineId, of: u64, drawn: u64) -> u64 {
     let decided = decider.borrow_mut().choice(seat, of, drawn);
     if decided < of { decided } else { drawn }

@@ -85,9 +85,9 @@ use crate::values::time::{Duration, Time};
 pub trait Client<P: Protocol>: Sized + 'static {
     /// A unit of work from the workload or the script.
     type Task: Clone + fmt::Debug;
-    /// The operation that the history records.
+    /// The description of an operation that is recorded in the history when the operation starts.
     type Asked: Clone + fmt::Debug + Hash;
-    /// The result that the history records.
+    /// The result that is recorded in the history when an operation succeeds.
     type Told: Clone + fmt::Debug + Hash + PartialEq;
 
     /// Whether a client's operations are independent of each other and may overlap.
@@ -307,7 +307,7 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
         self.acts.push(ClientAction::CancelTimer);
     }
 
-    /// Records an action that appears in traces.
+    /// Queues an action for the engine to apply. If the run is being traced, also records the caller's source location.
     #[track_caller]
     #[inline(always)]
     fn record(&mut self, act: impl FnOnce() -> ClientAction<P, C>) {
@@ -346,7 +346,7 @@ impl<P: Protocol, C: Client<P>> fmt::Debug for ClientContext<P, C> {
 /// ```
 #[derive(Clone, Hash, Debug)]
 pub struct SingleReplyClient<P: Protocol> {
-    /// The node to ask next.
+    /// The node to which the next request will be sent.
     target: NodeId,
     operations: u32,
     waiting: Option<PendingRequest<P>>,

@@ -420,7 +420,7 @@ impl<P: Protocol> Context<P> {
     }
 }
 
-/// Methods for engines and adversaries.
+/// Methods that the engine uses to run a handler, and that an adversary uses to tamper with its effects.
 impl<P: Protocol> Context<P> {
     /// Creates a context for node `me` in a cluster of `nodes` nodes.
     pub(crate) fn new(me: NodeId, nodes: u32) -> Self {
@@ -610,7 +610,7 @@ impl<P: Protocol> Context<P> {
         std::mem::take(&mut self.effects)
     }
 
-    /// Sets both clocks.
+    /// Sets the node's monotonic clock to `now` and its wall clock to `wall`.
     ///
     /// ```
     /// use sim_core::{Duration, Time};

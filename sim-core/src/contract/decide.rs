@@ -16,7 +16,7 @@ use crate::values::id::{ClientId, MachineId};
 use crate::values::rng::RngKey;
 use crate::values::time::Duration;
 
-/// A decider that is shared between a simulation and its caller.
+/// A `DecisionHook` that is shared between a simulation and the code that runs it.
 ///
 /// ```
 /// use std::cell::RefCell;

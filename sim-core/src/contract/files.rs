@@ -114,7 +114,8 @@ impl RecoveredFiles {
         self.contents.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()))
     }
 
-    /// Applies a call immediately. Tests can use this to inspect the files that a handler wrote.
+    /// Applies a file operation to these files immediately. Tests can use this to inspect the files that a handler
+    /// wrote.
     pub fn apply(&mut self, call: &FileOperation) {
         match call {
             FileOperation::Write { file, at, bytes } => {

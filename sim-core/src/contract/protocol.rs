@@ -289,7 +289,7 @@ pub use self::SyncOutcome as DiskDone;
 /// ```
 #[derive(Clone, Copy, Debug)]
 pub struct StorageFormat<R: 'static> {
-    /// The conversion between records and calls to a file system, if the disk holds files.
+    /// Converts between records and file operations. This is `None` if the disk holds a log instead of files.
     pub(crate) files: Option<FileCodec<R>>,
 }
 

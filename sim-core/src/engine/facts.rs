@@ -149,7 +149,7 @@ pub use self::MetricMetadata as QuantityFacts;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MetricUnit {
-    /// A ratio.
+    /// A ratio of two counts, such as the fraction of requests that succeeded.
     Share,
     /// A set of durations.
     Lengths,

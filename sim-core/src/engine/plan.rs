@@ -93,7 +93,8 @@ pub struct RunPlan {
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
     pub demands: Vec<RequiredProperty>,
-    /// The time limit for a reply, measured from the request or the last fault, whichever is later.
+    /// If set, each request must be answered within this time. The time is measured from the request or from the last
+    /// fault, whichever is later.
     pub reply_within: Option<Duration>,
     /// A hook that can override random decisions.
     pub decider: Option<SharedDecider>,

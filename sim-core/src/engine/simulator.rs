@@ -68,8 +68,8 @@ pub trait Simulator {
     /// Creates a violation whose timestamp is the end of the run. This is for properties that are checked afterwards,
     /// on the complete history.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
-    /// Returns the names of the liveness properties that were checked. A property is only checked if its deadline
-    /// passed before the run ended.
+    /// Returns the names of the liveness properties that were checked. A property counts as checked if its deadline
+    /// falls within the run, or if it only had to hold once and did.
     fn judged_goals(&self) -> Vec<&'static str>;
     /// If a liveness property could not be checked because its precondition was not met, returns the property's name
     /// and the reason.
@@ -399,7 +399,7 @@ fn new_checker<S: Subject>(property: &str) -> Option<(&'static str, HistoryCheck
     }
 }
 
-/// The weights of the operations in the workload.
+/// The relative frequencies with which the workload generates each kind of operation.
 struct OperationWeights {
     weights: Vec<u32>,
     sum: u64,

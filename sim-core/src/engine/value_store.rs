@@ -90,7 +90,7 @@ pub trait ValueStore {
         properties: &[&'static str],
         budget: &StateSpaceBounds,
     ) -> Option<Exploration>;
-    /// Creates a simulator that uses this store to look up the config, task and result IDs in each run's `Plan`.
+    /// Creates a simulator that uses this store to look up the config, task and result IDs in each `RunPlan`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
 

@@ -131,7 +131,7 @@ pub enum ByzantineBehaviour {
 }
 
 impl ByzantineBehaviour {
-    /// The behaviours that need no parameter in a scenario.
+    /// The behaviours that a scenario can select by name alone, because they take no parameter.
     pub const PLAIN: [Self; 6] =
         [Self::Mute, Self::Replay, Self::Equivocate, Self::Parrot, Self::Twins, Self::Amnesia];
 

@@ -33,7 +33,7 @@ impl Clock {
         }
     }
 
-    /// Creates a clock with a random error within the configured ranges.
+    /// Creates a clock whose offset and drift are chosen at random from the ranges in `settings`.
     pub(crate) fn drawn(settings: &ClockSettings, key: RngKey) -> Self {
         let signed = |what: u64, from: u64, to: u64| {
             if to == 0 {
@@ -54,7 +54,7 @@ impl Clock {
         })
     }
 
-    /// The clock's current error, including any jumps.
+    /// Returns the clock's drift and its current offset. The offset includes any jumps so far.
     pub(crate) const fn error(self) -> ClockDeviation {
         ClockDeviation { offset_nanos: self.offset_nanos, drift_ppm: self.drift_ppm }
     }

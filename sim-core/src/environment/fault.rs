@@ -403,7 +403,7 @@ pub enum FaultCategory {
     Leave,
     /// A wall clock jumps forwards or backwards.
     Jump,
-    /// A stopped clock.
+    /// A node's clocks stop advancing.
     ClockStops,
     /// A disk whose syncs fail.
     DiskFails,
@@ -417,9 +417,9 @@ pub enum FaultCategory {
     DiskForgets,
     /// A rarely taken code path is enabled (see [`Context::buggify`](crate::Context::buggify)).
     Buggify,
-    /// A Byzantine node.
+    /// A node becomes Byzantine.
     Corrupt,
-    /// The end of all network faults.
+    /// All active network faults are ended.
     Heal,
     /// A single message is dropped by an event-triggered fault.
     Drop,

@@ -56,8 +56,9 @@ pub(crate) struct Network {
     settings: NetworkSettings,
     /// Whether all links have the default settings.
     uniform: bool,
-    /// Whether messages can take the fast path, on which the only random decision is their latency. This is possible if
-    /// all links have the default settings, no fault is active, and messages are never lost, duplicated or reordered.
+    /// Whether messages can take the fast path, on which the only random decision is their latency. This requires that
+    /// all links have the default settings and unlimited capacity, that no fault is active, and that messages are never
+    /// inspected, lost, duplicated or reordered.
     fast_path: bool,
     /// Whether every link that is not cut has the default settings and unlimited capacity.
     plain: bool,
@@ -75,8 +76,9 @@ pub(crate) struct Network {
 struct NetworkFault {
     fault: usize,
     kind: NetworkFaultKind,
-    /// How the fault affects each port. For a partition, the entry is the port's group number, starting at one. For
-    /// other faults, it is a combination of the `FROM` and `TO` flags. Zero means that the port is not affected.
+    /// How the fault affects each endpoint. For a partition, the entry is the endpoint's group number, starting at one.
+    /// For other faults, it is a combination of the `FROM` and `TO` flags. Zero means that the endpoint is not
+    /// affected.
     member: Vec<u16>,
     /// The links that this fault blocks, in the same format as `Network::blocked`.
     blocked: [u32; TABLED_PORTS as usize],
@@ -227,7 +229,7 @@ impl Network {
         }
     }
 
-    /// The general case of [`fate`](Self::fate), in which links can differ or have limited capacity.
+    /// The slow path of [`fate`](Self::fate), used when links can have different settings or limited capacity.
     #[inline(never)]
     fn fate_on_special_link(
         &mut self,

@@ -217,7 +217,7 @@ pub struct DecisionSchedule {
     gaps: SmallMap<ClientId, Overrides<Duration>>,
     /// For each decision, whether it was applied.
     taken: Vec<bool>,
-    /// Buffer for printing the names of timers.
+    /// A reusable buffer for formatting timer names.
     name: String,
     /// Whether random delays of async tasks are disabled, so that only the delays listed in the schedule occur.
     fixes_task_delays: bool,
@@ -241,7 +241,7 @@ impl<T> Default for Overrides<T> {
 }
 
 impl<T: Copy> Overrides<T> {
-    /// Counts an occurrence and returns its override, if any.
+    /// Records that the event has occurred once more, and returns the override for this occurrence, if any.
     fn next(&mut self) -> Option<(usize, T)> {
         self.seen += 1;
         self.chosen.get(&self.seen).copied()

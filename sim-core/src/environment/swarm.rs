@@ -179,7 +179,7 @@ enum SwarmFeature {
 }
 
 impl SwarmSettings {
-    /// Returns a swarm with everything disabled.
+    /// Returns settings that generate no faults.
     #[must_use]
     pub const fn calm() -> Self {
         Self {
@@ -211,7 +211,7 @@ impl SwarmSettings {
         }
     }
 
-    /// Returns the families of faults that this swarm can generate.
+    /// Returns the categories of faults that these settings can generate.
     ///
     /// ```
     /// use sim_core::fault::FaultCategory;
@@ -373,7 +373,8 @@ impl SwarmSettings {
         world.faults.push(Fault { at: Time::ZERO, until: Some(self.chaos), kind });
     }
 
-    /// Chooses the severity of a feature, or returns `None` if it is disabled in this run.
+    /// Chooses a random value from `span` to use for a feature, such as the message loss rate. Returns `None` if the
+    /// feature is disabled in this run.
     fn severity<T: Copy>(
         &self,
         feature: SwarmFeature,

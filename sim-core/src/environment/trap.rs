@@ -42,8 +42,8 @@ use crate::values::time::{Duration, Time};
 pub struct TriggeredFault {
     /// The event that triggers the fault.
     pub when: Trigger,
-    /// If `Some(n)`, only the `n`th occurrence of the trigger causes the fault. Occurrences are numbered from 1,
-    /// starting at time `from`. If `None`, every occurrence causes the fault.
+    /// If `Some(n)`, only the `n`th occurrence of the trigger can cause the fault. Occurrences are numbered from 1,
+    /// starting at time `from`. If `None`, any occurrence can cause the fault.
     ///
     /// For a role trigger, `Some(0)` selects the node that already has the role at time `from`. If there is no such
     /// node, it selects the next node to enter the role.
@@ -57,7 +57,7 @@ pub struct TriggeredFault {
     pub chance: Probability,
     /// The maximum number of times that the fault is injected.
     pub times: u32,
-    /// The minimum time between two firings.
+    /// The cooldown after the trap fires, during which it cannot fire again.
     pub rest: Duration,
     /// The delay between the trigger and the fault. The delay is always at least one nanosecond, so the fault comes
     /// after everything that the protocol does at the instant of the trigger.

@@ -36,10 +36,10 @@ const fn one(thing: usize) -> u64 {
 impl StateSpaceBounds {
     /// The maximum value of each bound.
     pub const MOST: u8 = 127;
-    /// The maximum number of timers in a budget.
+    /// The maximum number of entries in `timers`.
     pub const MOST_TIMERS: usize = 6;
 
-    /// Packs the full budget into a `u64`.
+    /// Packs all the limits into a `u64`, one byte each. The result is the budget with which the search starts.
     pub(super) fn whole(&self) -> u64 {
         let timers = self.timers.iter().map(|(_, times)| *times);
         let things = [self.crashes, self.copies].into_iter().chain(timers);

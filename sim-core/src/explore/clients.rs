@@ -15,7 +15,7 @@ use crate::values::time::Time;
 /// History checkers, each with the name of its property.
 pub(super) type HistoryCheckers<O, R> = Vec<(&'static str, Box<dyn HistoryChecker<O, R>>)>;
 
-/// A violated property, and the explanation.
+/// The name of a violated property, and a message that explains the violation.
 pub(super) type Violation = (&'static str, String);
 
 /// Something that a client does in a step.
@@ -27,7 +27,7 @@ pub(super) enum ClientEvent<O, R> {
     Complete(ClientId, Outcome<R>),
 }
 
-/// A line of the script.
+/// A scripted client request, with its start time and expected outcome.
 pub(super) struct ScriptLine<R> {
     pub(super) client: ClientId,
     pub(super) at: Time,
@@ -38,9 +38,9 @@ pub(super) struct ScriptLine<R> {
 /// What the clients have observed so far on one execution path.
 #[derive(Clone, Hash)]
 pub(super) struct ClientObservations<O, R> {
-    /// The invocations and completions, if a checker needs them.
+    /// The invocations and completions of the clients' operations. Empty if no history checker is enabled.
     history: Vec<ClientEvent<O, R>>,
-    /// The progress of each line of the script, if its expectations are checked.
+    /// The progress of each scripted request. Empty if the script's expected results are not being checked.
     lines: Vec<ScriptLineStatus>,
     /// Whether the script ran out of order on this path, meaning that some line started before a line that is scheduled
     /// earlier.
@@ -87,7 +87,7 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         self.checks_script || !self.checkers.is_empty()
     }
 
-    /// The state before the first step.
+    /// Returns the observations at the start of a run, before any client has sent a request.
     pub(super) fn initial(&self) -> ClientObservations<O, R> {
         let lines = if self.checks_script { self.script.len() } else { 0 };
         ClientObservations {
@@ -97,7 +97,8 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         }
     }
 
-    /// Adds the events of a step, and compares their results with the script.
+    /// Adds the client events of one step to `observed`. Returns an error if an operation's result differs from what
+    /// the script expects.
     pub(super) fn observe(
         &mut self,
         observed: &mut ClientObservations<O, R>,
@@ -156,7 +157,8 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         Ok(())
     }
 
-    /// Checks a history that has not been seen before.
+    /// Runs the history checkers on the operations in `observed`. The caller skips this if the same observations have
+    /// already been checked.
     pub(super) fn judge(&mut self, observed: &ClientObservations<O, R>) -> Result<(), Violation> {
         let mut history = History::default();
         let mut has_result = false;

@@ -51,7 +51,7 @@ pub struct Counterexample {
     pub property: &'static str,
     /// An explanation of the violation.
     pub message: String,
-    /// The decisions that differ from the default.
+    /// The decisions that must be overridden to reproduce the violation, such as message latencies and timer durations.
     pub decisions: Vec<ScheduledDecision>,
     /// The crashes that occur between steps, rather than in the middle of a step.
     pub crashes: Vec<Fault>,
@@ -88,7 +88,7 @@ pub(super) struct CounterexampleBuilder {
     asked: Vec<(usize, Time)>,
 }
 
-/// A message, request or reply that was sent.
+/// Records when a message, request or reply in a counterexample was sent, and when it arrived, if it did.
 struct SentMessage {
     content: u64,
     sent: PacketHeader,
@@ -99,7 +99,7 @@ struct SentMessage {
     copy: Option<Option<Time>>,
 }
 
-/// A timer that was set.
+/// Records when a timer in a counterexample was set, and whether and when it fired.
 struct TimerRecord {
     node: NodeId,
     timer: String,
@@ -107,15 +107,20 @@ struct TimerRecord {
     at: Time,
     shortest: Duration,
     fires: bool,
-    /// When the timer fired, or was cancelled or replaced.
+    /// When the timer fired or was cancelled or replaced, or `None` if it is still pending.
     over: Option<Time>,
 }
 
-/// A disk sync that was started.
+/// The start and completion times of a background disk sync in a counterexample. They determine how long the sync takes
+/// when the counterexample is replayed.
 struct SyncRecord {
     node: NodeId,
+    /// The position of this sync among all of the node's syncs and flushes, counting from 1.
     nth: u64,
+    /// When the sync started.
     at: Time,
+    /// When the sync completes, or `None` if it is still in progress. If a crash interrupts the sync, this is set to a
+    /// time after the crash.
     over: Option<Time>,
 }
 

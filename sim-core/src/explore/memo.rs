@@ -21,10 +21,10 @@ pub(super) enum CacheMiss {
 /// The placeholder envelope ID for a step that does not receive a message.
 pub(super) const NO_ENVELOPE: u32 = u32::MAX;
 
-/// One outcome of a step.
+/// One possible result of a node handling an input. There can be several, because of random choices and crashes.
 #[derive(Clone, Debug)]
 pub(super) struct StepOutcome {
-    /// The local state of the node afterwards.
+    /// The ID of the node's local state after the step.
     pub(super) local: u32,
     pub(super) sent: Range<u32>,
     pub(super) calls: Range<u32>,
@@ -118,7 +118,7 @@ impl StepCache {
         &self.calls[outcome.calls.start as usize..outcome.calls.end as usize]
     }
 
-    /// Adds an outcome of the step that is being computed.
+    /// Adds a possible outcome to the cache entry that is being built. Call `store_moves` to finish the entry.
     pub(super) fn add(&mut self, sent: &[u32], calls: &[u32], outcome: StepOutcome) {
         let (sent, calls) = (append(&mut self.sent, sent), append(&mut self.calls, calls));
         self.outcomes.push(StepOutcome { sent, calls, ..outcome });

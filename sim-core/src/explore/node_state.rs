@@ -135,7 +135,7 @@ pub(super) struct HandlerCall<P: Protocol> {
     pub(super) node: NodeId,
     pub(super) incarnation: u32,
     pub(super) state: Option<P>,
-    /// The effects that took place.
+    /// The handler's effects, excluding any that a crash prevented from being applied.
     pub(super) effects: Vec<Effect<P>>,
     /// The input that caused the call, used to build a counterexample.
     pub(super) step: StepKind,

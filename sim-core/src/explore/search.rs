@@ -25,9 +25,9 @@ use super::{
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Transition {
-    /// The in-flight message that is received, or `NOTHING`.
+    /// The ID of the message that the node receives in this step, or `NOTHING` if the step has a different input.
     taken: u32,
-    /// The outcome of the step.
+    /// The index of the step's outcome in `StepCache::outcomes`.
     pub(super) outcome: u32,
     /// The node that takes the step.
     node: u16,
@@ -96,7 +96,7 @@ struct CandidateState {
     stands_for: u32,
 }
 
-/// The result of expanding some states.
+/// The successor states, cache misses and violations found while expanding a batch of states.
 #[derive(Default)]
 struct ExpansionResult {
     fresh: Vec<CandidateState>,
@@ -105,7 +105,7 @@ struct ExpansionResult {
     again: Vec<usize>,
     /// The first step that caused a violation, and the index of that violation.
     broken: Option<(CandidateState, u32)>,
-    /// Outcomes that may reach new coverage points.
+    /// The indexes of the step outcomes that may reach coverage points that have not been recorded yet.
     new_coverage: Vec<u32>,
     transitions: u64,
     /// Scratch space for the states of the invariants after the current step.
@@ -525,7 +525,8 @@ impl Search {
         Ok(None)
     }
 
-    /// Computes the missing cache entries, in an order that does not depend on the threads.
+    /// Computes the missing cache entries. They are sorted first, so that the result does not depend on how the work
+    /// was divided among threads.
     fn fill_cache(&mut self, expansions: &mut [ExpansionResult]) -> Result<(), ExplorationError> {
         let mut misses: Vec<CacheMiss> =
             expansions.iter_mut().flat_map(|it| std::mem::take(&mut it.misses)).collect();

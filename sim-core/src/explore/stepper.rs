@@ -92,7 +92,7 @@ enum Observation<P: Protocol, C: Client<P>> {
     Clients(Vec<ClientEvent<C::Asked, C::Told>>),
 }
 
-/// Executes the steps of single nodes.
+/// Runs a node's handlers to find every possible outcome of a step that is not yet cached.
 pub(super) struct StepExecutor<P: Protocol, C: Client<P>> {
     cluster: Cluster<P::Config>,
     /// For each node, the script lines of its client, with their indexes in the full script.

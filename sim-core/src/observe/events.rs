@@ -112,9 +112,9 @@ pub enum Event<'a> {
     Lied {
         /// The machine on which the Byzantine node runs.
         seat: MachineId,
-        /// The effects that the process recorded.
+        /// The effects that the process would have produced if the node were honest.
         honest: &'a [Effect<'a>],
-        /// The effects that are applied instead.
+        /// The effects that are actually applied, after the adversary has rewritten them.
         forged: &'a [Effect<'a>],
     },
     /// A process crashed.
@@ -238,7 +238,7 @@ pub enum Effect<'a> {
     SetTimer {
         /// The timer to set.
         timer: &'a dyn Debug,
-        /// The time until it fires.
+        /// The time until the timer fires.
         delay: DelayDistribution,
     },
     /// A timer is cancelled.

@@ -1,4 +1,4 @@
-//! The events of a run, expressed in terms of the protocol's concrete types. Events are only constructed if a listener
+//! The events of a run, expressed in terms of the protocol's concrete types. Events are only constructed if an observer
 //! is attached.
 //!
 //! Tools that work with any protocol should use the type-erased [`events`](crate::events) instead.
@@ -250,9 +250,9 @@ pub enum TraceEvent<'a, P: Protocol, C: Client<P>> {
     Lied {
         /// The machine on which the Byzantine node runs.
         seat: MachineId,
-        /// The effects that the process recorded.
+        /// The effects that the process would have produced if the node were honest.
         honest: &'a [Effect<P>],
-        /// The effects that are applied instead.
+        /// The effects that are actually applied, after the adversary has rewritten them.
         lied: &'a [Effect<P>],
     },
     /// A process crashed.

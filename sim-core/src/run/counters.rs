@@ -52,7 +52,7 @@ pub struct RunCounters {
     pub faults: [u64; FaultCategory::ALL.len()],
     /// Steps that were interrupted by a crash.
     pub cut_steps: u64,
-    /// Messages sent, by kind.
+    /// The number of messages sent of each kind, indexed by `MessageKindId`.
     pub kinds: Vec<u64>,
     /// How often each coverage point was reached, in the order in which the run first reached them.
     pub reached: Vec<(&'static str, u64)>,

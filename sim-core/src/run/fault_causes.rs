@@ -1,6 +1,6 @@
 //! Tracks the overlapping faults that keep a process down or paused, or that wipe its disk.
 
-/// One reason why a process is down, paused or wiped.
+/// A reason why a process is down or paused, or why its disk is wiped on each restart.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum FaultCause {
     /// The fault with this index in the fault schedule.

@@ -19,7 +19,7 @@ use crate::values::time::{Duration, Time};
 pub(crate) struct UnscheduledCrash {
     /// The sequence number of this crash within the run.
     pub(crate) number: u32,
-    /// The time from the crash to the restart.
+    /// How long the process stays down, or `None` if it does not restart automatically.
     pub(crate) lasting: Option<Duration>,
     /// The time by which the process must have restarted.
     pub(crate) over: Time,

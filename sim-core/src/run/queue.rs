@@ -99,7 +99,7 @@ impl<E> EventQueue<E> {
         self.push_outlined(time, arrival, event);
     }
 
-    /// Like [`push`](Self::push), but not inlined, for rare kinds of events.
+    /// Like [`push`](Self::push), but not inlined. Use this for infrequent events, to keep the generated code small.
     pub(crate) fn push_rare(&mut self, time: Time, event: E) {
         let arrival = self.arrive();
         self.push_outlined(time, arrival, event);
@@ -116,8 +116,8 @@ impl<E> EventQueue<E> {
         self.ties = self.ties.map(|_| key);
     }
 
-    /// Queues an event after any others that are already queued for `time`. The event is passed as a closure so that it
-    /// can be constructed directly in the slab.
+    /// Queues an event. Unless shuffling is enabled, it runs after any events that are already queued for `time`. The
+    /// event is passed as a closure so that it can be constructed directly in the slab.
     #[inline(always)]
     pub(crate) fn push(&mut self, time: Time, event: impl FnOnce() -> E) {
         let arrival = self.arrive();

@@ -215,7 +215,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.firsts
     }
 
-    /// The hash over all events so far (rule 11 in the crate docs).
+    /// Returns a hash of all events so far. Identical runs have the same fingerprint (rule 11 in the crate docs).
     #[must_use]
     pub const fn fingerprint(&self) -> u64 {
         self.state.fingerprint.value()

@@ -162,7 +162,8 @@ impl<T> TimerSlot<T> {
 }
 
 impl TimerState {
-    /// Sets the deadline, and returns whether a new queue entry is needed.
+    /// Sets the timer's deadline. Returns `true` if the caller must add an entry to the event queue, because no
+    /// existing entry is due by that deadline.
     #[inline]
     pub(crate) fn set(&mut self, deadline: Deadline) -> bool {
         self.deadline = Some(deadline);

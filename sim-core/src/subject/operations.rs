@@ -4,7 +4,7 @@ use crate::observe::history::GenericOperation;
 use crate::values::id::{NodeId, RequestId};
 use crate::values::rng::KeyedRng;
 
-/// Finds a node by its name.
+/// A callback that looks up a node's ID by its name in the scenario.
 pub type NodeByName<'a> = &'a dyn Fn(&str) -> Option<NodeId>;
 
 /// Describes how to generate and parse client operations. Protocols that replicate the same state machine share this

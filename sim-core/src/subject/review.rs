@@ -100,7 +100,7 @@ pub enum ConfigDiagnosticKind {
     SetOnce {
         /// The key under `config`.
         key: &'static str,
-        /// A hash of the value in effect.
+        /// A hash of the setting's value, used to detect whether an upgrade changes it.
         hash: u64,
     },
 }
@@ -109,13 +109,13 @@ pub enum ConfigDiagnosticKind {
 pub use self::ConfigDiagnosticKind as Finding;
 
 impl<'a, C> ConfigDiagnostics<'a, C> {
-    /// Creates an empty review.
+    /// Creates an empty collection of diagnostics for `cluster`.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<C>) -> Self {
         Self { cluster, remarks: Vec::new() }
     }
 
-    /// The cluster under review.
+    /// Returns the cluster whose configuration is being validated.
     #[must_use]
     pub const fn cluster(&self) -> &'a Cluster<C> {
         self.cluster
@@ -175,7 +175,7 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
         self.replaced(key, |config| (value(config), value(first)), reason);
     }
 
-    /// Reports the nodes on which a setting has no effect.
+    /// Adds a warning that the setting `key` has no effect, for each node whose config satisfies `is_ignored`.
     pub fn ignored(&mut self, key: &'static str, is_ignored: impl Fn(&C) -> bool, reason: &str) {
         self.each(reason, &|config| {
             is_ignored(config).then_some(ConfigDiagnosticKind::Ignored { key })

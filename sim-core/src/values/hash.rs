@@ -56,7 +56,7 @@ impl Fingerprint {
         Self(value)
     }
 
-    /// The hash so far.
+    /// Returns the hash of all the words that have been mixed in so far.
     #[must_use]
     pub const fn value(self) -> u64 {
         self.0
@@ -92,7 +92,7 @@ impl Fingerprint {
 #[derive(Clone, Debug)]
 pub struct ContentHasher(u64);
 
-/// The hash of a value's content.
+/// Hashes `value` deterministically, using a `ContentHasher`.
 ///
 /// ```
 /// use sim_core::hash::content;

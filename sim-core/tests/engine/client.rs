@@ -308,7 +308,7 @@ fn one_client_sends_all_scripted_requests_of_its_node() {
     assert_eq!(ids, ["c2#1", "c1#1", "c2#2"]);
 }
 
-/// Runs with all nodes down from 100 ms to 500 ms, or permanently if `for_ever` is set.
+/// Runs a simulation in which all nodes crash at 100 ms. They restart at 500 ms, unless `for_ever` is set.
 fn outage(for_ever: bool, within: u64) -> TestSimulation {
     let down =
         FaultKind::Crash { seats: (0..3).map(sim_core::MachineId).collect(), mid_step: false };
@@ -457,8 +457,8 @@ fn under_a_permanent_fault_a_goal_must_also_hold_at_the_end() {
     assert_eq!(checked(&cut, None, 500, 2_000), lost("500ms"), "it was lost at 900 ms");
     assert_eq!(checked(&cut, None, 500, 1_300), None, "it held 400 ms before the end");
     assert_eq!(checked(&cut, Some(300), 500, 2_000), None, "the cut ended");
-    // The property must hold throughout a period at the end of the run. In a short run, that period is reduced to half
-    // the time between the last fault and the end.
+    // The property must hold at least once during a window at the end of the run. In a short run, that window is
+    // reduced to half the time between the last fault and the end.
     assert_eq!(checked(&cut, None, 1_000, 2_000), lost("900ms"));
     assert_eq!(checked(&cut, None, 1_300, 1_700), lost("750ms"));
     let never =

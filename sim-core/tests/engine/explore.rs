@@ -21,7 +21,7 @@ use sim_core::{
     Cluster, Context, Duration, NodeId, Protocol, RequestId, Simulation, SimulationSetup, Time,
 };
 
-/// The behaviour of the nodes.
+/// Selects what the nodes of the test protocol do.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Behaviour {
     /// n0 broadcasts a message.

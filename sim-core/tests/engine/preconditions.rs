@@ -53,7 +53,7 @@ impl LivenessChecker<TestNode> for QuiescenceChecker {
     }
 }
 
-/// Runs for 1000 ms with one request and a 100 ms liveness deadline, and describes the result.
+/// Runs a 1000 ms simulation with one request, in which `goal` has a deadline of 100 ms. Returns the verdict as text.
 fn result(goal: QuiescenceChecker, sent_at: u64, takes: u64) -> String {
     let mut setup = test_setup(0, &world(1, ms(1), 1_000), works);
     setup.script.push(request(sent_at, 0, takes));

@@ -197,7 +197,7 @@ fn a_chosen_crash_is_a_fault_after_which_goals_have_their_time() {
     );
 }
 
-/// A decider that records every decision that it is asked about, and overrides some of them with fixed values:
+/// A hook that records some of the decisions that it is asked about, and overrides several with fixed values:
 /// - A crash happens after all the effects of its step. One unsynced write survives, and the next is torn.
 /// - An fsync takes 7 ms.
 /// - A client waits 40 ms between tasks.

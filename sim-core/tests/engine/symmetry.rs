@@ -61,12 +61,12 @@ impl Protocol for PollingNode {
     }
 }
 
-/// Whether two nodes are declared interchangeable.
+/// A predicate that says whether two nodes are interchangeable.
 type SymmetryRelation = fn(&Cluster<Responders>, NodeId, NodeId) -> bool;
 
 const ASKED: SymmetryRelation = |_, one, other| one != NodeId(0) && other != NodeId(0);
 
-/// Explores all runs of four nodes.
+/// Exhaustively explores a four-node cluster, using `alike` to decide which nodes are interchangeable.
 fn search(notes: Responders, alike: SymmetryRelation) -> SearchResult {
     let mut model = ExplorationModel::<PollingNode, NoClient>::new(Cluster::new(vec![notes; 4]));
     model.alike = alike;

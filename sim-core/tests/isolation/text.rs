@@ -24,7 +24,7 @@ pub(crate) enum TransactionOutcome {
     Unknown,
 }
 
-/// A transaction. Each one is issued by a different client.
+/// A transaction in a test history. Each transaction is issued by a different client.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Transaction {
     pub(crate) operations: Vec<Operation>,

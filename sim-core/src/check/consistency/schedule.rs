@@ -61,7 +61,8 @@ struct OrderSearch<'a> {
     scheduled: usize,
     /// The position of each scheduled vertex in the order.
     positions: Vec<usize>,
-    /// The current version of each object, and the number of outstanding reads of each version.
+    /// `current` holds the current version of each object. `unread` holds, for each version, the number of its readers
+    /// that have not been scheduled yet.
     current: Vec<Version>,
     unread: Vec<u32>,
     /// For each version, whether its order relative to another version of the same object is unknown.
@@ -72,7 +73,7 @@ struct OrderSearch<'a> {
     open: BTreeSet<Vertex>,
     /// Extra predecessors that the heuristic has imposed on each vertex.
     earlier: BTreeMap<Vertex, Vec<Vertex>>,
-    /// The extra constraints that have been tried so far.
+    /// The pairs of vertices that the heuristic has already tried to reorder, as `(earlier, later)`.
     tried: BTreeSet<(Vertex, Vertex)>,
 }
 
@@ -89,7 +90,7 @@ enum BlockingReason {
     Vertex(Vertex),
 }
 
-/// A change to the constraints that may resolve a deadlock.
+/// A change to the ordering constraints that may break a cycle of vertices that wait for each other.
 #[derive(Clone, Copy)]
 enum ConstraintChange {
     /// Reverse the current order of two vertices, so that the first precedes the second.
@@ -372,7 +373,7 @@ impl<'a> OrderSearch<'a> {
         transactions: &[Transaction],
         mut effort: WorkBudget<'_>,
     ) -> bool {
-        // The number of restarts so far, and the position up to which the order is shuffled.
+        // After a restart, vertices are picked in a shuffled order until `until` of them have been scheduled.
         let (mut restarts, mut until) = (0, 0);
         let rank = |schedule: &Self, vertex: Vertex, restarts: usize| {
             let (writes, returned, vertex) = schedule.rank(transactions, vertex);
@@ -460,7 +461,8 @@ impl<'a> OrderSearch<'a> {
         }
     }
 
-    /// Returns a vertex's priority: read-only transactions go first, then those that returned earliest.
+    /// Returns the sort key that decides which vertex to schedule next. Read-only transactions come first, and ties are
+    /// broken by return time.
     fn rank(&self, transactions: &[Transaction], vertex: Vertex) -> (bool, u64, Vertex) {
         let Some(transaction) = self.edges.transaction(vertex) else { return (false, 0, vertex) };
         let writes = !self.writes.of(transaction).is_empty();

@@ -198,8 +198,9 @@ impl SerialOrderSearch {
         found.is_some()
     }
 
-    /// Returns the earliest return time among the transactions that have not been applied yet. To respect real-time
-    /// order, a transaction that was invoked after this time cannot be applied next.
+    /// Returns the earliest return time among the committed transactions that have not been applied yet. To respect
+    /// real-time order, a transaction that was invoked after this time cannot be applied next. Returns `u64::MAX` if
+    /// real-time order is not required.
     fn earliest(&self, (next, ..): &SearchState) -> u64 {
         if !self.keeps_time {
             return u64::MAX;

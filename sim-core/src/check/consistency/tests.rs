@@ -119,7 +119,8 @@ fn is_snapshot(
     included: RequiredOrder,
     begins: &State,
 ) -> bool {
-    /// Tries every way to start or commit another transaction from this state.
+    /// Returns whether the remaining transactions can all start and commit in some order that snapshot isolation
+    /// allows.
     fn can_complete(
         samples: &[TestTransaction],
         left: &[usize],
@@ -170,7 +171,7 @@ fn is_snapshot(
 /// The version of an object that a transaction read.
 struct ObservedRead {
     object: u32,
-    /// The writer, or `None` for the initial version.
+    /// The transaction that wrote the version, or `None` for the initial version.
     source: Option<usize>,
     /// The full contents, if the object is a list.
     list: Option<Vec<u32>>,

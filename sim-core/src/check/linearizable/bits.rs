@@ -15,7 +15,7 @@ pub(super) fn unset(bits: &mut [u64], bit: usize) {
     bits[bit / 64] &= !(1 << (bit % 64));
 }
 
-/// Whether a set is a subset of another.
+/// Returns whether every bit that is set in `bits` is also set in `other`.
 pub(super) fn subset(bits: &[u64], other: &[u64]) -> bool {
     bits.iter().zip(other).all(|(bits, other)| bits & !other == 0)
 }

@@ -133,7 +133,8 @@ impl SearchPlan {
         &self.optional[..self.returns[event].optional as usize]
     }
 
-    /// The indexes of the optional operations that are not blind writes.
+    /// Returns the indexes of the optional operations that can depend on the previous state, which excludes blind
+    /// writes.
     pub(super) fn observers(&self) -> &[u32] {
         &self.observers
     }

@@ -74,8 +74,8 @@ impl<'a, M: Model> SearchInput<'a, M> {
         self.plan.optional()[index].interchangeable_from as usize <= event
     }
 
-    /// Returns the candidate operations at `event` whose result or effect can depend on the operations linearized
-    /// before them.
+    /// Returns the operations that might observe a state change at the return event `event`. These are all the pending
+    /// required operations, and the optional operations that are not blind writes.
     pub(super) fn observers(&self, event: usize) -> impl Iterator<Item = CandidateOperation> {
         let open = (0..).map_while(move |number| self.required(event, number).ok());
         let optional_ops = self.plan.observers_at(event).iter();

@@ -26,10 +26,10 @@ pub(super) struct RelevantOperations<S> {
     listed: Vec<u32>,
 }
 
-/// The optional operations that are relevant at one return.
+/// The optional operations that the search should try at one return event.
 #[derive(Clone, Copy)]
 enum RelevantSubset {
-    /// Most operations are relevant, so no list is stored.
+    /// Try all optional operations. This is used when so many are relevant that a list is not worth storing.
     All,
     Some {
         begin: usize,

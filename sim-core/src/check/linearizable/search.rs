@@ -141,8 +141,8 @@ impl<S: Clone + Eq + Hash> Search<S> {
     ///
     /// Proving that no linearization exists normally requires visiting every configuration. As a shortcut, whenever the
     /// search stalls, `prove` looks for a small set of operations that is enough to prove a violation. It may use at
-    /// most a quarter as many steps as the search has taken so far. If it finds no proof, the search works out which
-    /// writes are interchangeable and then restarts.
+    /// most a quarter as many steps as the search has taken so far. If the first attempt finds no proof, the search
+    /// works out which writes are interchangeable and restarts. After later attempts, it resumes where it stalled.
     pub(super) fn order<M: Model<State = S>>(
         &mut self,
         plan: &mut SearchPlan,
@@ -228,7 +228,7 @@ impl<S: Clone + Eq + Hash> Search<S> {
         &self.stuck
     }
 
-    /// Continues the search.
+    /// Continues the search from where it stopped, until it finishes or reaches `limit`.
     fn resume<M: Model<State = S>>(
         &mut self,
         problem: &SearchInput<'_, M>,

@@ -139,7 +139,7 @@ impl<'a, M: Model> SubhistoryChecker<'a, M> {
         self.cut_short
     }
 
-    /// Sets the remaining budget of steps.
+    /// Sets how many more times the checker may apply an operation to the model.
     pub(super) fn set_effort(&mut self, effort: u64) {
         self.effort = effort;
     }

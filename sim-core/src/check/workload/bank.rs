@@ -23,7 +23,8 @@ use super::{Anomaly, Finding, Report};
 #[derive(Debug, Default)]
 pub struct BankChecker {
     reads: Vec<Vec<(u32, Option<i64>)>>,
-    /// The accounts that transfers may have filled or emptied.
+    /// The accounts that take part in a transfer. A read may omit these accounts, because they may be empty at the
+    /// time.
     active: BTreeSet<u32>,
     total: Option<i64>,
 }

@@ -37,7 +37,7 @@ pub struct KafkaLogChecker {
 /// The former name of [`KafkaLogChecker`], kept for backward compatibility.
 pub use self::KafkaLogChecker as Log;
 
-/// A message, as it was sent or polled.
+/// A message that a producer sent or a consumer polled.
 ///
 /// ```
 /// use sim_core::check::workload::Message;
@@ -74,8 +74,8 @@ struct Partition {
     /// Maps each offset to the messages observed there, as `(message, observing operation)` pairs. A correct log has
     /// only one message at each offset.
     offsets: BTreeMap<u64, Vec<(u32, u32)>>,
-    /// Each message's position, ignoring gaps in the offsets. A duplicated message has different first and last
-    /// positions.
+    /// Maps each message to its position in the partition, ignoring gaps in the offsets. The first and last positions
+    /// differ only if the message was duplicated.
     indexes: BTreeMap<u32, PositionRange>,
 }
 

@@ -29,17 +29,18 @@ pub struct ClientSettings {
     pub count: u32,
     /// How requests are spaced in time.
     pub pace: RequestPacing,
-    /// The relative frequency of each of the protocol's operations, by index.
+    /// The relative frequency of each kind of operation, in the order in which the protocol declares its operations.
     pub mix: Vec<u32>,
     /// The number of distinct keys that requests use.
     pub keys: u32,
-    /// How long a client waits for a reply before giving up. The operation's outcome is then recorded as unknown.
+    /// How long a client waits for a reply before giving up. The outcome is then unknown, unless every attempt was
+    /// refused.
     pub timeout: Duration,
     /// The time after which an unanswered request is retried with another node.
     pub retry: Duration,
-    /// The start of the workload.
+    /// The time at which the clients start issuing requests.
     pub from: Time,
-    /// The end of the workload.
+    /// The time at which the clients stop issuing new requests.
     pub until: Time,
 }
 

@@ -48,7 +48,7 @@ pub enum Effect<P: Protocol> {
         /// The record to append.
         record: P::Record,
     },
-    /// Replaces everything written so far with these records. They are buffered, and not yet durable.
+    /// Replaces everything on the disk with these records. The change is not durable until it has been synced.
     Checkpoint {
         /// The new records, oldest first.
         records: Vec<P::Record>,

@@ -80,7 +80,7 @@ impl SparseFileContents {
         self.length = length;
     }
 
-    /// Returns calls that recreate the file, with one write for each contiguous range of pages.
+    /// Returns file operations that recreate this file under `name`, with one write for each contiguous range of pages.
     #[must_use]
     pub fn calls(&self, name: &str) -> Vec<FileOperation> {
         let mut runs = vec![(0, Vec::new())];

@@ -34,7 +34,7 @@ pub struct HostEnvironment {
     pub caveats: RefCell<Vec<Caveat>>,
 }
 
-/// A warning that must be reported with the verdict.
+/// A warning that a run's verdict may be unreliable, for example because the service bypassed the simulation.
 ///
 /// ```
 /// use sim_core::process::host::{Caveat, HostEnvironment};

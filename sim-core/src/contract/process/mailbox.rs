@@ -87,7 +87,7 @@ impl<T> MailboxState<T> {
 /// The future returned by [`Mailbox::take`].
 pub(super) struct ReceiveFuture<T> {
     mailbox: Rc<Mailbox<T>>,
-    /// The waiter's ID, assigned when it first has to wait.
+    /// This future's ID in the mailbox's queue of waiters, or `None` if it has not had to wait yet.
     number: Option<u64>,
 }
 

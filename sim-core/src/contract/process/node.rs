@@ -22,11 +22,14 @@ use crate::values::id::{NodeId, NodeSet, Peers, RequestId};
 use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
-/// A [`Program`]'s handle to the node that it runs on. Clone it to share the node between tasks.
+/// The handle that a [`Program`] uses to send and receive messages, access the disk and read the clocks of its
+/// simulated node. To use the handle in several tasks, give each task a clone.
 ///
-/// Side effects do not happen immediately. They are recorded as part of the current step, and the engine applies them
-/// once all tasks are blocked (rule 2 in the crate docs). The futures that these methods return are cancel safe. For
-/// example, if a [`receive`](Self::receive) is dropped before it completes, the message stays queued for the next call.
+/// Side effects, such as sending a message, do not happen immediately. They are recorded, and the engine applies them
+/// once all of the node's tasks are blocked (rule 2 in the crate docs).
+///
+/// The futures returned by this type's methods are cancel safe. For example, if the future from
+/// [`receive`](Self::receive) is dropped before it completes, no message is lost.
 ///
 /// ```
 /// use sim_core::process::{Either, Node, Program, race};
@@ -78,7 +81,7 @@ impl<A: Program> Node<A> {
         self.shared.me
     }
 
-    /// Returns all other nodes.
+    /// Returns the IDs of all nodes except this one.
     #[must_use]
     pub fn peers(&self) -> Peers {
         self.shared.cx().peers()
@@ -90,8 +93,8 @@ impl<A: Program> Node<A> {
         &self.shared.config
     }
 
-    /// Returns the flaw from [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS) that is enabled on this node, if
-    /// any.
+    /// Returns the name of the deliberate bug that is enabled on this node, if any. The name is one of
+    /// [`Subject::MUTANTS`](crate::subject::Subject::MUTANTS).
     #[must_use]
     pub fn mutant(&self) -> Option<&'static str> {
         self.shared.mutant
@@ -109,7 +112,8 @@ impl<A: Program> Node<A> {
         self.shared.cx().wall()
     }
 
-    /// Takes the records that were on disk at startup, oldest first. Later calls return no records.
+    /// Returns the records that were on disk when the process started, oldest first. The records are moved out, so
+    /// calling this again returns no records.
     #[must_use]
     pub fn recover(&self) -> RecoveredRecords<A::Record> {
         self.shared.found.replace(RecoveredRecords::new(Vec::new()))
@@ -255,7 +259,7 @@ impl<A: Program> Node<A> {
         self.shared.cx().broadcast(message);
     }
 
-    /// Answers a client.
+    /// Sends `reply` to the client that made `request`.
     #[track_caller]
     pub fn reply(&self, request: RequestId, reply: A::Reply) {
         self.shared.cx().reply(request, reply);

@@ -33,7 +33,7 @@ pub(crate) struct Volume {
     references: LinkCounts,
 }
 
-/// Written by hand, because a derived `clone` is inlined and would be compiled again for every protocol.
+/// This is implemented by hand because a derived `clone` would be inlined, and thus compiled again for every protocol.
 impl Clone for Volume {
     fn clone(&self) -> Self {
         Self {
@@ -113,7 +113,7 @@ enum CachedChange {
     Names(Vec<(String, Option<Inode>)>),
 }
 
-/// The part of a change that becomes durable.
+/// How much of a cached change reaches the disk during a sync or a crash.
 #[derive(Clone, Copy, PartialEq)]
 enum PersistedPortion {
     Nothing,

@@ -29,8 +29,8 @@ use crate::values::chance::{DelayDistribution, Probability};
 pub enum DiskFault {
     /// Syncs fail. Some of the affected writes may survive, but the process cannot tell which.
     Fails,
-    /// The disk is full, so no more data can be added. A checkpoint still succeeds if it reduces the number of records
-    /// on the disk.
+    /// The disk is full, so no more data can be added. A checkpoint still succeeds if it does not increase the number
+    /// of records on the disk.
     Full,
     /// The disk is slow.
     Slow {
@@ -41,7 +41,7 @@ pub enum DiskFault {
     /// [`Corrupt`](crate::protocol::RecoveredEntry::Corrupt). On a disk with [files](crate::files), every bit of one
     /// sector is silently inverted.
     Rots {
-        /// The position of the record in the log, from 0% (oldest) to 100% (newest).
+        /// Which record or sector to corrupt, as a relative position from 0% (the first) to 100% (the last).
         place: Probability,
     },
     /// The disk loses all data, as if it were replaced. Protocols that rely on stable storage do

@@ -31,8 +31,8 @@ struct LinkCounterSlot {
 /// instant.
 const SLOTS_LOG2: u32 = 6;
 
-/// Packs a message's sender, receiver and position on the link into an ID that is unique within one instant. Each port
-/// takes 20 bits and the position takes 24, which is enough for any run that fits in memory.
+/// Packs a message's sender, receiver and position on the link into an ID that is unique within one instant. Each
+/// endpoint takes 20 bits and the position takes 24, which is enough for any run that fits in memory.
 #[inline(always)]
 pub(super) const fn message_id(from: EndpointIndex, to: EndpointIndex, position: u32) -> u64 {
     (from.0 as u64) << 44 ^ (to.0 as u64) << 24 ^ position as u64

@@ -63,7 +63,7 @@ pub(crate) struct TrafficQueues {
     limits: TrafficLimits,
     /// The queue of each link that has carried a message, keyed by (sender, receiver).
     links: BTreeMap<(EndpointIndex, EndpointIndex), LinkQueue>,
-    /// The time at which each node finishes processing its queued messages, indexed by port.
+    /// For each node, the time at which it will finish processing its queued messages.
     free: Vec<Time>,
 }
 
@@ -72,7 +72,7 @@ pub(crate) struct TrafficQueues {
 struct LinkQueue {
     /// When the link finishes transmitting its last message.
     free: Time,
-    /// When the last message arrives.
+    /// The latest arrival time of any message sent on this link so far.
     last: Time,
 }
 

@@ -80,7 +80,7 @@ impl SwarmSettings {
     }
 }
 
-/// Clogs the links between a node and the others, in both directions.
+/// Returns two faults that hold back the messages between `seat` and `others`, one for each direction.
 fn clog(seat: MachineId, others: &[MachineId], at: Time, until: Time) -> [Fault; 2] {
     let (one, rest) = (ends(&[seat]), ends(others));
     let (out, into) = ((one.clone(), rest.clone()), (rest, one));

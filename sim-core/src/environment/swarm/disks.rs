@@ -56,7 +56,7 @@ pub struct DiskFaultSettings {
 pub use self::DiskFaultSettings as Disks;
 
 impl DiskFaultSettings {
-    /// No disk faults.
+    /// Returns settings that generate no disk faults.
     #[must_use]
     pub const fn healthy() -> Self {
         Self {

@@ -119,7 +119,7 @@ impl AffectedNodeLimit {
     }
 }
 
-/// An outage of one node.
+/// An interval during which one node is affected by a fault.
 struct NodeOutage {
     seat: MachineId,
     at: Time,

@@ -10,7 +10,7 @@ use crate::values::rng::KeyedRng;
 
 impl SwarmSettings {
     /// Selects the smallest possible majority of the nodes to keep working, and makes every other node fail
-    /// permanently. Nodes that already have a permanent fault are not selected for the majority.
+    /// permanently. A node that already has a permanent fault is only selected if there are too few healthy nodes.
     pub(super) fn draw_permanent_failures(
         &self,
         world: &mut EnvironmentSettings,

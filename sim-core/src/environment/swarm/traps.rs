@@ -61,7 +61,8 @@ impl SwarmSettings {
             let (from, to) = traps.lasting;
             let lasting = Some(DelayDistribution::Uniform { from, to });
             let set = TriggeredFault::set(when, blow, self.chaos);
-            // Set the cooldown (`rest`) so that each fault ends before the trap can fire again.
+            // Use the longest possible fault duration as the cooldown (`rest`), so that the trap's faults rarely
+            // overlap.
             world.traps.push(TriggeredFault { chance, rest: to, after, lasting, ..set });
         }
     }

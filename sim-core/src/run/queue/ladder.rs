@@ -10,7 +10,7 @@
 const SORTED: usize = 64;
 /// A queue with at most this many keys keeps all of them sorted.
 const FEW: usize = 16;
-/// The intended number of keys in a bucket.
+/// The average number of keys per bucket to aim for when dividing keys into buckets.
 const SHARE: usize = 2;
 /// The maximum number of buckets in one level (rung) of the ladder.
 const BUCKETS: usize = 1024;
@@ -271,7 +271,7 @@ impl Rung {
         (self.start, self.last, self.next) = (first, last, 0);
     }
 
-    /// The first and the last instant of a bucket.
+    /// Returns the inclusive range of times that a bucket covers.
     fn stretch_of(&self, bucket: usize) -> (u64, u64) {
         let first = self.start + ((bucket as u64) << self.width);
         // Clamp the last bucket to the end of the rung, because later keys are stored elsewhere.

@@ -38,7 +38,7 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     /// `Some` while an operation is in progress. If the operation came from the scenario's script, the inner value
     /// identifies the script line.
     busy: Option<Option<u32>>,
-    /// When the task in progress arrived.
+    /// The time at which the current task was handed to the client.
     arrived: Time,
     /// The extra clients that are currently idle. Extra clients are created to send requests that arrive while this
     /// client is busy.
@@ -105,7 +105,7 @@ impl<P: Protocol, C: Client<P>> ClientState<P, C> {
         self.counts
     }
 
-    /// When the task in progress arrived.
+    /// Returns the time at which the current task was handed to the client.
     pub(super) const fn arrived(&self) -> Time {
         self.arrived
     }
@@ -494,7 +494,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// The network port that a client sends from and receives on.
+    /// Returns the network endpoint through which a client sends and receives.
     fn client_port(&self, client: ClientId) -> EndpointIndex {
         self.clients[client.index()].port
     }

@@ -159,8 +159,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(super) fn rewrite(&mut self, cx: &mut Context<P>, seat: MachineId) {
         let honest: Option<Vec<Effect<P>>> = self.trace.is_some().then(|| cx.effects().to_vec());
         for corruption in &mut self.nodes[seat.index()].adversaries {
-            // Detach the run's `DecisionHook` before the adversary runs. The decider is only allowed to override the
-            // random choices of non-Byzantine processes.
+            // Detach the run's `DecisionHook` before the adversary runs. The hook may override the random choices of a
+            // process, but not the choices of an adversary.
             cx.choices_mut().decided_by(None, seat);
             cx.choices_mut().draw_from(corruption.choices);
             corruption.adversary.rewrite(cx);

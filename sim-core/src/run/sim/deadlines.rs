@@ -6,7 +6,7 @@ use crate::environment::world::EnvironmentSettings;
 use crate::values::id::RequestId;
 use crate::values::time::{Duration, Time};
 
-/// The deadlines of a run, and which liveness properties are still pending.
+/// Tracks the deadlines for a run's liveness properties and client replies.
 #[derive(Default)]
 pub(super) struct Deadlines {
     /// The deadline of each liveness property, in the order in which they were registered.
@@ -54,7 +54,7 @@ pub(super) struct LivenessDeadline {
     window: LivenessWindow,
     /// The time of the last request, if the deadline is measured from it rather than from the last fault.
     last_request: Option<Time>,
-    /// The precondition that was not met at the deadline, if any.
+    /// If the deadline was waived because a precondition of the property was not met, this describes that precondition.
     unmet_precondition: Option<String>,
 }
 
@@ -70,7 +70,7 @@ enum LivenessWindow {
 }
 
 impl Deadlines {
-    /// Creates the deadlines of a run, initially without liveness properties.
+    /// Creates the deadline tracker for a run. Liveness properties are added afterwards, by calling `watch`.
     pub(super) fn new(world: &EnvironmentSettings, reply_within: Option<Duration>) -> Self {
         let (last_fault, end) = (world.calm_from(), world.end);
         let mut deadlines = Self { reply_within, last_fault, end, ..Self::default() };
@@ -131,7 +131,8 @@ impl Deadlines {
         };
     }
 
-    /// Marks properties as pending again when their final window begins.
+    /// Requires each liveness property to be satisfied again if its final window, at the end of the run, has begun by
+    /// `now`.
     pub(super) fn reopen(&mut self, now: Time) {
         let fault_free = self.end.since(self.last_fault);
         for watched in &mut self.goals {

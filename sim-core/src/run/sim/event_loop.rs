@@ -29,8 +29,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         while self.run_some(u64::MAX) {}
     }
 
-    /// Processes at most `events` events, and returns whether the run is unfinished. This lets a caller report the
-    /// progress of a long run, or abandon it.
+    /// Processes at most `events` events, and returns `true` if the run has not finished yet. This lets a caller report
+    /// the progress of a long run, or abandon it.
     ///
     /// ```
     /// # use sim_core::{Simulation, example::asking};

@@ -165,8 +165,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
-    /// Returns the names of the liveness properties that were checked. A property is only checked if its deadline falls
-    /// within the run.
+    /// Returns the names of the liveness properties that were checked. A property counts as checked if its deadline
+    /// falls within the run, or if it only had to hold once and did.
     ///
     /// ```
     /// use sim_core::check::{LivenessChecker, Step};

@@ -24,7 +24,7 @@ use crate::values::id::MachineId;
 use crate::values::rng::RootRngKeys;
 use crate::values::time::{Duration, Time};
 
-/// The time, the environment and the results of a run.
+/// The protocol-independent state of a run, including the current time, the network and the statistics.
 pub(super) struct RunState {
     pub(super) keys: RootRngKeys,
     pub(super) world: EnvironmentSettings,
@@ -50,13 +50,13 @@ pub(super) struct RunState {
     pub(super) observed: bool,
     /// Whether anything needs to see the input of a step before its handler runs.
     pub(super) inputs_observed: bool,
-    /// The number of adversaries that are active on all nodes.
+    /// The total number of active adversaries, summed over all nodes.
     pub(super) adversaries: usize,
     pub(super) traps: TriggeredFaultStates,
     pub(super) armed: ArmedTraps,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
-    /// The number of crashes outside the fault schedule.
+    /// The number of crashes so far that were not listed in the fault schedule.
     pub(super) unplanned_crashes: u32,
     /// The process whose handler is currently running. If a panic occurs, it is attributed to this process.
     pub(super) running: Option<MachineId>,

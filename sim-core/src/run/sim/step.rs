@@ -199,7 +199,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.apply(cx, seat, 0, None);
     }
 
-    /// Checks a step whose effects have all been applied.
+    /// Finishes a step whose effects have all been applied, and passes it to the property checkers and other observers.
     #[inline(always)]
     fn complete_step(&mut self, seat: MachineId, effects: &[Effect<P>]) {
         self.state.running = None;

@@ -17,7 +17,7 @@ use crate::values::time::{Duration, Time};
 /// earlier for the same kind of request.
 pub(super) struct ReplySwapper {
     draw: KeyedRng,
-    /// The earliest time at which the swap happens.
+    /// No reply is replaced before this time.
     after: Time,
     /// The sequence number and kind of each client's latest request.
     asked: SmallMap<ClientId, (u32, usize)>,

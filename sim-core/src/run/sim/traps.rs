@@ -31,7 +31,7 @@ const TRAPS: u64 = u64::MAX - 1;
 /// The runtime state of a run's event-triggered faults.
 pub(super) struct TriggeredFaultStates {
     states: Vec<TriggeredFaultState>,
-    /// The last observed incarnation and role of each process.
+    /// For each machine, the restart count and role that its process had when it was last checked.
     roles: Vec<(u32, &'static str)>,
 }
 

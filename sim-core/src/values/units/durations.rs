@@ -136,7 +136,7 @@ fn not_a_delay(text: &str) -> ParseQuantityError {
     ParseQuantityError::new(format!("`{text}` is not a delay"), DELAY_FORMS)
 }
 
-/// The named parameters of a delay.
+/// The parameters that were given for an exponential or log-normal delay, as in `mean 5ms max 100ms`.
 #[derive(Clone, Copy, Default, Debug)]
 pub(crate) struct DelayParameters {
     mean: Option<Duration>,

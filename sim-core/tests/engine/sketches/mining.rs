@@ -13,7 +13,7 @@ struct Miner {
     /// The mean time that this miner takes to find a block.
     mean: Duration,
     height: u64,
-    /// The miner of the block at the tip.
+    /// The node that mined the latest block in this miner's chain.
     tip: NodeId,
 }
 

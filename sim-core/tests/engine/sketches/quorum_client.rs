@@ -15,7 +15,7 @@ use crate::common::*;
 #[derive(Default)]
 struct QuorumClient {
     operations: u32,
-    /// The nodes that gave each answer to the current operation.
+    /// Maps each answer received for the current operation to the nodes that gave that answer.
     answers: BTreeMap<u64, NodeSet>,
 }
 
