@@ -33,8 +33,8 @@ pub struct Mutant {
     pub number: usize,
     pub file: String,
     pub line: usize,
-    /// The name of the mutated function and a description of the mutation. This text is not affected by edits to other
-    /// lines.
+    /// The name of the mutated function and a description of the mutation. It contains no line number, so it stays the
+    /// same when the code moves.
     pub change: String,
 }
 
@@ -182,7 +182,8 @@ fn constants(functions: &[ParsedFunction<'_>]) -> Constants {
     functions.iter().filter_map(constant).collect()
 }
 
-/// The indices of the handlers, and of the functions that they may call.
+/// Returns the indices in `functions` of the protocol's handlers and of every function that they may call, directly or
+/// indirectly.
 fn reachable(functions: &[ParsedFunction<'_>], changes: &[MutationFinder<'_>]) -> BTreeSet<usize> {
     let names: Vec<String> = functions.iter().map(|it| it.signature.ident.to_string()).collect();
     let mut open: Vec<usize> =

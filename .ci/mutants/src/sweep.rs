@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::build::{at, files_below};
 
-/// The address space limit for a sweep, in KiB.
+/// The address space limit for each `sim run` process, in KiB.
 const MEMORY: u64 = 4 << 20;
 
 /// The instrumented `sim` binary and its output folder.
@@ -41,8 +41,8 @@ pub struct SweepResult {
     pub why: Option<String>,
     pub events: u64,
     pub fingerprints: String,
-    /// The number of runs that reached each expected coverage point or violation. Each key consists of the matrix
-    /// configuration and the name.
+    /// For each coverage point or violation that the scenario expects, the number of runs in which it occurred. Each
+    /// key combines the matrix configuration with the name of the point or property.
     pub reached: BTreeMap<String, u64>,
     /// The confidence interval of each measurement that has a theoretical or expected value, keyed by matrix
     /// configuration and name.

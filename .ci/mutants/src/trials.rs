@@ -23,7 +23,7 @@ pub enum MutantVerdict {
     /// When all of a scenario's seeds were run, an expected coverage point was not reached, a measurement did not meet
     /// its expectation, or the result was inconclusive.
     Expectation(String),
-    /// A sweep exceeded its time or memory limit.
+    /// The `sim run` process exceeded its time or memory limit.
     Bound(String),
     /// The mutated code was never executed with values for which the mutation makes a difference.
     Unreached,
@@ -41,7 +41,7 @@ struct ScenarioTrial {
     correct: SweepResult,
     seconds: f64,
     reaches: BTreeSet<String>,
-    /// The number of mutants that this trial has run, and how many of them it detected.
+    /// The number of mutants that have been tested with this trial. `found` counts how many of them were detected.
     tested: u32,
     found: u32,
 }

@@ -122,7 +122,7 @@ pub struct BenOrNode {
     flaw: Option<flaw::Flaw>,
     /// The first value that a client proposed to this node.
     proposal: Option<BinaryValue>,
-    /// The node's current value, or `None` until it receives one.
+    /// The value that this node currently favours, or `None` until it receives a value from a client or a peer.
     value: Option<BinaryValue>,
     round: u32,
     phase: Phase,

@@ -34,7 +34,7 @@ impl BenOrNode {
         self.advance(cx);
     }
 
-    /// Enters a phase by broadcasting this node's value and counting it locally.
+    /// Starts `phase`. The node broadcasts `value` as its report or vote, and counts its own message as received.
     pub(super) fn enter_phase(
         &mut self,
         cx: &mut Context<Self>,

@@ -23,7 +23,7 @@ pub struct BroadcastState {
     readies: SortedMap<Value, NodeSet>,
 }
 
-/// The number of messages needed for each step of a broadcast.
+/// The numbers of matching messages that a node must receive before it can take each step of a broadcast.
 #[derive(Clone, Copy)]
 struct QuorumThresholds {
     echoes_to_send: usize,

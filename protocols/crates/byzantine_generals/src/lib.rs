@@ -109,7 +109,7 @@ pub struct General {
     config: Config,
     /// The known bug that is enabled on this node, if any.
     flaw: Option<flaw::Flaw>,
-    /// The current round, starting at 1. It is 0 until the commander sends his order.
+    /// The current round, numbered from 1, or 0 if the first round has not started yet.
     round: u32,
     /// The order that the commander gives, once a client has requested it.
     order: Option<BattleOrder>,

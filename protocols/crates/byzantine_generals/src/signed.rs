@@ -1,5 +1,5 @@
-//! The signed-message algorithm (Lamport, Shostak and Pease 1982, §4). Each general signs the orders that it relays,
-//! and an order with enough signatures is guaranteed to reach all loyal generals.
+//! The signed-message algorithm (Lamport, Shostak and Pease 1982, §4). Each general signs the orders that he relays.
+//! Any order that one loyal lieutenant accepts is guaranteed to reach all other loyal lieutenants.
 
 use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
@@ -46,7 +46,8 @@ impl General {
         }
     }
 
-    /// Returns the commander's order if he signed exactly one, and `Retreat` otherwise.
+    /// Returns the order to obey. If this general has received exactly one distinct order signed by the commander, he
+    /// obeys that order. Otherwise, he retreats.
     pub(super) fn single_signed_order(&self, cx: &mut Context<Self>) -> BattleOrder {
         match self.signed_orders.keys().at_most_one() {
             Ok(order) => order.copied().unwrap_or(BattleOrder::Retreat),

@@ -94,7 +94,8 @@ impl Invariant<CacheClusterNode> for NoInvalidatedReads {
 
 /// `leases_are_new`: a cache node never issues the same lease twice, even after a restart.
 ///
-/// If a lease were reused, a delayed cache fill that carries the old lease would be accepted as current.
+/// If a lease were reused, a delayed `Fill` message with the old lease would be accepted, and could put stale data in
+/// the cache.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseUniqueness(SortedMap<NodeId, (u32, Lease)>);
 

@@ -17,7 +17,7 @@ pub struct Config {
     pub replicas: u32,
     /// The number of ring positions (virtual nodes) per cache node.
     pub places: u32,
-    /// The time to live of an entry.
+    /// How long a cache entry remains valid (its time to live).
     pub ttl: Duration,
     /// The maximum number of entries on a cache node, or `None` for no limit.
     pub capacity: Option<NonZeroUsize>,

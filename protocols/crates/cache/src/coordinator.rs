@@ -15,9 +15,9 @@ pub(super) type LookupResult = Result<Row, Lease>;
 pub(super) struct PendingRequest {
     id: RequestId,
     command: Command,
-    /// For a read, each replica's response.
+    /// The response that each replica has sent to the cache lookup. Empty if the request is a write.
     copies: SortedMap<NodeId, LookupResult>,
-    /// The row that the database has sent.
+    /// The row that the database returned for this request, or `None` if it has not replied yet.
     row: Option<Row>,
     /// The replicas that have confirmed that they hold no version older than `row`.
     acks: NodeSet,

@@ -90,7 +90,8 @@ impl CacheNode {
         Row { version: known.map_or(1, |known| known.version + 1), ..row }
     }
 
-    /// Returns the replicas to fill or invalidate after the database responds. All of them must drop older versions.
+    /// Returns the replicas whose cached copies must be updated or invalidated once the database has responded. This
+    /// includes every replica of `key`, because any of them may hold an older version.
     pub(super) fn replicas_to_update(&mut self, key: Key, is_read: bool) -> Arc<[NodeId]> {
         let replicas = self.replicas(key);
         if self.flaw == Some(Flaw::ForgetsToInvalidate) && !is_read {

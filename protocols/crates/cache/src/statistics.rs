@@ -4,7 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::{CacheClusterNode, CacheNode, CacheSubject};
 
-/// The counters of a cache node.
+/// Counts the reads, cache hits, insertions and evictions on one cache node.
 #[derive(Clone, Copy, Default, Debug)]
 pub(super) struct CacheStatistics {
     /// The number of reads that this node completed as coordinator.

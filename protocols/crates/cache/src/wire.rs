@@ -50,7 +50,7 @@ pub enum Message {
     Row(RequestId, Key, Row, Leases),
     /// Tells a replica to cache this row if the lease is still valid.
     Fill(RequestId, Key, Row, Lease),
-    /// Tells a replica to drop any copy older than this version.
+    /// Tells a replica to drop its cached copy of the key if the copy is older than the given version.
     Invalidate(RequestId, Key, u64),
     /// Confirms that the replica has no cached copy of the key that is older than this version.
     Ack(RequestId, Key, u64),

@@ -1,4 +1,4 @@
-//! Invariants of causal order, checked against the writes that nodes store on disk.
+//! Invariants that check causal ordering by examining the writes that each node stores on disk.
 
 use sim_causal_store::{Dot, VersionVector};
 use sim_protocol_parts::prelude::*;

@@ -54,7 +54,8 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
             let (session, open) = (operation.id.client.0, operation.invoked.order..returned);
             transactions.add(session, fate, open, access.as_slice());
         }
-        // The search budget is zero, because these consistency levels are checked without a search.
+        // Pass a search budget of zero. The checker can verify these consistency levels directly, without searching
+        // through possible orderings of the operations.
         match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
             Verdict::Holds => HistoryVerdict::Holds,
             Verdict::Violated(finding) => HistoryVerdict::Violated(explain(history, &finding)),

@@ -16,7 +16,7 @@ pub enum ConflictResolution {
     Siblings,
     /// Returns the sum of the values.
     Sum,
-    /// Returns the value with the latest timestamp. The other values are lost.
+    /// Returns the value with the latest timestamp. Clients never see the other values.
     LastWriter,
 }
 

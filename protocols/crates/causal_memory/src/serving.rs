@@ -96,7 +96,8 @@ impl CausalMemoryNode {
         }
     }
 
-    /// Builds a reply with the current values of `key` and their dependencies.
+    /// Builds a reply that contains the current values of `key`, the IDs of the writes that produced them, and the
+    /// causal dependencies of those writes.
     fn reply_of(&self, key: Key) -> Reply {
         let Some(siblings) = self.copies.get(&key) else { return Reply::default() };
         let mut reply = Reply {

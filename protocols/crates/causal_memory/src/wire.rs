@@ -52,7 +52,7 @@ pub struct Reply {
     pub values: Vec<u64>,
     /// The request that wrote the value with the latest timestamp.
     pub newest: Option<RequestId>,
-    /// The writes that produced the values.
+    /// The IDs of the writes from which `values` was computed.
     pub read: BTreeSet<Dot>,
     /// The writes in `read` and all of their dependencies.
     pub past: VersionVector,
@@ -125,7 +125,8 @@ impl Record {
 /// A message between nodes.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
 pub enum Message {
-    /// Writes that are new, or that the receiver lacks.
+    /// A batch of writes for the receiver to apply. It is used both to broadcast a new write and to send a peer the
+    /// writes that it is missing.
     #[debug("Writes({:?})", _0.iter().format(", "))]
     Writes(Rc<[Rc<Write>]>),
     /// The sender's version vector. The receiver replies if its own vector differs.

@@ -23,8 +23,8 @@ impl CausalStore {
 
     /// Compares a peer's hashes with the local ones, and replies with the child hashes of each branch that differs.
     ///
-    /// The values themselves are sent only when a branch is empty on one node, or contains a single key on both. This
-    /// avoids sending values that the peer already has.
+    /// The values in a branch are only sent if the branch is empty on one of the two nodes, or contains just one key on
+    /// each node. Narrowing down the difference first avoids sending values that the peer already has.
     pub(super) fn on_hashes(
         &mut self,
         cx: &mut Context<Self>,

@@ -1,5 +1,5 @@
-//! Checkers for the store. The invariants about concurrent values examine disk records, and the session guarantees
-//! examine the client history.
+//! Checks the store's correctness. The handling of concurrent values is checked against the nodes' disk records, and
+//! the session guarantees are checked against the history of client operations.
 
 use sim_core::history::Outcome;
 use sim_protocol_parts::client::ReadWriteRequest;

@@ -9,13 +9,14 @@ use super::{CausalStore, CausalStoreSubject};
 pub(super) struct AntiEntropyMetrics {
     /// The number of entries that this node would have sent if every exchange transferred all keys.
     full: u64,
-    /// The number of entries actually sent.
+    /// The number of key-value entries that this node actually sent during anti-entropy.
     sent: u64,
     /// The number of hashes sent.
     hashes: u64,
     /// The number of exchanges in which the root hashes differed.
     unequal: u64,
-    /// The number of messages in exchanges that found a difference, including the initial root hash.
+    /// The number of messages used by anti-entropy exchanges in which the two nodes' data differed. This includes the
+    /// first message of each such exchange, which carries the root hash.
     messages: u64,
 }
 

@@ -67,8 +67,8 @@ fn values(text: &str) -> Result<OperationResult, String> {
     Ok(OperationResult { values, seen: VersionVector::default() })
 }
 
-/// Describes an operation for history checkers. No register accesses are listed, because a read may return several
-/// values.
+/// Converts an operation to the generic form that history checkers use. `accesses` is left as `None`, because it models
+/// a single-valued register, whereas a read from this store may return several values.
 fn reading(command: &Command, result: Option<&OperationResult>) -> GenericOperation {
     let found =
         result.filter(|_| command.is_read()).map(|result| match *result.values.as_slice() {

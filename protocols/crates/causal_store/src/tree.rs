@@ -51,8 +51,8 @@ fn position(key: Key) -> (u64, Key) {
 /// A Merkle tree that stores only its leaves. Each leaf is the hash of an entry, and the leaves are sorted by the hash
 /// of the entry's key.
 ///
-/// A branch's hash is the XOR of its leaves, so there are no inner nodes to update. The lowest two bits are replaced
-/// with the number of keys in the branch, capped at two.
+/// A branch's hash is computed as the XOR of its leaves, so there are no inner nodes to update. The lowest two bits of
+/// that hash are then overwritten to show how many keys the branch has: 0, 1, or 2 for two or more.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub(super) struct MerkleTree {
     leaves: BTreeMap<(u64, Key), u64>,

@@ -30,7 +30,7 @@ pub(super) struct RetryDelays {
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct PendingCall {
-    /// The number of calls made so far.
+    /// The number of times that the service has been called for this request.
     attempts: u32,
     /// The permit that the circuit breaker issued for the latest call, or `None` once that call has timed out.
     awaited: Option<CallPermit>,

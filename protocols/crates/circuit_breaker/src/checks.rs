@@ -57,7 +57,7 @@ impl Invariant<PaymentNode> for NoDuplicatePayments {
 struct OpenCircuit {
     incarnation: u32,
     circuit: CircuitState,
-    /// The time of the last state transition or call, whichever was later.
+    /// The last time that the circuit changed state or the caller called the service.
     since: Time,
     /// The configured cool-down period.
     rest: Duration,

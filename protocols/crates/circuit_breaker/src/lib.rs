@@ -32,8 +32,8 @@
 //! # Differences from the book
 //!
 //! * In the book, a half-open circuit admits all calls or a chosen few. Here it admits exactly one.
-//! * Back-offs are drawn between zero and a limit that doubles with each attempt ("full jitter",
-//!   Brooker 2015).
+//! * The delay before a retry is chosen at random, between zero and a limit that doubles with each attempt ("full
+//!   jitter", Brooker 2015).
 //!
 //! # Read first
 //!

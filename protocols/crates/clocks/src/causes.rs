@@ -1,5 +1,5 @@
-//! The true happened-before relation. The checkers reconstruct it from the nodes' steps, without trusting any
-//! timestamp.
+//! Reconstructs the true happened-before relation from the steps that the nodes take. This lets the checkers verify
+//! timestamps without relying on any node's clock.
 
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;

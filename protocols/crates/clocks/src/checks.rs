@@ -168,7 +168,8 @@ pub struct BoundedHybridClockDrift {
     nodes: Vec<HybridTimeBound>,
 }
 
-/// The upper bound on a node's hybrid times.
+/// Tracks the highest hybrid time that a node may use. `latest` holds this limit, which is the highest reading of the
+/// node's wall clock so far plus `max_offset`.
 #[derive(Clone, Copy, Default, Hash, Debug)]
 struct HybridTimeBound {
     max_offset: Duration,

@@ -43,8 +43,8 @@ pub fn effect_before_cause(skew: f64, [from, to]: [f64; 2]) -> f64 {
     }
 }
 
-/// Returns whether the formula's assumptions hold: skew is the only clock error, every message is accepted, and disks
-/// add no delay.
+/// Returns whether a scenario meets the assumptions of `effect_before_cause`. In particular, skew must be the only
+/// clock error, nodes must accept every message, and disks must add no delay.
 fn assumptions_hold(world: &EnvironmentSettings, cluster: &Cluster<Config>) -> bool {
     let (clocks, network) = (&world.clocks, &world.network);
     let (least, skew) = clocks.skew;

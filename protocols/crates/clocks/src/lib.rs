@@ -51,8 +51,8 @@
 //!   would then lose the entries that it had learned from other nodes.
 //! * The hybrid clock has nanosecond resolution. Kulkarni et al. bound its counter by N(ε + 1), assuming that the wall
 //!   clock ticks between any two events on a node. This crate instead checks the counter against the length of the
-//!   longest causal chain of events that share the same wall-clock reading (theorem 4). That bound needs no such
-//!   assumption.
+//!   longest causal chain of events whose hybrid timestamps have the same time component (theorem 4). That bound needs
+//!   no such assumption.
 //! * If a message is dropped because its hybrid time is too far ahead, it does not advance the Lamport or vector clock
 //!   either.
 //!

@@ -59,8 +59,8 @@ fn vector(
 }
 
 /// Computes an event's hybrid timestamp. The time component is the highest wall-clock reading in the event's causal
-/// history. The counter is reset whenever the time component advances, because it would otherwise grow without bound
-/// (Kulkarni et al. 2014, Figure 5).
+/// history. The counter is reset when the local wall clock is ahead of both `latest` and `sent`. Without this reset, it
+/// would grow without bound (Kulkarni et al. 2014, Figure 5).
 fn hybrid(
     flaw: Option<Flaw>,
     latest: HybridTimestamp,

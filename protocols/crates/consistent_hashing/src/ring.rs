@@ -30,9 +30,9 @@ pub(super) struct HashRing {
     servers: BTreeMap<Rc<str>, Weight>,
     /// The virtual nodes, sorted by position.
     pub(super) virtual_nodes: Vec<(u128, SharedServerName)>,
-    /// The position of each sample key.
+    /// The ring positions of the sample keys, a fixed set of keys used to measure how keys are distributed and moved.
     sample: Rc<[u128]>,
-    /// The replicas of each sample key.
+    /// For each key in `sample`, the servers that replicate it.
     pub(super) placement: Vec<Rc<[SharedServerName]>>,
 }
 

@@ -59,7 +59,7 @@ impl Counter {
         self.tallies.get(&node).copied().unwrap_or_default()
     }
 
-    /// Creates a delta that contains the totals of a single node.
+    /// Creates a counter that contains only the totals of `node`, for use as a delta.
     pub(super) fn of(node: NodeId, tally: CounterEntry) -> Self {
         Self { tallies: SortedMap::from([(node, tally)]), value: tally.value() }
     }

@@ -13,7 +13,7 @@ use super::{Config, CrdtSubject};
 pub(super) struct NodeMetrics {
     /// The number of counter entries, set elements and register writes that this replica received.
     received: u64,
-    /// How many of the received items were new.
+    /// How many of the items counted in `received` the replica did not already have.
     new: u64,
     /// When a client last made an update at this replica.
     updated: Option<Time>,

@@ -76,7 +76,8 @@ impl Replica {
         self.done.get(&id.client) == Some(&id.number) && !self.has_flaw(Flaw::CountsRetries)
     }
 
-    /// Applies a decrement by increasing `down`. Neither total may decrease, because merges keep the maximum.
+    /// Applies a decrement by adding `amount` to `down`, the running total of decrements. Subtracting it from `up`
+    /// would not work, because a merge keeps the larger value of each total.
     pub(super) fn decremented(
         &self,
         CounterEntry { up, down }: CounterEntry,

@@ -74,7 +74,7 @@ impl DynamoNode {
     }
 
     /// Compares a peer's hashes with this node's hashes. For each part of the key space whose hashes differ, sends the
-    /// peer the keys and values in that part.
+    /// peer this node's copies of the keys that both nodes replicate.
     pub(super) fn on_hashes(
         &self,
         cx: &mut Context<Self>,

@@ -21,7 +21,7 @@ pub(super) struct PendingRequest {
     reports: SortedMap<NodeId, Rc<Siblings>>,
     /// The result to store on the replicas. For a read, this is set once enough nodes have responded.
     copy: Rc<Siblings>,
-    /// The nodes that have the result on disk.
+    /// The nodes that are known to have stored `copy` on disk.
     holders: NodeSet,
     /// The number of fallback nodes contacted in place of unresponsive nodes.
     substitutes: usize,
@@ -299,7 +299,7 @@ impl DynamoNode {
         self.advance(cx, id);
     }
 
-    /// Handles a node's acknowledgement that it has stored the result.
+    /// Handles a node's acknowledgement that it has stored the values that this coordinator sent it for request `id`.
     pub(super) fn on_written(
         &mut self,
         cx: &mut Context<Self>,
@@ -380,7 +380,8 @@ impl DynamoNode {
 }
 
 impl PendingRequest {
-    /// Returns the number of responses to a read, or `None` if the operation is past the query stage.
+    /// Returns how many nodes have responded to this read so far. Returns `None` for a write, or for a read that has
+    /// already collected enough responses.
     pub(super) fn reported(&self) -> Option<usize> {
         (self.stage == RequestStage::Query).then_some(self.reports.len())
     }

@@ -8,7 +8,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, SiblingsByKey};
 use super::{DynamoNode, ReplicaPlacement, rules};
 
-/// Tracks the key transfers that must finish before this node can serve requests under the new ring.
+/// Tracks the keys that this node still has to fetch from other nodes before the current membership change can
+/// complete.
 #[derive(Clone, Default, Debug)]
 pub(super) struct PendingTransfers {
     /// For each key range that this node takes over, the nodes that used to replicate it. An entry is removed once a

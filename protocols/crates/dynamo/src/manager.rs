@@ -14,7 +14,7 @@ pub(super) struct MembershipManager {
     first: NodeSet,
     /// When each node last responded to a heartbeat.
     last_heartbeat: SortedMap<NodeId, Time>,
-    /// The nodes that have received all of their keys for the next ring.
+    /// The nodes that have finished fetching the keys that they will replicate after the current membership change.
     settled: NodeSet,
     /// For each administrator client, the sequence number of its latest request and whether that request was accepted.
     admin_requests: BTreeMap<ClientId, (u32, bool)>,
@@ -142,7 +142,8 @@ impl DynamoNode {
         self.fail_over(cx);
     }
 
-    /// Switches to the next ring if all of its members have received their keys.
+    /// Completes the pending membership change, provided that every member of the new ring has fetched the keys that it
+    /// will replicate.
     fn complete(&mut self, cx: &mut Context<Self>) {
         let now = self.placement.membership();
         let (Some(next), Some(manager)) = (&now.next, &self.manager) else { return };

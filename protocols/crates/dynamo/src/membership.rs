@@ -11,7 +11,7 @@ pub struct Membership {
     pub salt: u64,
     /// The current members.
     pub members: BTreeMap<NodeId, u32>,
-    /// The new members, if a membership change is in progress.
+    /// The members that the ring will have after the current membership change, or `None` if no change is in progress.
     pub next: Option<BTreeMap<NodeId, u32>>,
     /// The nodes that were removed for being unresponsive. They rejoin when they recover.
     pub absent: NodeSet,

@@ -170,8 +170,8 @@ impl ReplicaPlacement {
     }
 }
 
-/// Hashes the digest instead of the member list. Every heartbeat is hashed once per recipient, so hashing the list
-/// would take quadratic time.
+/// Uses the precomputed `digest` instead of hashing the member list. Every heartbeat contains a placement and is hashed
+/// once per recipient, so hashing the list would take time quadratic in the number of nodes.
 impl Hash for ReplicaPlacement {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.epoch(), self.digest, &self.membership.absent).hash(state);

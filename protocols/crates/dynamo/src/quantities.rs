@@ -122,7 +122,8 @@ fn lost_updates(
         moments.insert(operation.invoked, (operation, true));
         moments.extend(operation.ended.map(|ended| (ended, (operation, false))));
     }
-    // The counter value that each write represents, and the counter value that each client last saw.
+    // `counts` maps each write to the counter value that it represents. `read` maps each client and key to the counter
+    // value that the client last saw.
     let (mut counts, mut read) = (BTreeMap::new(), BTreeMap::new());
     let mut all = 0;
     for (operation, begins) in moments.into_values() {

@@ -144,7 +144,8 @@ pub enum Message {
     },
     /// Keys and values that the sender believes the receiver is missing.
     Copies(Rc<SiblingsByKey>),
-    /// Acknowledges `Copies`, and returns the merged copies of the same keys.
+    /// Acknowledges a `Copies` message. It contains the values that the sender has for the same keys after merging that
+    /// message.
     Have(Rc<SiblingsByKey>),
     /// Hashes of the keys that the sender and the receiver both replicate.
     #[debug("Hashes({epoch}, {:016x})", content(hashes))]

@@ -18,7 +18,8 @@ pub(super) struct PendingOperation {
     write: Option<u64>,
     /// The shards that each disk has reported.
     responses: SortedMap<NodeId, Object>,
-    /// The version and value being stored on the disks.
+    /// The version and value that this operation is storing on the disks, or `None` if it has not started to store
+    /// anything.
     sent: Option<(Version, u64)>,
     /// The disks that have acknowledged their shard.
     stored: NodeSet,
@@ -89,7 +90,7 @@ impl StorageNode {
         operation.filter(|operation| operation.task == task && operation.output.is_none())
     }
 
-    /// Handles a disk's report of its shards.
+    /// Handles a disk's response to `Find`, which contains the shards that the disk holds for the object.
     pub(super) fn on_found(
         &mut self,
         cx: &mut Cx,
@@ -121,8 +122,8 @@ impl StorageNode {
         }
     }
 
-    /// Finishes a read or a repair once the object's newest version is known. If that version was only partially
-    /// written, it is first stored on a write quorum.
+    /// Finishes a read or a repair once the object's newest version is known. If no disk has confirmed that the version
+    /// reached a write quorum, the version is first written back to a write quorum.
     fn on_newest(&mut self, cx: &mut Cx, task: OperationId, key: Key, newest: NewestVersion) {
         match newest {
             NewestVersion::Absent => self.end(cx, task, Output::Absent),

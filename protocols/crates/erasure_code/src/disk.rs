@@ -26,7 +26,8 @@ impl StorageNode {
         }
     }
 
-    /// Marks `version` as complete and drops older shards. Returns whether anything changed.
+    /// Records in memory that a write quorum has stored `version`, and drops the shards of older versions. Does nothing
+    /// if this disk has no shard of `version`. Returns whether anything changed.
     pub(super) fn finish(&mut self, key: Key, version: Version) -> bool {
         let object = self.objects.entry(key).or_default();
         let is_new = object.complete < version && object.shards.contains_key(&version);

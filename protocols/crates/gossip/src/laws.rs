@@ -249,7 +249,7 @@ mod tests {
 
     #[test]
     fn synchronous_rounds_match_published_values() {
-        // Exact values, obtained by summing over all outcomes.
+        // These expected round counts are exact. They were computed by summing over all possible outcomes.
         for (n, rounds) in [(5, 3.9331), (10, 6.0471), (100, 12.3045)] {
             assert_close(rounds_together(n, 1, true, false), rounds, 0.02);
         }

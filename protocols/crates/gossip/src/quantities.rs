@@ -37,7 +37,8 @@ pub(super) const NUMBERS: &[&str] = &["rounds_to_all", "traffic", "messages_to_a
 
 type Run = RunOf<GossipSubject>;
 
-/// How far the newest write of an item has spread.
+/// Records how many nodes have received the newest write of an item, and when the first and the last of them received
+/// it.
 struct WritePropagation {
     version: Version,
     nodes: u64,

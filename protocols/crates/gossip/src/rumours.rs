@@ -58,15 +58,15 @@ impl GossipNode {
     /// Handles a peer's reply that it already had the updates listed in `known`.
     pub(super) fn on_known(&mut self, cx: &mut Context<Self>, known: &[(ItemKey, Version)]) {
         for (item, version) in known {
-            // Ignore the feedback if this node is now spreading a newer version.
+            // Ignore the peer's reply if it is about an older version than the one that this node is now spreading.
             if self.map.copies.get(item).is_some_and(|copy| copy.stored.version == *version) {
                 self.count_contact(cx, *item);
             }
         }
     }
 
-    /// Increments the count of peers contacted about `item`, and stops spreading that rumour if the configured stopping
-    /// condition is met.
+    /// Counts one exchange with a peer towards the stopping rule for `item`, and stops spreading that rumour if the
+    /// rule is met. Unless the rule is blind, this is only called for peers that already knew the rumour.
     fn count_contact(&mut self, cx: &mut Context<Self>, item: ItemKey) {
         let Some(contacts) = self.rumours.get_mut(&item) else { return };
         *contacts += 1;

@@ -98,7 +98,7 @@ pub enum Message {
     /// The updates that the sender is currently spreading.
     #[debug("Rumours({})", list(_0.iter().copied(), " = "))]
     Rumours(VersionedItems),
-    /// Reports that the sender already knew these rumours.
+    /// A reply to `Rumours`, listing the updates that the sender of this reply already had.
     #[debug("Known({})", list(_0.iter().copied(), " "))]
     Known(Rc<[(ItemKey, Version)]>),
 }

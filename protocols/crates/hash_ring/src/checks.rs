@@ -19,8 +19,8 @@ fn place(state: &HashRingNode) -> Option<&RingView> {
 pub struct OneOwnerPerKey {
     /// The keys that were written.
     keys: BTreeSet<Key>,
-    /// Each server's incarnation (restart count) and view of the ring. For a crashed server, this is the view that it
-    /// will recover.
+    /// Each server's incarnation (restart count) and view of the ring. For a server that has crashed, this is the view
+    /// that it will read from disk when it restarts.
     nodes: SortedMap<NodeId, (u32, RingView)>,
 }
 

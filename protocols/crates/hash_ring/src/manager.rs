@@ -13,7 +13,7 @@ pub struct MembershipManager {
     /// The known bug that is enabled on this node, if any.
     pub(super) flaw: Option<Flaw>,
     pub(super) change: RingChange,
-    /// The nodes that have not reported that their transfers are complete.
+    /// The nodes that have not yet reported finishing the key transfers for the current ring change.
     unsettled: NodeSet,
     /// The nodes involved in the current change that have been declared permanently failed.
     lost: NodeSet,

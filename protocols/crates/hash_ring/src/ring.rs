@@ -28,7 +28,8 @@ pub struct RingChange {
 }
 
 impl RingChange {
-    /// Builds a notice that the nodes in `lost` have failed permanently during this change.
+    /// Builds a *failure notice*, a special `RingChange` which announces that the nodes in `lost` failed permanently
+    /// while this change was in progress.
     pub(super) fn without(&self, lost: &NodeSet) -> Self {
         let mut before = self.now.clone();
         before.members.extend(&self.before.members);
@@ -36,7 +37,8 @@ impl RingChange {
         Self { now: Ring { members, ..before.clone() }, before }
     }
 
-    /// Returns the permanently failed nodes if this is a failure notice, or `None` for an ordinary change.
+    /// If this value announces permanent node failures, returns the failed nodes. Returns `None` if it is an ordinary
+    /// membership change.
     pub(super) fn lost(&self) -> Option<NodeSet> {
         let [before, now] = [&self.before, &self.now];
         let lost = || before.members.iter().filter(|node| !now.members.contains(*node)).collect();

@@ -416,7 +416,8 @@ pub struct DocumentAvailability {
     network: ReplicaTracker,
     /// When each document was first acknowledged as stored. The entry is removed if the document is lost.
     stored: BTreeMap<Document, Time>,
-    /// The time and document of the latest failed lookup.
+    /// The most recent lookup that failed to find a document even though it was stored, given as the time of the
+    /// failure and the document.
     missed: Option<(Time, Document)>,
 }
 

@@ -130,7 +130,7 @@ impl KademliaNode {
         self.last
     }
 
-    /// Clears what the previous step recorded for the checkers.
+    /// Clears the fields that tell the checkers what happened during a step. Called at the start of each step.
     fn begin_step(&mut self) {
         self.ended.clear();
         self.new_replica = None;

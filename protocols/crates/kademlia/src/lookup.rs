@@ -86,7 +86,8 @@ impl KademliaNode {
         let (now, flaw) = (cx.now(), self.flaw);
         let mut lookup =
             Lookup { target, purpose, began: now, candidates: SortedMap::new(), stalled: 0 };
-        // This node counts as a candidate, except when it looks up its own identifier.
+        // Include this node among the lookup's possible results, unless it is looking up its own identifier in order to
+        // join the network.
         let is_join = purpose == LookupPurpose::Join;
         let own = if is_join { QueryState::Silent } else { QueryState::Answered };
         lookup.add(self.me, 0, own, flaw);

@@ -52,7 +52,8 @@ pub struct RoutingTable {
     config: Config,
     /// The known bug that is enabled on the node, if any.
     flaw: Option<Flaw>,
-    /// Bucket `i` holds the contacts whose distance has `i` as its highest set bit.
+    /// The buckets, closest first. A contact belongs in bucket `i` if bit `i` is the highest set bit of its XOR
+    /// distance from this node.
     buckets: Vec<Bucket>,
     /// The index of the closest non-empty bucket. In a network of `n` nodes, roughly the last `log n` buckets have
     /// contacts, and the rest are empty.
@@ -92,7 +93,7 @@ impl RoutingTable {
         &self.buckets
     }
 
-    /// Returns the buckets from the closest non-empty one onwards.
+    /// Returns the buckets, closest first, skipping any empty buckets at the start.
     pub(super) fn used_buckets(&self) -> &[Bucket] {
         &self.buckets[self.first_used..]
     }

@@ -83,7 +83,8 @@ impl ReplyValidator for KraftNode {
     }
 }
 
-/// Enables the `stable_leader` and `same_log` liveness properties.
+/// Exposes a broker's leadership status and log to the generic checks for the `stable_leader` and `same_log` liveness
+/// properties.
 impl Replica for KraftNode {
     type Reign = Epoch;
 

@@ -10,7 +10,7 @@ use super::metadata::{Metadata, MetadataChange, PartitionState};
 use super::wire::{Message, Record, Reply, Timer};
 use super::{Config, KraftNode};
 
-/// A member of the metadata quorum.
+/// A controller, which is one of the nodes that use Raft to replicate the cluster metadata.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Controller {
     pub(super) config: Config,
@@ -300,7 +300,7 @@ impl Controller {
         next
     }
 
-    /// Returns the next metadata version, with `isr` as the in-sync replicas.
+    /// Returns a copy of the partition's state with the version incremented and the in-sync replicas set to `isr`.
     fn with_isr(&self, isr: NodeSet) -> PartitionState {
         let PartitionState { state, replicas, .. } = &self.metadata().partition;
         let eligible = self.eligible_replicas(&isr);

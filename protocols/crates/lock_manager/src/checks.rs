@@ -54,8 +54,8 @@ impl Invariant<LockManagerNode> for MonotonicFencingTokens {
 struct QueueLengths(Vec<(Key, usize)>);
 
 impl QueueLengths {
-    /// Returns whether the step changed any lock's holder or wait queue. Comparing queue lengths is enough to detect a
-    /// change to a queue, because a step only adds or removes a single waiter.
+    /// Returns whether the step changed any lock's holder or wait queue. A change of holder always writes a disk
+    /// record. Any other change affects just one waiter, so it shows up in the queue lengths.
     fn have_changed(&mut self, manager: &Manager, step: &Step<'_, LockManagerNode>) -> bool {
         let lengths = || manager.waiting().map(|(key, queue)| (key, queue.len()));
         if lengths().eq(self.0.iter().copied()) {

@@ -18,7 +18,7 @@ fn manager<'a>(step: &Step<'a, LockServiceNode>) -> Option<(&'a LockManagerRepli
 /// `one_table`: managers that have applied the same number of log entries have the same lock table.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LockTableAgreement {
-    /// The digest of the log up to each entry.
+    /// Maps a log index to the hash of the log up to that index, as first observed on any manager.
     digests: SortedMap<u64, u64>,
     seen: LastObservedValues<(u32, u64)>,
 }

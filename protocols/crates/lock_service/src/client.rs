@@ -55,7 +55,8 @@ struct PendingOperation {
     operation: Operation,
     request: Request,
     deadline: Time,
-    /// The number of unanswered attempts, any of which may still take effect.
+    /// How many of the requests sent for this operation were not refused with a redirect. Unless this is zero, the
+    /// operation may have taken effect.
     unanswered: u32,
     /// Whether the client is backing off before a retry, rather than waiting for a reply.
     backing_off: bool,

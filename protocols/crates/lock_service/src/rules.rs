@@ -39,7 +39,8 @@ impl LockManagerReplica {
         if !forgets { self.raft.commit() } else { self.raft.log().last().index }
     }
 
-    /// Returns whether the table has already seen this request. A retry must not take effect twice.
+    /// Returns whether this request has already been applied to the lock table. If so, it is a retry and must not take
+    /// effect again.
     pub(super) fn is_repeated(&self, id: RequestId) -> bool {
         self.raft.machine().has_applied(id) && !self.has_flaw(Flaw::CountsRetries)
     }

@@ -26,10 +26,11 @@ pub enum LockTableChange {
     Acquire {
         /// The key to lock.
         key: Key,
-        /// The maximum time to wait.
+        /// How long the client is willing to wait for the lock, or `None` if there is no limit.
         within: Option<Duration>,
     },
-    /// The client releases a lock. Locks are reentrant, so this only decrements the hold count.
+    /// The client releases a lock. Locks are re-entrant, so this decrements the hold count, and only frees the lock
+    /// when the count reaches zero.
     Release(Key),
     /// A waiting request has timed out.
     GiveUp,
@@ -69,7 +70,7 @@ struct ClientSession {
     number: u32,
     /// The reply to the client's latest request, or `None` if that request is still waiting for a lock.
     answer: Option<Reply>,
-    /// The lock that the client is waiting for, and its timeout.
+    /// If the client is waiting for a lock, this holds the lock's key and the request's optional timeout.
     waiting_for: Option<(Key, Option<Duration>)>,
 }
 

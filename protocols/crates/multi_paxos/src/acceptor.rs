@@ -32,7 +32,8 @@ impl<M: StateMachine> MultiPaxos<M> {
         cx.set_timer(Timer::Election, self.config.election_timeout);
     }
 
-    /// Phase 1b: promises the ballot, and reports the accepted proposals starting at slot `from`.
+    /// Handles a `Prepare` message (phase 1b of Paxos). Unless this node has promised a higher ballot, it promises
+    /// `ballot` and replies with the proposals that it has accepted for slot `from` and later slots.
     pub(super) fn on_prepare(
         &mut self,
         cx: &mut Context<Self>,
@@ -49,7 +50,8 @@ impl<M: StateMachine> MultiPaxos<M> {
         cx.send(candidate, Message::Promise { ballot, accepted, from });
     }
 
-    /// Phase 2b: accepts the leader's entries, and learns that all slots up to `chosen` are chosen.
+    /// Handles an `Accept` message (phase 2b of Paxos), which asks this node to accept the leader's entries. The
+    /// message also reports that all slots up to `chosen` have been decided.
     pub(super) fn on_accept(
         &mut self,
         cx: &mut Context<Self>,

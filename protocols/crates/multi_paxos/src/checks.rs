@@ -127,7 +127,8 @@ impl<M: StateMachine> Invariant<MultiPaxos<M>> for LogAgreement {
             return Ok(());
         }
         self.seen.note(step.seat.index(), now);
-        // Comparing the last common digest is enough, because each digest covers all entries up to its slot.
+        // Compare the digests only at the highest slot that both lists contain. That is enough, because each digest is
+        // a hash of all entries up to its slot.
         let known = self.digests.len().min(state.digests.len());
         if self.digests[..known].last() != state.digests[..known].last() {
             let (node, slot) = (step.node, state.chosen);

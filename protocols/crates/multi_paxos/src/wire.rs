@@ -87,7 +87,7 @@ pub enum Message<C> {
     Chosen {
         /// The slot of the first proposal.
         from: Slot,
-        /// The chosen proposals for consecutive slots, each with the ballot in which the sender accepted it.
+        /// The chosen proposals for consecutive slots. Each includes a ballot in which its entry was accepted.
         proposals: Rc<[Proposal<C>]>,
     },
 }

@@ -74,7 +74,7 @@ pub use self::wire::{Commit, Message, Reply, Request, Timer, Timestamp, Value};
 
 sim_protocol_parts::engine!(MvccSubject);
 
-/// The primary: the first node.
+/// The ID of the primary, which is always the first node.
 pub const PRIMARY: NodeId = NodeId(0);
 
 /// A node: the primary or a replica.

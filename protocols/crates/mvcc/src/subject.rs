@@ -12,7 +12,7 @@ use super::{
     OpenSnapshotRetention, Request, SnapshotReadConsistency,
 };
 
-/// Registers the multi-version store with snapshot isolation with the simulator, as `protocol: mvcc`.
+/// Makes the multi-version store available to scenarios as `protocol: mvcc`. The store provides snapshot isolation.
 #[derive(Clone, Copy, Debug)]
 pub struct MvccSubject;
 
@@ -34,7 +34,7 @@ impl Subject for MvccSubject {
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    /// Returns 1, because the primary can serve every request even if all the other replicas are down.
+    /// Returns 1, because the primary can serve every request even if all the replicas are down.
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }

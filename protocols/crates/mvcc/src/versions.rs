@@ -10,11 +10,11 @@ use super::{Config, rules};
 pub struct VersionStore {
     /// The versions of each key, oldest first. A version without a value is a tombstone.
     keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
-    /// The keys with more than one version, or with a tombstone.
+    /// The keys that the garbage collector needs to visit, because they have more than one version or a tombstone.
     garbage: SortedSet<Key>,
     /// The timestamp of the last installed commit.
     pub(super) latest: Timestamp,
-    /// The oldest snapshot that can be read.
+    /// The timestamp of the oldest snapshot that can still be read. Older snapshots have been garbage collected.
     horizon: Timestamp,
 }
 

@@ -42,7 +42,7 @@ pub struct Block {
 pub struct BlockHeader {
     /// The block that this block extends.
     pub parent: BlockId,
-    /// The distance to the genesis block.
+    /// The block's position in its chain, where the genesis block has height 0.
     pub height: u32,
     /// The node that mined the block.
     pub miner: NodeId,

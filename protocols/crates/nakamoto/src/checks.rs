@@ -33,7 +33,8 @@ fn shipped<'a>(step: &Step<'a, NakamotoNode>) -> impl Iterator<Item = Payment> +
 struct TipTracker(Vec<Option<(u32, BlockId)>>);
 
 impl TipTracker {
-    /// Records the node's incarnation and tip, and returns the previous ones.
+    /// Records the node's current incarnation (restart count) and chain tip. Returns the previously recorded pair, if
+    /// any.
     #[inline]
     fn replace(&mut self, step: &Step<'_, NakamotoNode>, tip: BlockId) -> Option<(u32, BlockId)> {
         grow_to(&mut self.0, step.node.index()).replace((step.incarnation, tip))
@@ -260,7 +261,7 @@ impl Invariant<NakamotoNode> for ExactlyOnceShipment {
 /// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct ValidProofOfWork {
-    /// The difficulty for which each miner last set its timer.
+    /// For each miner, the block difficulty that was in effect when it last started its mining timer.
     attempted: SortedMap<NodeId, u64>,
     tips: TipTracker,
 }

@@ -45,7 +45,8 @@ mod tests {
         effects.iter().filter(|effect| effect.starts_with("-> ")).count()
     }
 
-    /// Delivers a public block, and returns the number of blocks that the node still withholds.
+    /// Delivers a block mined by another node on top of `on`, and returns how many blocks the selfish miner is still
+    /// withholding afterwards.
     fn left(node: &mut Node, on: BlockId) -> usize {
         grow(node, on, 1, vec![]);
         node.secret.as_ref().map_or(0, PrivateChain::len)

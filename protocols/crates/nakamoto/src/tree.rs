@@ -138,7 +138,7 @@ impl BlockTree {
             .or_else(|| self.indices.get(&id).copied())
     }
 
-    /// Iterates over the indices of a block and its ancestors, which are in descending order.
+    /// Iterates over the indices in `entries` of a block and its ancestors. The indices are in descending order.
     fn ancestry(&self, from: BlockId) -> impl Iterator<Item = usize> {
         std::iter::successors(self.index(from), |&index| self.entries[index].parent)
     }

@@ -42,7 +42,8 @@ impl NakamotoNode {
         }
     }
 
-    /// Adds a payment to the mempool, if it is new and the coin is not spent.
+    /// Adds a payment to the mempool, unless its coin is already spent by a payment in the mempool or on the current
+    /// chain. Returns whether the payment was added.
     fn add_to_mempool(&mut self, cx: &mut Context<Self>, payment: Payment) -> bool {
         let known = self.mempool.get(&payment.coin).copied();
         let known = known.or_else(|| Some(self.tree.spent(payment.coin, self.tree.tip())?.0));
@@ -57,8 +58,9 @@ impl NakamotoNode {
         known.is_none()
     }
 
-    /// Starts tracking a payment to this node, unless the goods have already been shipped. Attackers never ship goods,
-    /// because their double-spends are payments to themselves.
+    /// If `payment` is to this node, remembers to ship the goods once it is confirmed, unless they have already been
+    /// shipped. Attackers skip this, because they would otherwise treat their own double-spends, which they pay to
+    /// themselves, as sales.
     pub(super) fn expect_payment(&mut self, payment: Payment) {
         let sells = payment.to == self.me && self.config.strategy == MiningStrategy::Honest;
         if sells && !self.wallet.shipped.contains(&payment.coin) {

@@ -29,7 +29,8 @@ impl Paxos {
         }
     }
 
-    /// Phase 2b: accepts the proposal, unless a higher ballot was promised.
+    /// Handles an `Accept` message (phase 2b). The acceptor accepts the proposal unless it has promised a higher
+    /// ballot.
     pub(super) fn on_accept(&mut self, cx: &mut Context<Self>, from: NodeId, proposal: Proposal) {
         match self.promised.cmp(&Some(proposal.ballot)) {
             Ordering::Greater => cx.reached("accept_refused"),

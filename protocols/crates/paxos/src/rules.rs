@@ -81,7 +81,8 @@ pub(super) fn matches_ballot(ballot: Ballot, promised: Ballot, flaw: Option<Flaw
     promised == ballot || flaw == Some(Flaw::StalePromisesCounted)
 }
 
-/// Counts each acceptor once, even if its promise is duplicated. Returns whether the promise is new.
+/// Adds `from` to the acceptors that have promised, and returns whether it was newly added. Each acceptor must be
+/// counted only once, even if its message is duplicated.
 pub(super) fn count(
     promises: &mut NodeSet,
     from: NodeId,

@@ -44,8 +44,8 @@ impl Subject for PaxosSubject {
     }
 
     /// Returns whether two nodes are interchangeable. Acceptors that never propose are interchangeable, but proposers
-    /// are not, because their IDs break ties between ballots. With certain flaws enabled, no nodes are interchangeable:
-    /// those flaws count a duplicate reply as if it came from the acceptor with the next ID.
+    /// are not, because their IDs break ties between ballots. With certain flaws enabled, no nodes are interchangeable,
+    /// because those flaws attribute a reply to the lowest-numbered acceptor that has not been counted yet.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         const BY_NAME: [Flaw; 3] =
             [Flaw::CopiedPromisesCounted, Flaw::ExerciseAsWritten, Flaw::LectureAsWritten];

@@ -46,7 +46,7 @@ impl<M: StateMachine> ReplicatedState<M> {
         &self.machine
     }
 
-    /// The digest of the whole state.
+    /// Computes a digest of the whole replicated state.
     #[must_use]
     pub fn digest(&self) -> Digest {
         Digest(content(self))
@@ -76,7 +76,8 @@ impl<M: StateMachine> ReplicatedState<M> {
 /// invariant checkers.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct ExecutionHistory {
-    /// The last sequence number included in the replica's starting state.
+    /// The sequence number at which this history starts. Batches up to and including this number were already part of
+    /// the state when the replica started or adopted a checkpoint.
     pub after: SequenceNumber,
     /// The sequence number and digest of each batch, in the order of execution.
     pub done: Vec<(SequenceNumber, Digest)>,

@@ -19,7 +19,7 @@ struct ReplicaSummary {
     register: Register,
 }
 
-/// The summaries of all replicas.
+/// Maintains an up-to-date `ReplicaSummary` for each replica.
 #[derive(Clone, Default, Hash, Debug)]
 struct ReplicaSummaries {
     received: UpdateTracker,
@@ -106,7 +106,7 @@ impl Invariant<Replica> for StrongEventualConsistency {
 pub struct ReplicaConvergence {
     replicas: ReplicaSummaries,
     up: SortedMap<NodeId, ReplicaSummary>,
-    /// The number of replicas with each summary, keyed by the summary's hash.
+    /// Counts how many running replicas are in each state. The key is the hash of the state's `ReplicaSummary`.
     summary_counts: SortedMap<u64, usize>,
     since: Option<Time>,
 }

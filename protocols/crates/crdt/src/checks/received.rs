@@ -20,7 +20,8 @@ pub(super) struct UpdateTracker {
 /// An update, and the replicas that have received it.
 #[derive(Clone, Default, Hash, Debug)]
 struct TrackedUpdate {
-    /// The record written by the replica that made the update.
+    /// The disk record in which the originating replica stored this update, or `None` if the checker has not seen that
+    /// record.
     record: Option<Record>,
     receivers: NodeSet,
 }
@@ -45,8 +46,8 @@ pub(super) fn client_updates<'a>(
 }
 
 impl UpdateTracker {
-    /// Updates the tracker with `step`, and returns the updates that the replica received for the first time in that
-    /// step.
+    /// Updates the tracker with `step`, and returns the updates that were new to the replica in that step. After a
+    /// restart, every update that was recovered from disk counts as new.
     pub(super) fn learn(&mut self, step: &Step<'_, Replica>) -> NewUpdates<'_> {
         self.new.clear();
         for (update, record) in client_updates(step) {

@@ -10,7 +10,8 @@ use crate::{DynamoNode, ReplicaPlacement};
 struct EpochTracker(LastObservedValues<(u32, u64)>);
 
 impl EpochTracker {
-    /// Returns the node's placement if the node has restarted or changed epoch since its previous step.
+    /// Returns the node's mapping from keys to replicas if the node has just restarted or switched to a new version
+    /// (epoch) of the ring. Returns `None` otherwise, or if the node has no ring yet.
     fn entered<'a>(&mut self, step: &Step<'a, DynamoNode>) -> Option<&'a ReplicaPlacement> {
         let placement = step.state?.placement();
         let now = (step.incarnation, placement.epoch());
