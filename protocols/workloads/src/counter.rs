@@ -20,7 +20,7 @@ use crate::history::{ReadFreshness, ReplyKindChecker, answered_at, describe_oper
 pub enum Request {
     /// `add 3`: increases the counter by the given amount. Randomly generated requests use an amount between 1 and 5.
     Add(u64),
-    /// `read`: returns the sum.
+    /// `read`: returns the counter's current value.
     Read,
 }
 
@@ -71,8 +71,8 @@ pub const fn valid_reads<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
     Property::of_the_history("valid_reads", about, || checker(ReadFreshness::MayBeStale))
 }
 
-/// `converges`: all running nodes end up with the same [sum](Replica), which is at least that of
-/// the acknowledged additions.
+/// `converges`: all running nodes end up with the same [sum](Replica), which is no less than the total of the
+/// acknowledged additions.
 #[must_use]
 pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>>() -> Property<S> {
     let about = "all running nodes end up with the same sum, and no acknowledged addition is lost";

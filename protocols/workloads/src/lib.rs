@@ -7,7 +7,8 @@
 //!   [`Protocol::Reply`](sim_core::Protocol::Reply). They are printed in the same syntax that a scenario's `script`
 //!   uses.
 //! - `OPERATIONS` parses the requests in a `script`, and generates random requests.
-//! - `State` is a sequential implementation of the data type. A protocol can use it as its replicated state machine.
+//! - A state machine type, such as `CounterStateMachine`, is a sequential implementation of the data type. A protocol
+//!   can use it as its replicated state machine.
 //! - Each function returns a property that a protocol can claim to guarantee, such as [`register::linearizable`].
 //!
 //! ```

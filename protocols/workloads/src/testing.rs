@@ -14,7 +14,7 @@ use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
 
-/// The bounds on a [`StubReplica`]'s type parameters.
+/// Shorthand for the traits that each type parameter of a [`StubReplica`] must implement.
 pub(crate) trait TestValue: Clone + PartialEq + Hash + Debug + 'static {}
 
 impl<T: Clone + PartialEq + Hash + Debug + 'static> TestValue for T {}

@@ -108,12 +108,13 @@ impl<A, T> TranslatedCalls<A, T> {
         Ok(Self { operations, ends })
     }
 
-    /// Returns the indexes of a call's operations.
+    /// Returns the range of indexes in `operations` that belong to the given call.
     fn indexes(&self, call: usize) -> Range<usize> {
         call.checked_sub(1).map_or(0, |before| self.ends[before])..self.ends[call]
     }
 
-    /// Builds a history in event order. Each operation's request number is the index of its call.
+    /// Builds the history for the linearizability checker, adding invocations and returns in the order in which they
+    /// happened. Each operation's request number is the index of the call that it came from.
     pub(crate) fn in_order(self, calls: &[Call]) -> History<A, T> {
         // Every invocation and return has a unique position in the history. Storing each event at that index puts the
         // events in order without sorting.

@@ -110,9 +110,10 @@ pub struct CheckSettings {
     pub infers_initial: bool,
     /// For the `bank` workload, the total that the account balances must add up to.
     pub total: Option<i64>,
-    /// The limit for each search. See [`CheckRequest::budget`].
+    /// The maximum amount of work that each search for a valid order of operations may do. See
+    /// [`CheckRequest::budget`].
     pub budget: u64,
-    /// Whether to list all anomalies after a violation.
+    /// Whether to list all of the history's anomalies if the check finds a violation.
     pub lists_anomalies: bool,
 }
 

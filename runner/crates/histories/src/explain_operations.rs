@@ -88,7 +88,8 @@ impl ViolationExplanation {
 }
 
 impl RecordedHistory {
-    /// Builds an explanation with a single reason and no cycle, involving the calls at the given indexes.
+    /// Builds the explanation of a violation that involves the calls at `indexes`. The explanation gives `because` as
+    /// its only reason, and has no dependency cycle.
     pub(crate) fn explanation(
         &self,
         anomaly: &str,

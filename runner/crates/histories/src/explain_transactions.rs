@@ -189,7 +189,8 @@ impl<'a> AnomalyEvidence<'a> {
         }
     }
 
-    /// The first value that a transaction wrote to an object.
+    /// Returns the first value that the transaction at `index` wrote to `object`, or `nil` if it did not write to that
+    /// object.
     fn written(&self, index: u32, object: Option<u32>) -> Symbol {
         let is_match = |access: &&TransactionAccess| {
             access.kind != AccessKind::Read && Some(access.key.bits()) == object

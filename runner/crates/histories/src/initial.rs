@@ -55,7 +55,7 @@ impl InitialValues {
         if is_open && has_registers { initial.infer_from_reads(recorded) } else { initial }
     }
 
-    /// Infers values from the earliest reads, regardless of the file format.
+    /// Infers the initial value of each register from its earliest reads, even if the file format defines a default.
     pub(crate) fn inferred(recorded: &RecordedHistory) -> Self {
         let empty_value = (recorded.format == Format::Plume).then_some(Symbol::ZERO);
         let initial = Self { empty_value, ..Self::default() };

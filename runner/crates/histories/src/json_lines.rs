@@ -91,7 +91,7 @@ impl<'a> JsonObject<'a> {
         ParseError::at(self.form.span(self.node), what, format!("add it, for example {example}"))
     }
 
-    /// Reads an integer field. Values above 2^53 are written as strings.
+    /// Reads an integer field. The integer may be quoted, because the export writes values above 2^53 as strings.
     fn number(&self, name: &str) -> Result<Option<u64>, ParseError> {
         let Some(node) = self.get(name).filter(|node| self.form.kind(*node) != NodeKind::Nil)
         else {

@@ -309,7 +309,7 @@ pub enum HistoryError {
         /// A suggested fix.
         help: String,
     },
-    /// An error that does not point to a span in the file.
+    /// An error that is reported without quoting a particular line of the file.
     Whole {
         /// A description of the error.
         what: String,

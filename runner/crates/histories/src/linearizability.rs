@@ -12,8 +12,8 @@ use super::symbols::Symbol;
 use super::verdict::{ShouldContinue, Verdict, ViolationExplanation};
 use super::{Call, HistoryError, RecordedHistory, minimise};
 
-/// Checks whether a history is linearizable, exploring at most `budget` search states. Updates `initial` to the initial
-/// values that were assumed in reaching the verdict.
+/// Checks whether a history is linearizable. `budget` limits the number of states that each search may explore. Updates
+/// `initial` to the initial values that were assumed in reaching the verdict.
 pub(crate) fn check(
     recorded: &RecordedHistory,
     model: Model,
@@ -45,7 +45,7 @@ pub(crate) fn check(
     }
 }
 
-/// Explains a violation on one object.
+/// Explains why the operations on `object` are not linearizable, using a minimal counterexample if one can be found.
 fn explanation(
     recorded: &RecordedHistory,
     (model, initial, object): (Model, &InitialValues, Symbol),

@@ -199,7 +199,8 @@ impl SyntaxTree {
         at + length
     }
 
-    /// Called after each value. Drops the value if it follows `#_`, and returns whether the top-level form is complete.
+    /// Returns whether the value that was just parsed completes the top-level form. If the value follows EDN's discard
+    /// marker `#_`, it is removed from the tree.
     fn is_whole(&mut self) -> bool {
         if let Some(&ParserFrame::Discarded { node }) = self.open.last() {
             self.open.pop();
@@ -300,7 +301,7 @@ fn kind_of_word(word: &[u8]) -> Option<NodeKind> {
     }
 }
 
-/// Decodes and truncates a piece of the input for an error message.
+/// Converts a piece of the input to a string that is short enough to quote in an error message.
 pub(super) fn excerpt(part: &[u8]) -> String {
     let text = String::from_utf8_lossy(&part[..part.len().min(200)]);
     let mut excerpt: String = text.chars().take(40).collect();

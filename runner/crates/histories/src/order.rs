@@ -88,7 +88,8 @@ pub(super) fn rearrange(calls: &mut [Call], key: impl Fn(u64) -> u64) {
     calls.sort_by_key(|call| call.invoked);
 }
 
-/// Returns a function that looks up an event's index or time by its one-based position.
+/// Returns a function that maps an event's one-based position in the file to its entry in `events`, which holds either
+/// the `:index` or the `:time` of every event.
 fn lookup(events: &[u64]) -> impl Fn(u64) -> u64 {
     |moment| usize::try_from(moment).map_or(u64::MAX, |moment| events[moment - 1])
 }

@@ -47,7 +47,7 @@ pub(super) struct HistoryBuilder {
     processes: Vec<ProcessState>,
     indexes: BTreeMap<Symbol, u32>,
     order: EventOrderingKeys,
-    /// The pending operations that have no process name.
+    /// The indexes in `calls` of the pending operations whose invocation did not name a process.
     unnamed: Vec<usize>,
     has_invocations: bool,
     pub(super) has_faults: bool,
@@ -63,7 +63,7 @@ pub(super) struct HistoryBuilder {
 struct ProcessState {
     name: Symbol,
     is_number: bool,
-    /// Whether any of the process's operations had a definite outcome.
+    /// Whether any of the process's operations is known to have succeeded or failed.
     is_answered: bool,
     /// The index of the pending operation, if any.
     open: Option<usize>,
@@ -332,8 +332,8 @@ impl KeyValueTupleDetector {
             }
             _ => false,
         };
-        // Some clients omit the key from a read's result, so also check that results repeat the key of their
-        // invocation.
+        // Also check whether read results repeat the key of their invocation. Some clients return a bare value, which
+        // must not be decoded as a tuple.
         let returned = |call: &Call| match call.body {
             CallBody::One {
                 function,

@@ -80,7 +80,8 @@ impl SessionHistoryBuilder {
                 calls.push(Call { process, lines, invoked, ended, outcome, mark, body });
                 true
             });
-            // End all of this round's transactions after all of them have started, which makes them concurrent.
+            // Each round takes the next transaction from every session. End these transactions only after all of them
+            // have started, so that they count as concurrent.
             for call in &mut calls[from..] {
                 moment += 1;
                 call.ended = Some(moment);

@@ -139,7 +139,7 @@ struct Invocation {
     object: Symbol,
     function: &'static str,
     argument: Rc<Value>,
-    /// Whether the result is known.
+    /// Whether the operation succeeded and the history records its result.
     has_result: bool,
     /// Whether the recorded result just repeats the argument.
     repeats: bool,

@@ -125,7 +125,7 @@ impl Hasher for FastHasher {
     }
 }
 
-/// The symbol table.
+/// Stores each distinct value in a history once, and converts between values and their symbols.
 #[expect(clippy::disallowed_types, reason = "only used for lookups, never iterated")]
 pub(crate) struct SymbolTable {
     values: Vec<InternedValue>,
@@ -153,7 +153,7 @@ impl Default for SymbolTable {
 }
 
 impl SymbolTable {
-    /// Interns a scalar by its source text.
+    /// Interns a scalar value, such as a keyword or string, given its text as written in the file.
     pub(crate) fn word(&mut self, word: &str) -> Symbol {
         if let Some(known) = self.words.get(word) {
             return *known;

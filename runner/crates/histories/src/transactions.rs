@@ -93,7 +93,7 @@ fn set_initial_values(
     Ok(again)
 }
 
-/// Appends the result of a list read to `lists`.
+/// If `access` reads a list, appends the elements that it returned to `lists`.
 fn add_list(
     recorded: &RecordedHistory,
     outcome: Outcome,

@@ -127,7 +127,8 @@ impl Consistency {
         }
     }
 
-    /// Returns the equivalent settings for the transaction checker.
+    /// Returns the model and the ordering requirement that the transaction checker uses to check this consistency
+    /// model.
     pub(super) const fn level(self) -> (ConsistencyModel, RequiredOrder) {
         match self {
             Self::Linearizable | Self::StrictSerializable => {
@@ -221,7 +222,8 @@ pub enum Verdict {
 pub struct ViolationExplanation {
     /// The anomaly's name in the literature, or a short description.
     pub anomaly: String,
-    /// The object involved, if there is only one.
+    /// The name of the object on which the violation occurred, or `None` if the violation is not about a single named
+    /// object.
     pub object: Option<String>,
     /// The operations, in invocation order.
     pub operations: Vec<FormattedOperation>,

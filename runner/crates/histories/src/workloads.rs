@@ -192,7 +192,7 @@ impl Workload {
     }
 }
 
-/// Whether a value is added more than once.
+/// Returns whether the history adds the same value to the same object more than once.
 fn adds_again(history: &RecordedHistory) -> bool {
     let added = history.calls.iter().filter_map(|call| history.decode_single(call).ok());
     let mut added: Vec<(Symbol, Symbol)> =
@@ -212,7 +212,7 @@ pub(crate) fn check(
 /// The initial state of a bank or counter.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct InitialState {
-    /// The amount of money in a bank.
+    /// The total that a bank's account balances must add up to, or `None` if it is unknown.
     pub(crate) total: Option<i64>,
     /// The initial value of a counter.
     pub(crate) start: i64,
@@ -370,7 +370,8 @@ impl CheckerAdapter<'_> {
         }
     }
 
-    /// Passes each call to `add`, which returns whether it forwarded the call to the checker.
+    /// Runs the closure `add` on each of the given calls. The closure returns whether it passed the call to the
+    /// checker, and the indexes of those calls are saved for explaining violations.
     fn each(
         &mut self,
         calls: &[usize],
@@ -591,7 +592,7 @@ fn messages(symbols: &SymbolTable, value: Symbol) -> Option<[Vec<Message>; 2]> {
                 };
                 sent.push(Message { key: key.bits(), offset, value: value.bits() });
             }
-            // This is only the invocation of a poll, so there are no returned messages to record.
+            // This poll has no recorded result, so there are no messages to collect.
             ("poll", []) => {}
             ("poll", &[found]) => {
                 for (key, messages) in symbols.entries(found)? {

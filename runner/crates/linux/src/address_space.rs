@@ -28,7 +28,7 @@ pub(crate) const PROGRAM_BASE: u64 = 0x1555_5555_4000;
 pub(crate) enum MemoryBacking {
     /// The private memory of one process.
     Private(Tid),
-    /// The shared anonymous mapping with this number.
+    /// A shared anonymous mapping, identified by the number that it was assigned when it was created.
     Anonymous(u64),
     /// A System V shared memory segment.
     Segment(i32),

@@ -286,7 +286,7 @@ impl Guest {
             .map_or_else(|| format!("syscall({number})"), |it| it.name().into())
     }
 
-    /// Logs the current call with its paths, its first three arguments and its result.
+    /// Logs the current system call, showing any paths passed to it, its first three arguments and its result.
     pub(crate) fn trace_call(&self, reply: &SyscallResult) {
         let number = |value: u64| match value.cast_signed() {
             small @ -4_096..65_536 => small.to_string(),

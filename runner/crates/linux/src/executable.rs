@@ -194,7 +194,8 @@ impl Executable {
         &self.command
     }
 
-    /// Returns the default environment, overridden by `variables`.
+    /// Returns the guest's environment, which consists of `variables` and the default variables that they do not
+    /// override.
     pub(crate) fn environment(&self, variables: &[String]) -> Vec<String> {
         let defaults = [
             format!("PATH={}", self.search_path),
@@ -292,7 +293,8 @@ fn prefix_of(directory: &Path) -> impl Iterator<Item = String> {
     prefix.into_iter().flat_map(|prefix| PREFIX_ENTRIES.map(|name| guest_path(&prefix.join(name))))
 }
 
-/// Normalises a path for the image, removing the leading slash, `.` and `..`.
+/// Converts a path to the form used in the guest's file system image, which has no leading slash and no `.` or `..`
+/// components.
 fn guest_path(path: &Path) -> String {
     let mut names = Vec::new();
     for component in path.components() {

@@ -75,7 +75,7 @@ pub struct JobId(pub(crate) Tid);
 pub struct JobExit {
     /// The job that ended.
     pub job: JobId,
-    /// The exit code or signal.
+    /// How the job's main process ended: its exit code, or the signal that killed it.
     pub end: Termination,
 }
 

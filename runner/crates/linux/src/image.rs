@@ -22,7 +22,7 @@ pub(crate) const APP: &str = "app";
 /// The guest's home and working directory.
 pub(crate) const HOME: &str = "data";
 
-/// The parts of the host that a guest can read. Paths in the guest have no leading slash.
+/// The host files and directories that a guest can read. Guest paths are stored without a leading slash.
 #[derive(Clone, Default, Debug)]
 pub struct HostFileSystemView {
     /// Files and directories that appear at the same path as on the host.
@@ -34,7 +34,7 @@ pub struct HostFileSystemView {
     pub(crate) program: String,
     /// The files and directories in `folder` that the guest can see in full, regardless of file extension.
     pub(crate) included: Vec<String>,
-    /// Other files in `folder` are visible if they have one of these extensions.
+    /// The file extensions that make a file in `folder` visible to the guest even if it is not listed in `included`.
     pub(crate) extensions: &'static [&'static str],
 }
 

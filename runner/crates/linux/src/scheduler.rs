@@ -80,7 +80,7 @@ pub(crate) struct Scheduler {
     /// The time of the current simulation step, and how many random numbers have been drawn at that time.
     moment: u64,
     draws: u64,
-    /// The number of calls in the current second.
+    /// The number of system calls made in the current second of simulated time.
     calls: u64,
     /// Whether the current thread has called `sched_yield`.
     yields: bool,
@@ -327,7 +327,8 @@ impl Guest {
         Ok(true)
     }
 
-    /// Decides when the current thread continues after a call.
+    /// Sets the time at which the current thread may resume after a system call. The delay consists of an occasional
+    /// random stall plus the thread's busy-wait backoff.
     fn delay_thread(&mut self) {
         let stall = if self.threads.len() > 1 { self.scheduler.stall() } else { 0 };
         let now = self.clock.now;
@@ -373,7 +374,7 @@ impl Guest {
         if self.due_signals() == 0 { Err(SyscallError::Wait(wait)) } else { fail(libc::EINTR) }
     }
 
-    /// The time until the current call times out.
+    /// Returns the number of nanoseconds until the current system call times out, or `None` if it has no timeout.
     pub(crate) fn time_left(&self) -> Option<u64> {
         let deadline = self.thread().call.deadline?;
         Some(deadline.saturating_sub(self.clock.now + self.scheduler.timer_slack))

@@ -97,7 +97,8 @@ impl Guest {
         Ok(pages)
     }
 
-    /// Maps shared memory starting at `first`. `may_write` controls whether the mapping can ever be made writable.
+    /// Maps `pages` into the current process at `addresses`. `first` identifies the first byte of the shared memory to
+    /// map. `may_write` controls whether the mapping can ever be made writable.
     pub(crate) fn map_shared(
         &mut self,
         pages: &MemfdPages,

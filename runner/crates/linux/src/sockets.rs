@@ -46,7 +46,7 @@ pub(crate) struct Socket {
     state: SocketState,
     /// The process that created the socket. For a connected Unix socket, this is the process at the other end instead.
     process: Tid,
-    /// Whether `connect` has yet to report the result of the handshake.
+    /// Whether a `connect` call has started a handshake whose result has not yet been reported to the program.
     is_connecting: bool,
     is_shut_for_reading: bool,
 }
@@ -156,7 +156,7 @@ impl SocketTable {
         }
     }
 
-    /// Cleans up after a closed file, if it was a socket.
+    /// Releases the resources of a socket whose last descriptor was closed. Does nothing if `handle` is not a socket.
     pub(crate) fn close(&mut self, machine: &mut Machine, handle: FileHandle) {
         let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);

@@ -40,7 +40,7 @@ impl From<ResourceLimit> for Termination {
     }
 }
 
-/// The result of a system call, or of a part of one.
+/// The result of a system call, or of a helper function that implements part of a system call.
 pub(crate) type SyscallResult<T = u64> = Result<T, SyscallError>;
 
 /// The reason why a system call did not return a value.

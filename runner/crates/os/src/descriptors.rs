@@ -48,7 +48,7 @@ impl DescriptorTable {
         Self { slots: self.slots.clone(), open_below: self.open_below, process }
     }
 
-    /// The open descriptors, in ascending order.
+    /// Iterates over the open descriptors in ascending order.
     pub fn open(&self) -> impl Iterator<Item = u32> {
         self.slots.keys().copied()
     }

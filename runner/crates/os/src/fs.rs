@@ -84,7 +84,7 @@ pub struct OpenOptions {
     pub flags: OpenFlags,
     /// Create the file with these permissions if it does not exist.
     pub create: Option<u32>,
-    /// With `create`, fail if the file exists.
+    /// If `create` is also set, fail if the file already exists, like `O_EXCL`.
     pub exclusive: bool,
     /// Truncate the file to zero length.
     pub truncate: bool,

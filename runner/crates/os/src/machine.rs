@@ -70,7 +70,7 @@ pub(crate) enum KernelObject {
     Console(OutputStream),
     Reader(PipeId),
     Writer(PipeId),
-    /// One of a pair of stream sockets.
+    /// One end of a pair of connected Unix stream sockets.
     Socket {
         incoming: PipeId,
         outgoing: PipeId,
@@ -380,7 +380,7 @@ impl Machine {
         self.fs.write(ino, offset, bytes)
     }
 
-    /// Moves the position of a file, and returns the new one.
+    /// Changes the position of an open file, and returns the new position.
     pub fn seek(&mut self, handle: FileHandle, from: SeekOrigin, distance: i64) -> Result<u64> {
         let origin = match (&self.description(handle).object, from) {
             (KernelObject::File { .. }, SeekOrigin::Start) => 0,
@@ -496,7 +496,7 @@ impl Machine {
         self.changes
     }
 
-    /// The file system, for operations on paths.
+    /// Returns the machine's file system, which provides the operations that take a path rather than an open file.
     pub const fn fs(&mut self) -> &mut FileSystem {
         &mut self.fs
     }
@@ -542,7 +542,7 @@ impl Machine {
             KernelObject::External(ExternalFile { kind, .. }) => (kind, handle.0),
             KernelObject::Counter(_) | KernelObject::Poller(_) => (FileKind::Anonymous, handle.0),
         };
-        // Avoid collisions with real inode numbers.
+        // This object has no inode, so report a number that is too large to collide with the inode number of a file.
         let number = number + (1 << 40);
         Metadata { kind, number, permissions: 0o600, links: 1, length: 0, modified: START_DATE }
     }

@@ -107,7 +107,7 @@ impl ConnectionContext {
         }
     }
 
-    /// Rejects a packet that matches no socket.
+    /// Rejects a packet that matches no socket, by replying to its sender with a packet of the given type.
     fn refuse(&mut self, sender: NodeId, packet: Packet, packet_type: PacketType) {
         self.send(
             sender,

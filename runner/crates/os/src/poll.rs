@@ -69,7 +69,8 @@ pub(crate) struct PollRegistration {
     descriptor: u32,
     pub(crate) file: FileHandle,
     interest: PollInterest,
-    /// The value of the file's readiness event counter when the file was last reported.
+    /// The value of the file's readiness event counter when `epoll` last reported the file as ready. This is `None` if
+    /// the file has not been reported since it was registered or rearmed.
     reported_at: Option<u64>,
 }
 

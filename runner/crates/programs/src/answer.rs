@@ -100,7 +100,8 @@ impl OperationResult {
             }
             Some((field, None)) => return malformed(&format!("the reply lacks `{field}`")),
         };
-        // Maelstrom rejects fields that are not in its schema, such as request fields copied into an acknowledgement.
+        // Reject fields that are not in the reply's schema, as Maelstrom does. For example, a program must not copy the
+        // request's fields into its acknowledgement.
         let is_allowed = |name: &str, other: &Value| match (operation, name) {
             // These operations are not part of Maelstrom, so their replies may have extra fields.
             (Operation::Acquire | Operation::Get(..) | Operation::Propose(..), _) => true,

@@ -173,7 +173,7 @@ fn checker(
     Box::new(FnChecker(check))
 }
 
-/// Creates a checker from a function that returns a violation as an error.
+/// Creates a history checker from `rule`, which returns `Err` with a description if it finds a violation.
 fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
     checker(move |history| to_check_result(rule(history.operations())))
 }

@@ -12,7 +12,8 @@ use crate::node::{Node, Request};
 use crate::operation::Operation;
 use crate::servers::Server;
 
-/// A workload client. It always uses the same node, so that a store can provide session guarantees.
+/// A client that sends a workload's requests. It sticks to one node, so that the store under test can provide session
+/// guarantees such as read-your-writes.
 #[derive(Clone, Debug)]
 pub struct WorkloadClient {
     node: NodeId,
@@ -25,7 +26,8 @@ pub struct WorkloadClient {
     drained: BTreeMap<String, Vec<Value>>,
     /// The fencing token from the most recent `acquire`.
     token: u64,
-    /// The context returned by the most recent `get` of each key.
+    /// The causal context returned by the most recent `get` of each key. It is sent with later `put` requests for that
+    /// key.
     contexts: BTreeMap<u32, Value>,
 }
 

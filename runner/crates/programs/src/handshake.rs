@@ -76,7 +76,8 @@ impl Handshake {
         Ok(())
     }
 
-    /// The time by which the next reply is due.
+    /// Returns the time by which the program must reply to the current handshake message, or `None` if no reply is
+    /// outstanding.
     pub(crate) fn deadline(&self) -> Option<Time> {
         self.sent.map(|sent| sent + REPLY_TIMEOUT)
     }

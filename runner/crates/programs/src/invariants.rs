@@ -116,7 +116,8 @@ impl Invariant<Node> for MonotonicityInvariant {
     }
 }
 
-/// Checks that all values ever published for the same path are equal.
+/// Checks that once a node has published a value for a checked field, no node ever publishes a different value for it.
+/// Each entry of a list or object is checked separately.
 #[derive(Clone, Hash)]
 pub(crate) struct AgreementInvariant {
     fields: CheckedFields,
@@ -222,7 +223,8 @@ impl LivenessChecker<Node> for StableLeader {
 /// Checks that all running programs eventually publish the same values, and that they keep agreeing until the run ends.
 pub(crate) struct ReplicaConvergence {
     fields: CheckedFields,
-    /// Each running node's name, with its formatted values or the reason why they are missing.
+    /// The name of each running node, and the values of its checked fields as text. If the node has not published those
+    /// fields, an error message takes the place of the values.
     nodes: BTreeMap<NodeId, (String, Result<String, String>)>,
     /// The number of nodes that have each distinct set of values.
     counts: BTreeMap<Result<String, String>, usize>,

@@ -100,7 +100,8 @@ impl MemoryUsage {
         self.grow(current, desired, maximum, 1)
     }
 
-    /// Whether a table may grow to `desired` elements.
+    /// Like `grow_memory`, but for a WebAssembly table that is growing to `desired` elements. Each element counts as 8
+    /// bytes.
     pub(crate) fn grow_table(
         &mut self,
         current: usize,

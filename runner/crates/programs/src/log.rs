@@ -48,7 +48,7 @@ pub(crate) struct LogExcerpt {
     state: ParseState,
 }
 
-/// The multi-line error message that is being parsed.
+/// The kind of multi-line error message, if any, that the next log line may belong to.
 #[derive(Default, Clone, Debug)]
 enum ParseState {
     #[default]

@@ -40,7 +40,8 @@ pub enum Operation {
     /// `kafka`: fetches messages, starting at the client's current offsets. The value is the number of keys to poll if
     /// the client has no offsets yet.
     Poll(u32),
-    /// `kafka`: polls repeatedly until no new messages arrive. The value is the number of keys to poll.
+    /// `kafka`: polls repeatedly until no new messages arrive. The value is the number of keys to poll if the client
+    /// has no offsets yet.
     Drain(u32),
     /// `kafka`: commits the offsets of the messages that the client has polled.
     Commit,

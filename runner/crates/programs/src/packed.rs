@@ -48,7 +48,7 @@ impl ReadOnlyImage for EmbeddedFiles {
 pub(crate) struct WasmCustomSections {
     /// The embedded command-line arguments. They are placed before any arguments from the node's config.
     pub(crate) arguments: Vec<String>,
-    /// Variables in the form `NAME=value`.
+    /// The embedded environment variables, each in the form `NAME=value`.
     pub(crate) environment: Vec<String>,
     pub(crate) files: Arc<EmbeddedFiles>,
 }

@@ -42,7 +42,8 @@ enum ProgramCode {
 
 /// A WASI module.
 pub(crate) struct WasiModule {
-    /// The file name without its directory, so that a run does not depend on the file's location.
+    /// The module's file name, which the program receives as `argv[0]`. The directory is omitted so that a run does not
+    /// depend on the file's location.
     pub(crate) name: String,
     pub(crate) interpreted: interpreter::InterpretedModule,
     #[cfg(feature = "compiler")]

@@ -26,7 +26,8 @@ pub(crate) trait RunningProgram: fmt::Debug {
     /// Removes and returns the effects that the program has produced since this method was last called.
     fn take_effects(&mut self) -> Vec<Effect>;
 
-    /// Returns the time at which the program resumes if it gets no input.
+    /// Returns the time at which the program must next run if it receives no input, or `None` if it is blocked without
+    /// a timeout.
     fn deadline(&self) -> Option<Time>;
 
     /// Returns an excerpt of the program's log to include in a failure message.

@@ -13,7 +13,8 @@ pub(crate) struct ReferenceStore {
     flaw: Option<Flaw>,
     /// The current value of each register and list, indexed by key.
     values: BTreeMap<String, Value>,
-    /// The values before the latest transaction.
+    /// A copy of `values` from before the latest transaction, which the `ReadsAnOldState` bug uses to serve stale
+    /// reads.
     before: BTreeMap<String, Value>,
     logs: BTreeMap<String, Vec<Value>>,
     committed: BTreeMap<String, u64>,

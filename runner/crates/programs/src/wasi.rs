@@ -33,7 +33,7 @@ pub(crate) const MODULE: &str = "wasi_snapshot_preview1";
 pub(crate) enum WasiCallError {
     /// The call returns this error.
     Errno(Errno),
-    /// The call blocks, and has no effect until it is resumed.
+    /// The call cannot complete yet, so the program is suspended and the call is retried later.
     Blocked(BlockedCall),
     /// The program ended with this exit code.
     Exited(u32),

@@ -201,7 +201,8 @@ mod tests {
         }
     }
 
-    /// Classifies a history in which two clients each perform one operation.
+    /// Builds a history in which two clients each perform one operation, and returns the name of the anomaly found in
+    /// it.
     fn of_two(operations: [(Operation, i64); 2], are_concurrent: bool) -> String {
         let mut history = History::default();
         let (results, mut asked) =

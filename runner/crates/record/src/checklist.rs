@@ -61,7 +61,7 @@ pub enum ChecklistVerdict {
     Passed(PassingVerdict),
     /// At least one item was violated.
     Violated,
-    /// No item is violated, but these expectations are not met.
+    /// No item was violated, but some expectations were not met. Contains a description of each unmet expectation.
     Unmet(Vec<String>),
     /// Nothing failed, but the evidence is insufficient for the given reasons.
     Inconclusive(Vec<String>),
@@ -75,7 +75,7 @@ pub struct PassingVerdict {
 }
 
 impl ChecklistVerdict {
-    /// The exit code of a command with this verdict.
+    /// Returns the exit code that a command uses to report this verdict.
     #[must_use]
     pub const fn exit_code(&self) -> u8 {
         match self {
@@ -128,7 +128,8 @@ impl Checklist {
         }
     }
 
-    /// Records reasons why the evidence as a whole is too weak for a pass.
+    /// Records reasons why the runs do not provide enough evidence to pass. Any such reason turns a passing verdict
+    /// into an inconclusive verdict.
     pub fn doubt(&mut self, reasons: impl IntoIterator<Item = String>) {
         self.doubts.extend(reasons);
     }

@@ -14,9 +14,9 @@ use sim_scenario::vocabulary::ProtocolVocabulary;
 /// How often a coverage point was reached.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct HitCounts {
-    /// The total number of hits.
+    /// The number of times that the point was reached, summed over all runs.
     pub times: u64,
-    /// The number of seeds with at least one hit.
+    /// The number of runs that reached the point at least once.
     pub seeds: u64,
 }
 

@@ -98,7 +98,8 @@ impl Estimate {
         Some([(middle - reach).max(0.0), (middle + reach).min(1.0)])
     }
 
-    /// How many standard deviations the value is above its theoretical prediction.
+    /// Returns the number of standard errors by which the estimate exceeds its theoretical prediction. Returns `None`
+    /// if there is no prediction, or if the standard error is zero or unknown.
     #[must_use]
     pub fn deviation(&self) -> Option<f64> {
         let (law, _) = self.measure.law?;
@@ -125,7 +126,7 @@ impl Estimate {
         steps.map(|(length, upto)| (seconds(length), upto as f64 / self.whole))
     }
 
-    /// The standard error of the value, or `None` if there is only one run.
+    /// Returns the standard error of the estimate, or `None` if there is no data or only one run.
     fn error(&self) -> Option<f64> {
         let value = self.value()?;
         let squares =
@@ -235,7 +236,7 @@ mod tests {
         let reached = |run| MeasuredValue::Reached((run < 10).then_some(Time::from_nanos(run)));
         let found = estimate(QuantityKind::Point, 0.2, (0..100).map(reached));
         assert_close(found.value(), 0.1);
-        // Reference values for the Wilson interval: 0.0552 and 0.1744.
+        // For 10 successes in 100 trials, the Wilson interval is known to range from 0.0552 to 0.1744.
         assert_close(found.interval().map(|bounds| bounds[0]), 0.05523);
         assert_close(found.interval().map(|bounds| bounds[1]), 0.17437);
         assert_close(found.deviation(), -2.5);

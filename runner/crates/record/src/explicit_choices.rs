@@ -94,13 +94,14 @@ pub(crate) struct ChoiceRecorder {
     begun: Vec<(String, String)>,
     /// How often each process has run each kind of step.
     steps: BTreeMap<(MachineId, String), u64>,
-    /// The number of messages, by sender, receiver and kind.
+    /// The number of messages sent so far for each combination of sender, receiver and message kind.
     sent: BTreeMap<PacketHeader, u64>,
     /// Whether a triggered fault drops, delays or duplicates the next message.
     is_tampered: bool,
     /// If the node is going to crash during the next step, the number of effects that are applied before the crash.
     crash_after: Option<usize>,
-    /// The pending mid-step crashes.
+    /// For each process that is about to crash in the middle of a step, the step that will be interrupted. The entry is
+    /// moved to `choices` when the crash happens.
     cuts: BTreeMap<MachineId, InterruptedStep>,
     /// The faults that protocol events have triggered.
     pub(crate) sprung: Vec<Fault>,

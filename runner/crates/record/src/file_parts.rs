@@ -27,7 +27,7 @@ pub struct ScenarioIdentity {
     pub protocol: String,
     /// The scenario's description.
     pub about: String,
-    /// The overrides, as `key=value`.
+    /// The scenario settings that were overridden on the command line, each in the form `key=value`.
     pub overrides: Vec<String>,
 }
 

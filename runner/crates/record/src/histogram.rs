@@ -37,13 +37,13 @@ impl Histogram {
         self.longest = self.longest.max(other.longest);
     }
 
-    /// The number of durations.
+    /// Returns the number of durations that have been added to the histogram.
     #[must_use]
     pub const fn count(&self) -> u64 {
         self.count
     }
 
-    /// The longest duration.
+    /// Returns the longest duration that has been added, or zero if the histogram is empty.
     #[must_use]
     pub const fn longest(&self) -> Duration {
         self.longest

@@ -25,7 +25,7 @@ pub(crate) struct TraceLine {
 pub(crate) enum LineStyle {
     /// Ordinary text.
     Plain,
-    /// A detail that can be skipped.
+    /// Minor detail, which is dimmed so that the reader can skip it.
     Dim,
     /// The name of the node or client that performs the action.
     Strong,

@@ -75,12 +75,12 @@ impl EnvironmentWithNames {
         joined(ends.into_iter().map(|end| self.endpoint(end)))
     }
 
-    /// Formats processes as `A,B`.
+    /// Formats the names of the given processes as a comma-separated list, such as `A,B`.
     pub(crate) fn seats(&self, seats: &[MachineId]) -> String {
         joined(seats.iter().map(|&seat| self.seat(seat)))
     }
 
-    /// Formats nodes as `A,B`.
+    /// Formats the names of the given nodes as a comma-separated list, such as `A,B`.
     pub(crate) fn set(&self, nodes: &NodeSet) -> String {
         joined(nodes.iter().map(|node| self.node(node)))
     }

@@ -23,7 +23,8 @@ pub struct RunOutcome {
     /// The key that is used to group this failure with similar failures. It is only computed if the caller asked for
     /// it.
     pub signature: Option<FailureGroupKey>,
-    /// The coverage of the run, if it was requested.
+    /// The inputs that nodes handled and the role changes that occurred in the run, or `None` if coverage was not
+    /// requested.
     pub coverage: Option<Coverage>,
     /// The time at which the run ended, either normally or with a violation.
     pub ended: Time,
@@ -75,7 +76,7 @@ pub struct OperationStats {
 pub use self::OperationStats as Operations;
 
 impl OperationStats {
-    /// The number of operations.
+    /// Returns the total number of operations, whether they were answered, were refused or have an unknown outcome.
     #[doc(hidden)]
     pub const fn count(&self) -> u64 {
         self.latencies.len() as u64 + self.refused + self.unknown
@@ -85,7 +86,7 @@ impl OperationStats {
 /// Availability, measured in 100 ms intervals from the first request to the last.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct AvailabilitySamples {
-    /// The total number of intervals.
+    /// The number of 100 ms intervals from the first request to the last.
     pub of: u64,
     /// The number of intervals in which at least one request was answered.
     pub tenths: u64,

@@ -18,7 +18,8 @@ pub struct PropertyResult {
     pub tense: ExpectationKind,
     /// Whether the expectation was met.
     pub how: ExpectationStatus,
-    /// The time limit, for liveness properties.
+    /// For a liveness property, how soon after the last fault it must become true. This is `None` for any other kind of
+    /// property.
     pub within: Option<Duration>,
     /// The number of runs in which the property was checked and held, or in which the coverage point was reached.
     pub runs: u64,

@@ -30,9 +30,9 @@ pub struct Recording {
 pub struct ReplayDivergence {
     /// The 1-based number of the first event that differs.
     pub event: usize,
-    /// The recorded event, or `None` if the recording had ended.
+    /// The event that the original run had at this position, or `None` if that run had already ended.
     pub then: Option<EventLogEntry>,
-    /// The replayed event, or `None` if the replay had ended.
+    /// The event that the replay had at this position, or `None` if the replay had already ended.
     pub now: Option<EventLogEntry>,
 }
 

@@ -7,7 +7,7 @@ use sim_core::events::{Effect, Event, Input, Observer};
 use sim_core::history::Outcome;
 use sim_core::id::{MachineId, NodeId, RequestId};
 
-/// Counts the round trips of a run.
+/// Observes a run, and counts the network round trips that were needed to answer each client request.
 #[derive(Default)]
 pub(crate) struct RoundTripRecorder {
     /// For each step, the index of the step that sent the message being handled, or `None` if the step did not handle a

@@ -13,7 +13,7 @@ use crate::{
 /// How to interpret a `nil` result. Each variant holds a description of the interpretation, which is reported to the
 /// user as an assumption.
 enum NilInterpretation {
-    /// `nil` is an ordinary result.
+    /// `nil` is a real result, and is checked like any other value.
     Result(&'static str),
     /// `nil` gives no information about the object's state, so the result is not checked.
     Unchecked(&'static str),

@@ -68,8 +68,9 @@ pub(super) fn check(
     Ok(ordered)
 }
 
-/// Renumbers events so that the first call in each pair returns before the second is invoked. Also returns whether this
-/// was possible without ordering any other calls.
+/// Returns a copy of `calls` with the events renumbered, so that the first call of each pair in `pairs` returns before
+/// the second is invoked. Also returns whether this was possible without imposing an order on any other concurrent
+/// calls.
 fn separated(calls: &[Call], pairs: &[[usize; 2]]) -> (Vec<Call>, bool) {
     let mut events: Vec<(u64, bool, usize)> = Vec::with_capacity(2 * calls.len());
     for (index, call) in calls.iter().enumerate() {

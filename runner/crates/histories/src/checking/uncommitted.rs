@@ -122,7 +122,7 @@ pub(super) fn check(
     })
 }
 
-/// Finds a cycle in which each transaction is overwritten by the next.
+/// Finds a cycle of transactions in which each transaction wrote a value that the next one overwrote.
 fn cycle(overwritten: &WriteGraph) -> Option<Vec<usize>> {
     let earlier = |index: usize| overwritten.get(&index).into_iter().flat_map(BTreeMap::keys);
     // For each visited transaction, whether the depth-first search has finished with it.

@@ -189,7 +189,8 @@ fn last_reads(history: &RecordedHistory) -> Vec<usize> {
     late
 }
 
-/// Drops the violations that the history cannot prove. If no violations are left after that, the verdict is unknown.
+/// Drops the violations that the history cannot prove. If the check no longer fails without them, the verdict is
+/// unknown, with `why` as the reason.
 fn without_unproven(
     mut findings: WorkloadFindings,
     is_unproven: fn(&Anomaly) -> bool,

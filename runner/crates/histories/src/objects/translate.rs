@@ -173,8 +173,8 @@ impl CallTranslator<'_> {
                 ObjectOperation::Enqueue(argument),
                 done,
             ),
-            // A dequeue with an unknown outcome can be dropped, since leaving an element in the queue invalidates no
-            // other operation.
+            // Ignore a dequeue whose result is unknown. This is safe because leaving an extra element in an unordered
+            // queue cannot make any other operation invalid.
             (Model::UnorderedQueue, "dequeue") => match value {
                 Some(element) => {
                     one(ObjectKey::Element { name, element }, ObjectOperation::Dequeue, done)
@@ -219,5 +219,6 @@ impl CallTranslator<'_> {
     }
 }
 
-/// The names of the write operations. Their recorded result is either empty or a copy of their argument.
+/// The names of the functions that write a value. If such a call writes a collection, it must not return a different
+/// collection.
 const WRITE: [&str; 7] = ["write", "cas", "put", "append", "add", "remove", "enqueue"];

@@ -126,7 +126,7 @@ fn logs_that_were_joined_are_put_in_order() {
     for clock in [":index ", ":time "] {
         assert!(!holds(&joined.replace('T', clock), None, Some("0")), "{clock}");
     }
-    // Each client numbers its own events from zero.
+    // In this history, each client numbers its own events from zero, so only the timestamps can establish the order.
     let own = joined.replace("T3", ":index 0 :time 30").replace("T4", ":index 1 :time 40");
     let own = own.replace("T1", ":index 0 :time 10").replace("T2", ":index 1 :time 20");
     assert!(!holds(&own, None, Some("0")));

@@ -125,7 +125,8 @@ fn verdicts_match_brute_force() {
                     continue;
                 };
                 let Some(result) = reply.take() else {
-                    // Occasionally compute the result from a stale state.
+                    // Occasionally run the operation on an old state, so that some of the generated histories are not
+                    // linearizable.
                     let index = if below(3) == 0 { below(states.len()) } else { states.len() - 1 };
                     let mut all = outcomes(model, &states[index], function, &argument);
                     let found = (!all.is_empty()).then(|| all.swap_remove(below(all.len())));

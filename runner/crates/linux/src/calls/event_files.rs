@@ -33,7 +33,8 @@ enum SignalOrTimerState {
 }
 
 impl SignalOrTimerFd {
-    /// Returns the time at which the timer makes the file readable.
+    /// Returns the time at which a `timerfd` will become readable. Returns `None` if the timer is disarmed or already
+    /// readable, or if this is a `signalfd`.
     pub(crate) const fn deadline(&self) -> Option<u64> {
         match &self.0 {
             SignalOrTimerState::Timer { countdown, expiries: 0, .. } => countdown.due,

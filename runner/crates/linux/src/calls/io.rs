@@ -23,7 +23,7 @@ const WOULD_BLOCK: Error = Error::Errno(Errno::Again);
 /// The memory that a call reads into or writes from.
 #[derive(Clone, Copy)]
 pub(super) enum IoBuffers {
-    /// An address and a length.
+    /// A single buffer, given by its address and length.
     One(u64, u64),
     /// The address of an array of `iovec`, and its length.
     Many(u64, u64),
@@ -223,7 +223,8 @@ impl Guest {
         length
     }
 
-    /// The address and length of each buffer.
+    /// Returns the address and length of each buffer, truncating the buffers so that their total length does not exceed
+    /// `LONGEST_TRANSFER`.
     fn buffers(&self, buffers: IoBuffers) -> SyscallResult<Vec<(u64, usize)>> {
         let buffers = match buffers {
             IoBuffers::One(address, length) => vec![(address, length)],

@@ -1,4 +1,4 @@
-//! The system calls that map memory. Unlike the guest's other system calls, these are carried out by the real kernel.
+//! The system calls that map memory. Unlike most of the guest's system calls, these are carried out by the real kernel.
 
 use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_PRIVATE, PROT_READ, PROT_WRITE};
 use sim_os::{FileKind, InodeId};
@@ -104,7 +104,7 @@ impl Guest {
         Ok(start)
     }
 
-    /// Maps memory that child processes will share.
+    /// Maps zero-filled memory that stays shared with child processes after a `fork`.
     fn map_shared_zeros(&mut self, start: u64, length: u64, protection: i32) -> SyscallResult {
         let flags = REAL_FLAGS & !MAP_PRIVATE | libc::MAP_SHARED | MAP_ANONYMOUS;
         self.tracee

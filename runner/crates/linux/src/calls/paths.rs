@@ -28,7 +28,7 @@ const OPEN_FLAGS: i32 = O_ACCMODE
     | O_SYNC
     | O_TRUNC;
 
-/// The descriptor that a path such as `/dev/stdout` or `/dev/fd/5` refers to.
+/// Returns the descriptor that a path such as `/dev/stdout` or `/dev/fd/5` refers to, or `None` for an ordinary path.
 fn named_descriptor(path: &str) -> Option<u64> {
     match path {
         "/dev/stdin" => Some(0),

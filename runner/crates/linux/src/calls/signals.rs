@@ -113,7 +113,8 @@ impl ProcessSignals {
         ignored
     }
 
-    /// Makes a standard signal pending, unless it already is.
+    /// Marks a signal as pending for the process. Does nothing if the signal is already pending, because standard
+    /// signals are not queued.
     pub(crate) fn send(&mut self, signal: i32, info: CStructBuilder) {
         if self.pending & bit(signal) == 0 {
             self.pending |= bit(signal);
@@ -211,7 +212,8 @@ impl Guest {
         &self.find_process(thread.pid).expect("the process of a thread is alive").signals
     }
 
-    /// Returns the signals pending for a thread or its process, or none if the thread has exited.
+    /// Returns the set of signals that are pending for a thread or its process. The set is empty if the thread has
+    /// exited.
     pub(crate) fn pending_signals(&self, tid: Tid) -> u64 {
         self.threads.get(&tid).map_or(0, |it| it.signals.pending | self.shared_signals(it).pending)
     }

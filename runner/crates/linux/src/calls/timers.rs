@@ -36,7 +36,7 @@ pub(super) struct IntervalTimer {
 }
 
 impl IntervalTimer {
-    /// Creates a countdown that first expires after `delay`. If `delay` is 0, the timer is disarmed.
+    /// Creates a timer that first expires after `delay`. If `delay` is 0, the timer is disarmed.
     fn new(now: u64, delay: u64, interval: u64) -> Self {
         let due = now.checked_add(delay).filter(|_| delay > 0);
         Self { due, interval: due.map_or(0, |_| interval) }
@@ -62,7 +62,7 @@ impl IntervalTimer {
 }
 
 impl ProcessTimers {
-    /// The time at which the next timer expires.
+    /// Returns the time at which the process's next timer expires, or `None` if no timer is armed.
     pub(crate) fn next(&self) -> Option<u64> {
         self.created.values().filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
     }

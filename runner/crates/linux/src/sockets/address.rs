@@ -31,7 +31,7 @@ impl SocketAddress {
         if family == AF_INET { Self::Internet(ANY) } else { Self::Unix(Vec::new()) }
     }
 
-    /// Reads a `sockaddr` for a socket of this family.
+    /// Decodes a `sockaddr` that a program passed for a socket in the given address family.
     pub(crate) fn decode(family: i32, bytes: &[u8]) -> SyscallResult<Self> {
         let Some((written, rest)) = bytes.split_at_checked(2) else { return fail(libc::EINVAL) };
         match (family, int(field(written, 0, 2)), rest) {

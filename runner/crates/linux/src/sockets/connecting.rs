@@ -178,7 +178,7 @@ impl SocketTable {
         self.set_state(handle, SocketState::Stream(stream))
     }
 
-    /// The address that `getpeername` reports.
+    /// Returns the address of the socket's peer, as reported by `getpeername`.
     pub(crate) fn peer(&self, handle: FileHandle) -> SyscallResult<&SocketAddress> {
         let socket = self.get(handle)?;
         match socket.state {

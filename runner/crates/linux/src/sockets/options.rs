@@ -186,7 +186,7 @@ impl SocketTable {
         self.apply_options(handle)
     }
 
-    /// Passes the options of a socket on to its connection, if it has one.
+    /// Applies a socket's timeout and linger options to its TCP connection, if it is connected.
     pub(super) fn apply_options(&mut self, handle: FileHandle) -> SyscallResult<()> {
         /// The stored value of `SO_LINGER` when it is enabled with a timeout of 0, which makes `close` reset the
         /// connection.

@@ -22,7 +22,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// The processor time that a guest may use between two system calls.
 const MAX_TIME: Duration = Duration::from_secs(5);
 
-/// The resident memory that a guest may use.
+/// The maximum resident memory of each guest process, in MiB.
 const MAX_MEMORY_MIB: u64 = 2_048;
 
 /// Kills a guest process that uses too much of the host's CPU time or memory.

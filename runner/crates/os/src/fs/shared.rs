@@ -25,7 +25,8 @@ pub trait SharedPages: Send + Sync {
     /// Truncates the memory, or extends it with zeros.
     fn set_len(&self, length: u64);
 
-    /// The ranges that a program may have changed. Each starts at a page boundary.
+    /// Returns the byte ranges that a program may have modified through a mapping. Each range starts at a page
+    /// boundary.
     fn changeable(&self) -> Vec<Range<u64>>;
 }
 

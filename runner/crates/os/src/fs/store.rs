@@ -27,7 +27,8 @@ const SEPARATOR: &str = " // ";
 /// built-in directory.
 const IN_MEMORY: &str = "dev/shm/";
 
-/// The number of bytes that each change adds to the disk usage, on top of the size of its data and file names.
+/// The fixed number of bytes that each change counts towards the limits on written and unsynced bytes, on top of the
+/// size of its data and file names.
 const CHANGE_OVERHEAD: u64 = 64;
 
 /// The current disk usage, which is checked against the resource limits.
@@ -127,7 +128,8 @@ impl FileSystem {
         calls
     }
 
-    /// Sends a call to the simulated disk, and returns the number of bytes that the call adds to the disk usage.
+    /// Sends an operation to the simulated disk, and returns the number of bytes that it adds to the total of unsynced
+    /// changes.
     fn emit(&mut self, call: FileOperation) -> Result<u64> {
         let size = match &call {
             FileOperation::Write { file, bytes, .. } => Some(file.len() + bytes.len()),

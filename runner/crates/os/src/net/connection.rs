@@ -78,13 +78,14 @@ struct SendState {
     unsent: VecDeque<Segment>,
     /// The next sequence number to send.
     next: u64,
-    /// The end of the peer's receive window.
+    /// The sequence number at which the peer's receive window ends.
     limit: u64,
     /// How many bytes are in `sent` and `unsent`.
     buffered: usize,
     /// Whether the write side has been shut down.
     has_ended: bool,
-    /// The smoothed round-trip time and its variation.
+    /// The smoothed round-trip time and its variation in nanoseconds, or `None` until the first round trip has been
+    /// measured.
     round_trip: Option<(u64, u64)>,
     /// The round-trip measurement in progress, if any. Holds the sequence number whose acknowledgement will end the
     /// measurement, and the time at which that segment was sent.
@@ -108,7 +109,7 @@ struct ReceiveState {
     read: usize,
     unread: usize,
     has_ended: bool,
-    /// The end of the window that was last advertised.
+    /// The sequence number at which the receive window ends, as last advertised to the peer.
     advertised: u64,
     /// The number of segments received but not yet acknowledged.
     unacknowledged: u32,

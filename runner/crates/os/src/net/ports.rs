@@ -41,7 +41,7 @@ impl PortBinding {
         Self { port: address.port(), scope }
     }
 
-    /// The binding of a Unix socket.
+    /// Creates the binding for a Unix socket. `number` is the internal port that was assigned to the socket's path.
     pub(super) const fn of_path(number: u16) -> Self {
         Self { port: number, scope: AddressScope::Paths }
     }

@@ -124,7 +124,7 @@ impl NetworkStack {
         self.connections[stream.0].peek(max_len, sink)
     }
 
-    /// Writes as much of `bytes` as the stream can currently accept, and returns the number of bytes written.
+    /// Writes at most one segment's worth of `bytes` to the stream, and returns the number of bytes written.
     pub fn write(&mut self, stream: StreamId, bytes: &[u8]) -> Result<usize> {
         self.with_connection(stream, |connection, interface| connection.write(interface, bytes))
     }

@@ -44,7 +44,7 @@ impl NetworkStack {
         Ok(binding)
     }
 
-    /// Makes a UDP socket receive only from this peer.
+    /// Connects a UDP socket to `peer`, so that it only receives datagrams from that peer.
     pub fn connect_udp(&mut self, socket: PortBinding, peer: PeerAddress) {
         self.udp_sockets.get_mut(socket).peer = Some(peer);
     }

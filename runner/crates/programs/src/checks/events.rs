@@ -106,7 +106,8 @@ fn function_and_value(operation: &Operation, result: Option<&Value>) -> (&'stati
     let result_or_nil = || result.map_or_else(|| "nil".into(), edn);
     let keyed = |key: u32, value: String| format!("[{key} {value}]");
     match operation {
-        // The checker expects the whole reply body, as Maelstrom records it.
+        // Wrap the echoed value in a map, because the checker expects the whole reply body, which is what Maelstrom
+        // records.
         Operation::Echo(_) | Operation::EchoText(_) => match result {
             Some(echo) => ("echo", format!("{{:echo {}}}", edn(echo))),
             None => ("echo", edn(&Value::from(operation)["echo"])),

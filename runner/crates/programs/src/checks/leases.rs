@@ -20,7 +20,8 @@ struct LockAttempt<'a> {
 }
 
 impl LockAttempt<'_> {
-    /// Returns the token and the time of the reply, if the lock was granted.
+    /// Returns the fencing token and the time at which the client received it, or `None` if the client was not told
+    /// that it had acquired the lock.
     fn grant(&self) -> Option<(u64, HistoryTimestamp)> {
         result(self.acquire).and_then(Value::as_u64).zip(self.acquire.ended)
     }

@@ -68,9 +68,9 @@ impl<'a> PutOperationIndex<'a> {
     }
 }
 
-/// Checks that no acknowledged `put` is lost. For each acknowledged `put`, a later `get` by the same client must return
-/// either that value or a value that supersedes it. A final `get` must meet this requirement for the writes of all
-/// clients.
+/// Checks that no acknowledged `put` is lost. After an acknowledged `put`, the same client's next successful `get` of
+/// that key must return either the written value or a value that supersedes it. A final `get` must meet this
+/// requirement for the writes of all clients.
 pub(super) fn no_lost_write(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,

@@ -14,7 +14,7 @@ const ATTEMPTS: usize = 3;
 
 /// Returns an error message if some request type was tried several times and never succeeded.
 pub(super) fn missing(operations: &[&HistoryEntry]) -> Option<String> {
-    // Maps each request type to the number of its requests that have failed or are still pending, or to `None` once any
+    // Maps each request type to the number of its requests that could have succeeded but did not, or to `None` once any
     // request of that type has succeeded.
     let mut kinds: BTreeMap<String, Option<usize>> = BTreeMap::new();
     for entry in operations {

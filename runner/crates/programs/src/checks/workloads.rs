@@ -245,7 +245,7 @@ fn check_final_state(
     })
 }
 
-/// Runs the checker, and reports the first anomaly that `is_proven` accepts.
+/// Checks `operations` against `spec`, and reports the first anomaly for which `is_proven` returns `true`.
 fn run(
     operations: &[&HistoryEntry],
     spec: CheckOptions,

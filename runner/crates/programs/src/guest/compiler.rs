@@ -47,7 +47,7 @@ pub(crate) struct CompiledModule {
     compiled: OnceLock<Result<InstancePre<HostState>, String>>,
 }
 
-/// The host state of an instance.
+/// The simulator's state for one WebAssembly instance. Wasmtime passes it to each WASI function.
 struct HostState {
     system: SharedWasiState,
     allocated: MemoryUsage,

@@ -73,10 +73,10 @@ static LINKER: LazyLock<Linker<HostState>> = LazyLock::new(|| {
     linker
 });
 
-/// A validated module.
+/// A WebAssembly module that has been validated and can be run by the interpreter.
 pub(crate) struct InterpretedModule(pub(crate) Module);
 
-/// The host state of an instance.
+/// The simulator's state for one WebAssembly instance. The interpreter passes it to each WASI function.
 struct HostState {
     system: SharedWasiState,
     allocated: MemoryUsage,

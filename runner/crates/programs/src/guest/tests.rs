@@ -134,7 +134,7 @@ fn calls_and_yields_are_limited_between_two_waits() {
 
 #[test]
 fn skipped_instructions_do_not_count() {
-    // 10,000 iterations, each of which skips 2,000 instructions.
+    // The program loops 10,000 times, and branches over 2,000 instructions in each iteration.
     let skipped = "(i32.store (i32.const 904) (i32.load (i32.const 900)))".repeat(500);
     let main = format!(
         "(loop (block (br_if 0 (i32.load (i32.const 0))) {skipped})

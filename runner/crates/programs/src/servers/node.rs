@@ -72,7 +72,7 @@ pub(crate) struct Server {
     disk: Vec<FileOperation>,
     host: Option<Host>,
     role: &'static str,
-    /// The time for which the timer is set.
+    /// The time at which the node's wake-up timer will fire, or `None` if the timer is not set.
     wake_time: Option<Time>,
     has_disk_error: bool,
     unexpected_exit: Option<String>,

@@ -145,7 +145,7 @@ impl WasiState {
                 SubscriptionKind::Clock { .. } => continue,
                 SubscriptionKind::Read { file: 0 } if self.has_input() => (OK, self.input_length()),
                 SubscriptionKind::Read { file: 0 } => continue,
-                // A file is always ready.
+                // Any open file other than standard input is always ready for reading.
                 SubscriptionKind::Read { file } if self.handle(*file).is_ok() => (OK, 1),
                 SubscriptionKind::Read { .. } => (BADF, 0),
                 SubscriptionKind::Write => (OK, 1),

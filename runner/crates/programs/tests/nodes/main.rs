@@ -59,8 +59,8 @@ fn faults(summary: &SweepSummary) -> u64 {
     summary.totals.faults.iter().sum()
 }
 
-/// Builds a program that outputs the next element of `groups` each time it reads input. Any `$` in an output message is
-/// replaced by the input that was just read, so that a test can see what the program received.
+/// Builds a program that outputs the next element of `groups` each time it reads input. Any JSON string `"$"` in an
+/// output message is replaced by the input that was just read, so that a test can see what the program received.
 fn scripted_program(groups: &[Vec<Value>]) -> String {
     let (mut data, mut main, mut at) = (String::new(), String::new(), 8192);
     for group in groups {

@@ -141,7 +141,7 @@ impl DecisionLog {
         &self.task_delays
     }
 
-    /// The recorded decisions.
+    /// Returns the decisions recorded so far, encoded in the form in which they are saved to a file.
     pub(crate) fn decisions(&self) -> RecordedDecisions {
         let mut decisions = RecordedDecisions::default();
         for (lane, cursor) in &self.lanes {

@@ -16,7 +16,8 @@ pub(crate) fn warning_topic(text: &str) -> &str {
     text.split_once(": ").map_or(text, |(subject, _)| subject)
 }
 
-/// Returns an inconclusive verdict if an unsimulated call could have invalidated `verdict`.
+/// Returns an inconclusive verdict to use instead of `verdict` if a call that bypassed the simulator could have caused
+/// or hidden a violation. Returns `None` if `verdict` stands.
 pub(super) fn overrule(verdict: &Verdict, caveats: &[Caveat]) -> Option<Verdict> {
     let caveat = caveats.iter().find(|caveat| match verdict {
         Verdict::Passed => caveat.can_hide_violation,

@@ -123,7 +123,8 @@ impl<'a> EditableRun<'a> {
         blamed
     }
 
-    /// Extends the run if the last change leaves too little time to check the liveness properties.
+    /// Makes the run longer if the user's latest change takes effect too close to the end for the liveness properties
+    /// to be checked.
     fn with_time_to_recover(
         &self,
         source: ScenarioSource,

@@ -11,7 +11,7 @@ use sim_text::words::many;
 /// The maximum number of files to list in a message.
 const MAX_LISTED: usize = 5;
 
-/// The hash of each file, by path.
+/// The hash of each host file that a run read, keyed by the file's path.
 #[derive(Default, Debug, Serialize, Deserialize)]
 pub struct FileHashes(BTreeMap<String, String>);
 

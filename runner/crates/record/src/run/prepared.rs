@@ -127,7 +127,8 @@ pub trait PreparedScenario: Send + Sync {
         let excerpt = TraceCaptureOptions { has_states: false, ..TraceCaptureOptions::default() };
         self.excerpt(seed, recording, &excerpt).expect("the excerpt has no size limit")
     }
-    /// Records a structured trace of part of a run. Returns `None` if the event limit is exceeded.
+    /// Runs the scenario with the given seed, and returns a structured trace of the part of the run that `excerpt`
+    /// selects. Returns `None` if the trace would have more events than `excerpt` allows.
     fn excerpt(
         &self,
         seed: u64,

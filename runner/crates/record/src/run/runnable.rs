@@ -95,8 +95,8 @@ impl RunnableScenario {
     /// Some libraries lazily initialise static variables from random bytes or the current time, and these variables
     /// persist across runs. Always running the same seed first ensures that they get the same values in every process.
     ///
-    /// Returns warnings about any calls that bypassed the simulation during this warm-up run, such as starting a global
-    /// timer thread. These warnings also apply to every later run.
+    /// Returns warnings about calls that bypass the simulation only during this one-time initialisation, such as
+    /// starting a global timer thread. Later runs do not repeat these calls, but the warnings still apply to them.
     pub(super) fn warm_up(&self) -> Vec<Caveat> {
         static WARM: Mutex<BTreeMap<&str, Vec<Caveat>>> = Mutex::new(BTreeMap::new());
         if !self.terms.is_service() {
@@ -167,7 +167,7 @@ impl RunnableScenario {
         self.schedule_with(&[])
     }
 
-    /// Like `schedule`, with extra decisions that take precedence.
+    /// Like `schedule`, but also includes the decisions in `more`, which take precedence over the scenario's own.
     pub(crate) fn schedule_with(
         &self,
         more: &[ScheduledDecision],

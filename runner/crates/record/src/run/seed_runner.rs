@@ -31,7 +31,7 @@ use crate::variation::RunVariation;
 pub(crate) struct SeedRunner<'a> {
     runs: &'a RunnableScenario,
     simulation: Box<dyn Simulator + 'a>,
-    /// The schedule of the current run.
+    /// The decisions that override random choices in the current run, or `None` if there are no such decisions.
     schedule: Option<Rc<RefCell<DecisionSchedule>>>,
     /// The source location of the run's panic, if any.
     place: Option<String>,
@@ -119,7 +119,7 @@ impl<'a> SeedRunner<'a> {
         }
     }
 
-    /// Sets the optional data to collect.
+    /// Selects the optional data, such as coverage, to collect about each run.
     pub(crate) fn with_options(self, notes: WorkerOptions) -> Self {
         Self { notes, ..self }
     }

@@ -165,9 +165,9 @@ pub struct ShardHeader {
     pub shard: u64,
     /// The sweep that the shard belongs to.
     pub sweep: SweepParameters,
-    /// The elapsed wall-clock time, in milliseconds.
+    /// The wall-clock time that it took to run the shard, in milliseconds.
     pub elapsed_ms: u64,
-    /// The number of threads.
+    /// The number of worker threads that ran the shard.
     pub jobs: usize,
     /// The aggregated results of the shard's runs.
     pub sums: ShardSummary,

@@ -23,7 +23,8 @@ static STOP: AtomicBool = AtomicBool::new(false);
 /// The exit code for the received signal: 128 plus its number.
 static CODE: AtomicU8 = AtomicU8::new(INTERRUPTED);
 
-/// A description of the long-running seeds.
+/// A description of the seeds that have been running for a long time, which is shown to the user if the process is
+/// interrupted.
 static SLOW_SEEDS: Mutex<String> = Mutex::new(String::new());
 
 /// The description and start time of the current task, if that task has no partial results to report. While this is

@@ -33,7 +33,7 @@ impl Stopwatch {
     }
 }
 
-/// The ratio of simulated time to real time.
+/// Returns how many times faster than real time the simulation ran.
 pub fn speed_up(simulated_ns: u128, real: Duration) -> u64 {
     u64::try_from(simulated_ns / u128::from(real.as_nanos().max(1))).unwrap_or(u64::MAX)
 }

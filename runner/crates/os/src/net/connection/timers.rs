@@ -17,7 +17,8 @@ const ATTEMPTS: u32 = 15;
 /// Settings for detecting an unresponsive peer; see tcp(7).
 #[derive(Clone, Copy, Default, Debug)]
 pub struct TcpTimeouts {
-    /// The keepalive probes to send while the connection is idle.
+    /// The settings for the keepalive probes that are sent while the connection is idle, or `None` if keepalive is
+    /// disabled.
     pub keepalive: Option<KeepaliveSettings>,
     /// How long sent data may remain unacknowledged before the connection times out. Corresponds to `TCP_USER_TIMEOUT`.
     pub unacknowledged: Option<Duration>,

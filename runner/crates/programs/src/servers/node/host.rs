@@ -143,7 +143,7 @@ impl Host {
         matches!(self.phase, ServerPhase::Ready(_))
     }
 
-    /// The lines of the server's log to append to an error.
+    /// Returns an excerpt of the server's log to include in an error message.
     pub(super) const fn server_log(&self) -> &LogExcerpt {
         &self.server_log
     }
@@ -304,7 +304,8 @@ impl Host {
         }
     }
 
-    /// Creates an error about the client. `what` describes its misbehaviour.
+    /// Creates an error reporting that the client program misbehaved. `what` completes a sentence such as "the client
+    /// on n0 ...".
     pub(super) fn client_error(&self, what: &str) -> ConfigError {
         let what = format!("the client on {} {what}{}", self.plan.host(), self.client_log);
         let fix = "check that the client's libraries are installed, and that it answers `init`, `setup` and every \

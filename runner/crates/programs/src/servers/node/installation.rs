@@ -178,7 +178,7 @@ impl ClusterInstaller {
         self.pending.insert((self.now + delay, self.sent), (node, input));
     }
 
-    /// Runs the hosts until a condition holds, or until `end`.
+    /// Runs the hosts until `is_done` returns `true`, or until nothing more is scheduled before the time `end`.
     fn run_until(&mut self, end: Time, is_done: fn(&Self) -> bool) -> Result<(), ConfigError> {
         while !is_done(self)
             && let Some((at, node, input)) = self.next_input().filter(|(at, ..)| *at < end)
