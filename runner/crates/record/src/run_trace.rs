@@ -66,13 +66,14 @@ pub struct RunTrace {
 /// The former name of [`RunTrace`], kept for backward compatibility.
 pub use self::RunTrace as Chronicle;
 
-/// Selects which part of a run to record. Faults, crashes, restarts and the violation are always included.
+/// Selects which part of a run to record. Faults, crashes, restarts and the violation are recorded even if they fall
+/// outside the selected time range.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct TraceCaptureOptions {
-    /// The start of the time range.
+    /// The simulated time at which recording starts.
     pub from: Time,
-    /// The end of the time range, inclusive.
+    /// The last simulated time at which events are recorded.
     pub until: Time,
     /// Whether to record process states, which is far slower than recording everything else.
     pub has_states: bool,
@@ -146,7 +147,7 @@ pub enum EventKind {
     Timer(Rc<str>),
     /// A sync succeeds or fails, or a disk loses writes.
     Disk {
-        /// A description of the result.
+        /// A description of what happened to the disk.
         text: String,
     },
     /// A flush completes, and the step that was waiting for it resumes.
@@ -224,7 +225,7 @@ pub enum Effect {
         /// A description of the lost writes.
         text: String,
     },
-    /// A write barrier. Later effects wait until all earlier writes are durable.
+    /// The node flushes its disk. The step's later effects wait until all earlier writes are durable.
     Flush,
     /// A coverage point is reached.
     Reached(&'static str),

@@ -85,7 +85,7 @@ impl RegisterHistory {
             *last = overwritten(write.ended).max(*last);
         }
         let reads = self.reads.iter().filter_map(|read| {
-            // If several values were returned, use the freshest.
+            // If the read returned several values, measure the staleness of the value that was overwritten last.
             let last = read.found.iter().filter_map(|value| values.get(value)).max()?;
             Some(read.invoked.time.since(last.time))
         });

@@ -53,9 +53,9 @@ pub struct Expectations {
     pub measures: Vec<MeasuredQuantity>,
     /// The names of the protocol's roles, messages, timers and other features.
     pub words: ProtocolVocabulary,
-    /// The line number and description of each scheduled decision.
+    /// The line number and description of each entry in the scenario's `schedule` section.
     pub schedule: Vec<(usize, String)>,
-    /// The line number and description of each triggered fault.
+    /// The line number and description of each conditional fault (a fault with `when`) in the scenario.
     pub traps: Vec<(usize, String)>,
 }
 
@@ -98,7 +98,7 @@ pub struct SweepSummary {
     pub reached: BTreeMap<&'static str, HitCounts>,
     /// For each property, the number of runs in which it was fully checked and found to hold.
     pub judged: BTreeMap<&'static str, u64>,
-    /// The coverage of the runs, if it was requested.
+    /// Which inputs each role handled and which role changes occurred, or `None` if coverage was not recorded.
     pub coverage: Option<Coverage>,
     /// For each decision in the scenario's `schedule` section, the number of runs in which it was applied.
     pub taken: Vec<u64>,
@@ -116,7 +116,7 @@ pub struct SweepSummary {
     pub failures: BTreeMap<&'static str, FailingSeeds>,
     /// For each property, the seeds for which the checker could not decide whether the property held.
     pub undecided: BTreeMap<&'static str, UndecidedSeeds>,
-    /// The maximum number of individual seeds to remember per property.
+    /// The maximum number of failing or undecided seeds to store for each property. Further seeds are only counted.
     remembered: usize,
     /// The expected values of measured quantities.
     expected: Vec<ExpectedRange>,
@@ -408,7 +408,8 @@ impl SweepSummary {
         known.map(commonest_first).unwrap_or_default()
     }
 
-    /// Like [`FailingSeeds::to_keep`], but groups by anomaly where possible.
+    /// Chooses which failures of `property` to save, like [`FailingSeeds::to_keep`]. If every failure has been
+    /// classified as a consistency anomaly, the failures are grouped by their kind of anomaly.
     #[doc(hidden)]
     pub fn to_keep(&self, property: &str, most: usize) -> Vec<&Failure> {
         let Some(failures) = self.failures.get(property) else { return Vec::new() };

@@ -31,7 +31,7 @@ pub struct TextTraceOptions {
     pub states: StateFilter,
     /// Whether to use ANSI colours.
     pub color: bool,
-    /// The width in columns.
+    /// The maximum length of an output line, in characters.
     pub width: usize,
 }
 

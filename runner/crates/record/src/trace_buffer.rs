@@ -24,7 +24,7 @@ pub(crate) use block::EventLines;
 #[derive(Default)]
 pub(crate) struct TraceBuffer {
     pub(crate) blocks: VecDeque<EventLines>,
-    /// The number of lines that were dropped because there were too many.
+    /// The number of old lines that were dropped to keep the buffer within `MAX_LINES`.
     pub(crate) forgotten: usize,
     /// The time of the last event.
     pub(crate) ended: Time,
@@ -54,7 +54,8 @@ pub(crate) struct TraceBuffer {
 const MAX_LINES: usize = 2_000_000;
 
 impl TraceBuffer {
-    /// Creates a buffer that records the time range and states selected by `options`.
+    /// Creates an empty buffer. `options` determines which period of the run is recorded, and for which nodes the state
+    /// is recorded as well.
     pub(crate) fn new(environment: &EnvironmentWithNames, options: &TextTraceOptions) -> Self {
         let seats = (0..environment.world.seats()).map(MachineId);
         let seats = seats.filter(|seat| options.shows_state_of(environment, *seat));
@@ -88,7 +89,7 @@ impl TraceBuffer {
         self.blocks.push_back(EventLines { time, event, actor, role, involved, lines, state });
     }
 
-    /// Adds an effect to the current block.
+    /// Appends a line that describes an effect to the current event's block of lines.
     pub(super) fn add(&mut self, line: TraceLine) {
         let Some(block) = self.open() else { return };
         block.lines.push(line);
@@ -115,7 +116,8 @@ impl TraceBuffer {
         self.asking.is_some_and(|(id, _)| self.is_open && id == request)
     }
 
-    /// Adds a receiver to the current request's line. `nodes` is the size of the cluster.
+    /// Adds the node `name` to the receivers on the line for the request that was just sent. Once the request has gone
+    /// to all `nodes` nodes, the list is replaced with `*`.
     pub(super) fn add_request_receiver(&mut self, name: &str, nodes: u32) {
         let (Some((_, asked)), Some(block)) = (&mut self.asking, self.blocks.back_mut()) else {
             return;
@@ -129,7 +131,7 @@ impl TraceBuffer {
         };
     }
 
-    /// Records the delivery outcome of the current message for one receiver.
+    /// Records whether the network loses, duplicates or delivers the message that was just sent to `to`.
     pub(super) fn fate(&mut self, to: Endpoint, fate: DeliveryOutcome) {
         let sending = self.sending;
         let Some(block) = self.open() else { return };

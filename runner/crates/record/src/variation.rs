@@ -14,7 +14,8 @@ use sim_core::{DeliveryOutcome, Duration, Time};
 /// Changes to apply when a seed is run again, in order to see how the outcome differs.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct RunVariation {
-    /// Forced decisions, which take precedence over the scenario's schedule.
+    /// Outcomes to use in place of particular random decisions. They take precedence over the scenario's `schedule`
+    /// section.
     pub chosen: Vec<ScheduledDecision>,
     /// The times at which the run switches to a different random seed.
     pub reseeds: Vec<SeedChange>,

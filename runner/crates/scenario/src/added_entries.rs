@@ -28,8 +28,8 @@ impl AddedScenarioEntry {
         Self { to: "schedule", entry: in_brackets(&as_node(entry)) }
     }
 
-    /// Creates an entry from text that the user typed. Unless the text specifies a time or a trigger, the entry takes
-    /// effect just after `now`.
+    /// Creates an entry from text that the user typed. A fault or request that specifies neither a time nor a trigger
+    /// takes effect just after `now`.
     pub fn typed(to: &'static str, entry: &str, now: Time) -> Self {
         let typed = Self { to, entry: entry.into() };
         // Keep an invalid entry as it is. Its error is reported later, when it is added to the scenario.

@@ -147,8 +147,8 @@ mod tests {
         let knobs = knobs();
         let mut seen = [0; 9];
         (0..1_600).for_each(|seed| seen[knobs.combination(seed)] += 1);
-        // The expected counts, with one standard deviation, are 400 ± 17 if neither setting is overridden, 200 ± 13 if
-        // one is, and 100 ± 10 if both are.
+        // Each combination should be chosen for 400 ± 17 seeds if it overrides neither setting, 200 ± 13 if it
+        // overrides one, and 100 ± 10 if it overrides both. The margins are one standard deviation.
         for (combination, seeds) in seen.into_iter().enumerate() {
             let expected = 400 >> u32::from(combination % 3 > 0) >> u32::from(combination / 3 > 0);
             assert!((expected * 2 / 3..expected * 4 / 3).contains(&seeds), "{seen:?}");

@@ -9,7 +9,7 @@ use super::splice::{self, TextReplacement, follow, path_to};
 use super::suggestion::{APPENDED, EditSet, ScenarioEdit};
 use super::yaml;
 
-/// The messages of all errors.
+/// Returns the text of each error, consisting of its message and its suggested fix.
 #[must_use]
 pub fn messages(errors: &ScenarioErrors) -> Vec<String> {
     errors.parts().1.iter().map(ScenarioDiagnostic::text).collect()

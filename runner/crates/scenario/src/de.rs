@@ -187,7 +187,7 @@ impl<'de> NodeDeserializer<'de, '_> {
     }
 }
 
-/// Forwards several `Deserializer` methods to a single method of the reader.
+/// Implements several `Deserializer` methods by forwarding each of them to the method `$read`.
 macro_rules! read_by {
     ($read:ident: $($method:ident)*) => {
         $(fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ReadError> {

@@ -260,7 +260,7 @@ impl ScenarioBuilder<'_> {
         map([what].into_iter().chain(extras).chain([when]).chain(lasting))
     }
 
-    /// Writes the client settings that the seed generated.
+    /// Updates the `clients` section with the workload settings that were randomly chosen for this run.
     fn workload(&mut self, base: &EnvironmentSettings, operations: &[&str]) {
         let (was, is) = (&base.clients, &self.world.clients);
         let (keys, think) = (is.keys, is.pace);

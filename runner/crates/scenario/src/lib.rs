@@ -138,7 +138,7 @@ pub struct CompiledScenario {
 /// The parts of a scenario that do not depend on the protocol's types.
 #[derive(Clone, Debug)]
 pub struct ScenarioSettings {
-    /// The author's description; may be empty.
+    /// The description from the scenario's `about` key, or an empty string if it has none.
     pub about: String,
     /// The node names. If the cluster size varies by seed, there are enough names for the largest size.
     pub names: NodeNames,
@@ -158,7 +158,7 @@ pub struct ScenarioSettings {
     pub seeds: Range<u64>,
     /// The coverage points and quantities to measure.
     pub measure: Vec<&'static str>,
-    /// The expected properties and coverage points.
+    /// The properties that the runs must satisfy or violate, and the coverage points that they must reach.
     pub expect: ExpectedProperties,
     /// Whether a quorum is up and connected at some time after the last planned fault.
     pub quorum_remains: bool,
@@ -170,7 +170,7 @@ pub use self::ScenarioSettings as Outline;
 /// The limits of an exhaustive search over all runs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExplorationLimits {
-    /// Which faults may happen, and how often.
+    /// Limits on how many crashes, duplicated messages and timer firings the search may include in one run.
     pub budget: StateSpaceBounds,
     /// The maximum number of steps in a run, or `None` for no limit.
     pub depth: Option<u32>,

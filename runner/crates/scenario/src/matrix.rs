@@ -15,7 +15,7 @@ use super::{overrides, yaml};
 /// One combination of values in a matrix.
 #[derive(Clone, Debug)]
 pub struct MatrixCell {
-    /// The cell's label on each axis.
+    /// For each axis of the matrix, the label of the value that this cell uses.
     pub labels: Vec<String>,
     /// The cell's overrides, as `key=value`.
     pub overrides: Vec<String>,

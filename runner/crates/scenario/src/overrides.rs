@@ -59,7 +59,8 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
     }
     let splice = splice::set(text, &tree, &keys, &written).map_err(OverrideError::Override)?;
     let changed = splice.applied_to(text);
-    // Comments, anchors and block scalars can interfere with the edit, so parse the result to verify it.
+    // Parse the edited text to check that the value was really set, because YAML comments, anchors and block scalars
+    // can interfere with the edit.
     let there = yaml::parse(&changed).ok();
     let there = there.as_ref().and_then(|tree| follow(tree, &keys));
     match there {

@@ -58,7 +58,7 @@ impl ExpectedRange {
     pub fn read(name: &'static str, sort: QuantityKind, text: &str) -> Result<Self, String> {
         let ends = match sort {
             QuantityKind::Point => chances(text),
-            // A ratio, such as messages per comparison, can exceed 100%.
+            // Also accept percentages above 100%, because a ratio of two counts can be greater than 1.
             QuantityKind::Share => chances(text).or_else(|why| percentages(text).ok_or(why)),
             QuantityKind::Lengths => ends(text, |length: Duration| length.as_nanos() as f64 / 1e9),
             QuantityKind::Number => numbers(text, ""),

@@ -87,7 +87,7 @@ impl ScenarioSource {
         path.is_file() || built_in.find(path).is_some()
     }
 
-    /// Decodes the content of a file.
+    /// Creates a scenario from the raw contents of the file at `path`, which may be encoded as UTF-8 or UTF-16.
     #[doc(hidden)]
     pub fn from_bytes(path: &Path, bytes: Vec<u8>) -> Result<Self, ScenarioErrors> {
         match decode(bytes) {

@@ -30,11 +30,11 @@ pub(super) enum ScenarioEdit {
     Choose(Vec<String>),
     /// Set a key in the nearest enclosing map.
     Set(String, String),
-    /// Set the value at an absolute path.
+    /// Set the value at a key path that starts at the top level of the scenario.
     SetAt(Vec<String>, String),
     /// Remove this key from the nearest enclosing map that has it.
     Remove(String),
-    /// Remove the value at an absolute path.
+    /// Remove the value at a key path that starts at the top level of the scenario.
     RemoveAt(Vec<String>),
     /// Remove the highlighted list item or map entry.
     Cut,
@@ -68,7 +68,7 @@ pub(super) fn set(key: &str, value: impl Into<String>) -> SuggestedFix {
     SuggestedFix::new(format!("write `{key}: {value}`"), ScenarioEdit::Set(key.into(), value))
 }
 
-/// Suggests setting the value at an absolute path.
+/// Suggests setting the value at `path`, a sequence of keys that starts at the top level of the scenario.
 pub(super) fn set_at<const N: usize>(path: [&str; N], value: impl Into<String>) -> SuggestedFix {
     let value = value.into();
     let mut shown = value.clone();
@@ -92,7 +92,7 @@ pub(super) fn remove(key: &str) -> SuggestedFix {
     SuggestedFix::new(format!("remove `{key}`"), ScenarioEdit::Remove(key.into()))
 }
 
-/// Suggests removing the value at an absolute path.
+/// Suggests removing the value at `path`, a sequence of keys that starts at the top level of the scenario.
 pub(super) fn remove_at<const N: usize>(path: [&str; N]) -> SuggestedFix {
     let last = path.last().copied().unwrap_or_default();
     SuggestedFix::new(

@@ -161,8 +161,8 @@ impl SwarmDefaultsBuilder<'_> {
         (written("chaos").unwrap_or_else(|| self.time(10_000)), calm)
     }
 
-    /// Returns whether clients should send random requests. If the scenario scripts its client requests, random
-    /// requests are only sent if it also has a `clients` section.
+    /// Returns whether clients should send random requests. If the scenario has a `script`, they only do so if it also
+    /// has a `clients` section and no script line is assigned to a client with `by`.
     fn has_clients(&self) -> bool {
         let is_scripted = || {
             let lines = self.written.get("script").map_or(&[][..], Node::items);

@@ -212,7 +212,8 @@ impl SwarmRandomizer {
         }
     }
 
-    /// Picks a trigger, and the probability that it causes a fault.
+    /// Randomly picks a protocol event to use as a trigger, and the probability that each occurrence of the event
+    /// causes a fault.
     fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Probability) {
         let (when, percents) = match draw.below(8) {
             0 => (Trigger::Persisted, [1, 5, 20]),
@@ -257,7 +258,8 @@ impl SwarmRandomizer {
         }
     }
 
-    /// In a quarter of the runs, permanently crashes one node, chosen from the nodes that have no special role.
+    /// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
+    /// the protocol's fault model specifies that it tolerates the loss of one such node.
     fn kill_a_node(
         &self,
         swarm: &SwarmSettings,

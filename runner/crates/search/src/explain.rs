@@ -37,7 +37,7 @@ use self::workers::VariationRunner;
 pub struct ExplainOptions<'a> {
     /// The scenario that reproduces the failing run.
     pub scenario: &'a dyn PreparedScenario,
-    /// The same scenario with the bug switched off, if there is a way to do that.
+    /// The same scenario with the bug switched off, for comparison. `None` if the bug cannot be switched off.
     pub control: Option<&'a dyn PreparedScenario>,
     /// The seed of the failing run.
     pub seed: u64,
@@ -111,7 +111,7 @@ pub struct Counterfactual {
     pub is_threshold: bool,
     /// The time at which the changed run violates the same property, or `None` if it passes.
     pub breaks_ns: Option<u64>,
-    /// The first difference between the two runs.
+    /// The first event in which the changed run differs from the failing run.
     pub parting: Option<Divergence>,
 }
 
@@ -151,7 +151,7 @@ impl FailureRateCurve {
 pub struct FailureRateSample {
     /// The time at which the reruns start to use fresh random choices.
     pub at_ns: u64,
-    /// The number of runs that still fail.
+    /// The number of reruns that still violate the property.
     pub failing: u64,
 }
 

@@ -95,7 +95,8 @@ impl SweepProgress {
         }
     }
 
-    /// Shows the progress, including any slow seeds.
+    /// Shows how many seeds have finished and failed, if an update is due. Also lists any slow seeds that are still
+    /// running.
     fn seen(&mut self, summary: &SweepSummary, under_way: &[SeedProgress]) {
         let Some(now) = self.line.due() else { return };
         let all = (!summary.is_endless()).then(|| summary.seeds.end - summary.seeds.start);

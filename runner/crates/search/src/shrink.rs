@@ -83,7 +83,7 @@ pub struct ShrinkOptions<'a> {
     pub time: Duration,
     /// The maximum number of runs to try.
     pub runs: u64,
-    /// Set to stop the search early.
+    /// A flag that the caller can set to stop shrinking early.
     pub stop: &'a AtomicBool,
     /// The progress indicator.
     pub progress: &'a Spinner,
@@ -96,7 +96,8 @@ pub struct ShrinkOptions<'a> {
 pub struct SharedBestResult(Mutex<Option<ShrinkResult>>);
 
 impl SharedBestResult {
-    /// Takes the smallest scenario so far.
+    /// Removes and returns the best result that the shrinker has published, or `None` if it has published nothing since
+    /// the last call.
     pub fn take(&self) -> Option<ShrinkResult> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
     }

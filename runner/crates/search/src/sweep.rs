@@ -302,7 +302,8 @@ struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
     outcomes: Vec<(RunOutcome, Option<RunTimeSeries>)>,
-    /// False if the sweep was stopped during this batch.
+    /// Whether the thread ran every seed that it meant to include in this batch. This is `false` if the sweep was
+    /// stopped first.
     complete: bool,
 }
 

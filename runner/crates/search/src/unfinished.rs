@@ -47,8 +47,8 @@ impl UnfinishedSeeds {
         }
     }
 
-    /// Returns the seed and property of each violation that was found but is missing from the summary. This can happen
-    /// because the summary is built in seed order and stops at the first aborted seed.
+    /// Returns each property whose violation is missing from the summary, along with the lowest seed that violated it.
+    /// A violation can be missing because the summary is built in seed order and stops at the first aborted seed.
     pub fn uncounted(&self) -> impl Iterator<Item = (u64, &'static str)> {
         self.violated.iter().map(|(property, seed)| (*seed, *property))
     }

@@ -183,8 +183,8 @@ impl<'a> FlawSearcher<'a> {
         in_parallel(self.options.jobs, self.tasks.len(), || search, |()| false);
     }
 
-    /// Returns the results collected so far, in the same order as the targets. Flaws for which no search has finished
-    /// are omitted.
+    /// Returns the results collected so far, in the same order as the targets. A flaw is omitted if no search with its
+    /// dedicated scenario has finished.
     pub fn results(&self) -> Vec<FlawSearchResults> {
         locked(&self.progress).over();
         let mut done = locked(&self.done).clone();
@@ -255,7 +255,8 @@ impl FlawSearchResults {
         (sum(|search| search.triggered), sum(|search| search.seeds))
     }
 
-    /// Describes every unexpected result.
+    /// Returns a message for each unexpected result, such as a search that missed the bug or a run that failed even
+    /// with the bug switched off.
     pub fn wrong(&self) -> Vec<String> {
         let Flaw { name, breaks, or_breaks, trigger, scenario, .. } = self.flaw;
         let mut wrong = Vec::new();

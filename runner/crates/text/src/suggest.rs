@@ -84,7 +84,7 @@ pub fn did_you_mean<'a>(
     }
 }
 
-/// Words whose lengths differ by more than this are not compared.
+/// Two words are never considered similar if their lengths differ by more than this many characters.
 const MAX_LENGTH_DIFFERENCE: usize = 8;
 /// Words longer than this are not compared.
 const MAX_LENGTH: usize = 80;

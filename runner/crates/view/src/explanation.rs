@@ -45,7 +45,8 @@ impl ExplanationContext<'_> {
         }
     }
 
-    /// Explains why the search has no result.
+    /// Returns a sentence that tells the user why the analysis is incomplete: it was either interrupted or ran out of
+    /// time.
     const fn incomplete_reason(&self) -> &'static str {
         match self.is_interrupted {
             true => "The search was interrupted before it finished.",

@@ -52,7 +52,7 @@ pub(crate) struct InteractiveTimelineState {
     pub(crate) refused: Vec<String>,
     /// Whether the user's changes have made it impossible to check the liveness properties.
     pub(crate) has_lost_goals: bool,
-    /// The changes that keep a liveness property from being met or checked.
+    /// Descriptions of the user's changes that prevent a liveness property from being satisfied or checked.
     pub(crate) blocking: Vec<String>,
     /// The duration, in nanoseconds, of a temporary fault that the user injects.
     pub(crate) fault_duration: u64,

@@ -41,7 +41,8 @@ impl RunTrace {
     }
 
     /// Returns the recent role changes, crashes and restarts of the node on which the violation was detected, or `None`
-    /// if that node has not crashed. A chain of messages alone would not show that the node lost state in a crash.
+    /// if those recent events include no crash. A chain of messages alone would not show that the node lost state in a
+    /// crash.
     fn restarts(&self) -> Option<CausalEventChain> {
         let violation = self.violation?;
         let place = self.event(violation).place?;

@@ -122,8 +122,9 @@ impl DeliveryTracker {
     /// Removes and returns the messages that were waiting in a process's input queue when it crashed. These are the
     /// messages whose delivery time is earlier than `before`.
     ///
-    /// Messages that a `clog` fault has ever held back are not removed. Such a message may still be in the network
-    /// rather than in the receiver's queue, in which case it survives the crash.
+    /// A message that a `clog` fault has ever held back is returned too, but is also put back on the link's list of
+    /// held messages. It may still be in the network rather than in the receiver's queue, in which case it survives the
+    /// crash.
     pub(super) fn take_queued_at(&mut self, to: Endpoint, before: Time) -> Vec<(Time, MessageId)> {
         let to_it = (to, Endpoint::Seat(sim_core::MachineId(0)))..;
         let links = self.links.range_mut(to_it).take_while(|((end, _), _)| *end == to);

@@ -82,7 +82,7 @@ struct ProcessTraceState {
     highlighted: DisplayedState,
     /// The event that set each timer, keyed by timer name.
     timers: BTreeMap<Rc<str>, EventId>,
-    /// The event that began each sync.
+    /// For each pending disk sync, the event in which the process requested it.
     syncs: BTreeMap<Tag, EventId>,
     /// The step that is waiting for a flush.
     waiting: Option<EventId>,
@@ -150,7 +150,7 @@ impl TraceRecorder {
         Rc::clone(&self.is_full)
     }
 
-    /// The text trace, and the environment needed to format it.
+    /// Returns the recorded lines of the text trace, and the settings and node names that are needed to format them.
     pub(crate) fn trace_buffer(&self) -> (&TraceBuffer, &EnvironmentWithNames) {
         (&self.trace_buffer, &self.environment)
     }
@@ -272,7 +272,8 @@ impl TraceRecorder {
         effects.push(effect);
     }
 
-    /// Starts a new block in the text trace.
+    /// Starts a new block of lines in the text trace. `line` describes the event, and the event's effects are added
+    /// below it.
     fn write_cause(&mut self, time: Time, place: Option<Endpoint>, line: TraceLine) {
         self.trace_buffer.begin(time, place, displayed_role(self.role(place)), line);
     }

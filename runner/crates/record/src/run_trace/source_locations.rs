@@ -62,7 +62,7 @@ pub fn is_under_test(line: SourceLocation) -> bool {
 pub(super) struct SourceLocationRecorder {
     /// For each endpoint, the source locations of the effects that it has recorded but the engine has not applied yet.
     due: BTreeMap<Endpoint, VecDeque<SourceLocation>>,
-    /// The location of the current effect.
+    /// The source location of the effect that the engine is currently applying, if it is known.
     now: Option<SourceLocation>,
     known: EffectSourceLocations,
 }
@@ -96,7 +96,7 @@ impl SourceLocationRecorder {
         self.now = self.due.get_mut(&place).and_then(VecDeque::pop_front);
     }
 
-    /// Associates the current location with an effect.
+    /// Stores the current source location as the origin of the effect at index `effect` in `event`.
     pub(super) fn causes(&mut self, event: EventId, effect: usize) {
         self.known.0.extend(self.now.map(|line| ((event, effect), line)));
     }

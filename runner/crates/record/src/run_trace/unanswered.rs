@@ -1,5 +1,5 @@
-//! Explains why an operation timed out. A timeout is not caused by any earlier event, so this module looks for messages
-//! that were never delivered instead.
+//! Explains why an operation timed out. The causal history of a timeout does not show why no reply came, so this module
+//! looks for messages that were never delivered instead.
 
 use sim_core::world::Endpoint;
 

@@ -121,7 +121,7 @@ fn periods(faults: &[Fault], ended: Time) -> Vec<(FaultCategory, Range<Time>)> {
 }
 
 impl TimeSeries {
-    /// The number of runs.
+    /// Returns the number of runs that have been added to this time series.
     pub const fn runs(&self) -> u64 {
         self.runs
     }

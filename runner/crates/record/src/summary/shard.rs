@@ -48,7 +48,7 @@ pub struct ShardSummary {
     warnings: Vec<String>,
 }
 
-/// The per-run data that must be accumulated in seed order.
+/// The results of one run that a shard file stores individually, because they must be accumulated in seed order.
 #[derive(PartialEq, Debug)]
 pub struct PerRunData {
     /// The fingerprint of the run.

@@ -112,7 +112,7 @@ fn describe_random_settings(
     lines
 }
 
-/// Returns the start time and a description of each planned fault.
+/// Returns the start time and a description of each fault that is scheduled for this run.
 fn faults(environment: &EnvironmentWithNames) -> Vec<(Time, String)> {
     let world = &environment.world;
     let times = world.faults.iter().map(|fault| (fault, fault.at.to_string()));

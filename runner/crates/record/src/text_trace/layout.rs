@@ -35,7 +35,7 @@ pub(super) struct ColumnLayout {
 }
 
 impl ColumnLayout {
-    /// Computes widths from the whole trace, so that they do not depend on which events are shown.
+    /// Computes the column widths from the whole trace, so that the layout does not depend on which events are shown.
     pub(super) fn of(
         blocks: &VecDeque<EventLines>,
         environment: &EnvironmentWithNames,
@@ -161,7 +161,7 @@ impl TracePrinter {
         Ok(())
     }
 
-    /// Writes a process's state and its changes.
+    /// Writes the state of a process before a step, followed by the changes that the step made to it.
     pub(super) fn state(
         &self,
         out: &mut dyn io::Write,

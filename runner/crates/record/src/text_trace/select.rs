@@ -31,7 +31,7 @@ pub(super) struct EventSelection {
     /// How much of each event in the trace is shown.
     parts: Vec<EventVisibility>,
     gaps: OmissionMarkerPolicy,
-    /// Whether the summary was truncated.
+    /// Whether later events were hidden because the summary of the run exceeded `MAX_SUMMARY_EVENTS`.
     is_cut: bool,
 }
 
@@ -105,7 +105,7 @@ pub(super) fn selection(
     EventSelection { parts, gaps: OmissionMarkerPolicy::Always, is_cut: false }
 }
 
-/// Applies the node and kind filters, and returns the visibility of each event.
+/// Applies the user's filters for nodes and event kinds, and returns which lines of each event are visible.
 fn filtered(text_trace: &TextTrace<'_>) -> Vec<EventVisibility> {
     let options = text_trace.options;
     let nodes = options.nodes.iter();
@@ -228,14 +228,14 @@ impl EventSelection {
     }
 }
 
-/// A sequence of omitted events.
+/// Counts consecutive events that are not shown, for the placeholder line that replaces them.
 #[derive(Default)]
 struct OmittedEvents {
     events: u64,
     /// The sequence number of the last omitted event. This is used to avoid counting an event twice when it spans
     /// several blocks of lines.
     last: u64,
-    /// The number of operations that were answered during the gap.
+    /// The number of client operations that were answered in the omitted events.
     answered: u64,
     unanswered: u64,
 }

@@ -131,8 +131,8 @@ pub(super) fn queue(document: &ScenarioDocument) -> bool {
     queue.unwrap_or_else(|| has_client_scripts(document))
 }
 
-/// Returns the request pacing for scripted clients, which send each request at its scheduled time without waiting for
-/// earlier replies. Reports an error for any setting in `spec` that only applies to a random workload.
+/// Returns open-loop pacing for scripted clients, because each of their requests becomes due at the time given in the
+/// script. Reports an error for any setting in `spec` that only applies to a random workload.
 fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<RequestPacing> {
     let others = [
         ("rate", span(&spec.rate)),
@@ -267,7 +267,7 @@ fn as_weights(
     }
 }
 
-/// The requests submitted directly to nodes, in chronological order.
+/// The scripted requests that are submitted directly to nodes, in chronological order.
 pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
 /// The scripted requests of each workload client, in chronological order.
 pub(super) type ClientScripts = Vec<Vec<ScriptedClientRequest<TaskId>>>;

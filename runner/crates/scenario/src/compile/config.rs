@@ -13,7 +13,7 @@ use crate::error::ScenarioDiagnostic;
 use crate::suggestion::{did_you_mean, remove};
 use crate::{NodeConfigs, de};
 
-/// Parses protocol configs and validates their flaw names.
+/// Parses protocol configs, and checks that any `flaw` key names a bug that can be enabled in the protocol.
 pub(super) struct ConfigReader<'a> {
     pub(super) terms: &'a mut dyn ValueStore,
     pub(super) flaws: &'a [&'static str],

@@ -136,7 +136,8 @@ fn too_late(
     within: Duration,
 ) -> (String, SuggestedFix) {
     let FaultFreePhase { from, end, waits } = calm;
-    // Round down, so that the property gets its full time limit.
+    // Compute the latest time at which a fault could start. Round it down, so that the property still gets its full
+    // time limit.
     let nanos = end.since(Time::ZERO + within).as_nanos().saturating_sub(1);
     let unit = if nanos < 1_000_000_000 { 1_000_000 } else { 1_000_000_000 };
     let latest = Duration::from_nanos(nanos - nanos % unit);

@@ -39,7 +39,7 @@ pub(super) struct FaultPlan {
 /// Where an event-triggered fault is defined in the scenario file, and the name to display for it.
 pub(super) struct TriggeredFaultLocation {
     pub(super) line: usize,
-    /// The entry's index in `faults`.
+    /// The index of the fault's entry in the scenario's `faults` list.
     pub(super) number: usize,
     pub(super) name: String,
 }
@@ -56,7 +56,7 @@ pub(super) struct SpannedFault {
 pub(super) struct PlannedUpgrade {
     pub(super) node: NodeId,
     pub(super) at: Time,
-    /// The entry's index in `faults`.
+    /// The index of the upgrade's entry in the scenario's `faults` list.
     pub(super) entry: usize,
 }
 
@@ -256,7 +256,7 @@ fn times(
     Some((at, until))
 }
 
-/// Suggests replacing a trigger with a fixed time.
+/// Builds a suggested fix that replaces a fault's `when` trigger with the fixed start time `at`.
 pub(super) fn suggest_fixed_time(at: &str) -> SuggestedFix {
     set("at", at).and(remove("when"))
 }

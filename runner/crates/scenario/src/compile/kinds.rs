@@ -184,7 +184,7 @@ pub struct FaultTypeDefinition {
     pub(crate) key: &'static str,
     /// The category of the engine faults that this type produces.
     pub(crate) family: FaultCategory,
-    /// The type of the value under `key`.
+    /// The type of value that follows `key` in a scenario, such as a list of nodes for `crash: A,B`.
     pub operand: FaultOperandKind,
     /// The additional keys that only this fault type accepts.
     pub(super) extra_keys: &'static [&'static str],

@@ -104,7 +104,8 @@ impl<'a> ConfigDiagnosticReporter<'a, '_> {
                 }
             }
             ConfigDiagnosticKind::Ignored { key } => {
-                // Only warn about a cluster-wide value if every node ignores it.
+                // If the value comes from the cluster-wide config, only warn that it has no effect if every node
+                // ignores it.
                 let by_all = || {
                     all.iter().filter(|other| other.finding == *finding).count() == size as usize
                 };

@@ -24,7 +24,7 @@ enum NodeState {
 pub(super) struct FaultEvent<'a> {
     pub(super) time: Time,
     pub(super) begins: bool,
-    /// The index of the fault.
+    /// The index of the fault in the list of scheduled faults.
     pub(super) number: usize,
     pub(super) fault: &'a Fault,
 }

@@ -33,7 +33,7 @@ pub(super) struct Topology {
     /// The total number of clients: the workload's clients, plus one extra client for each node that the script sends
     /// requests through.
     clients: u32,
-    /// The number of workload clients.
+    /// The number of clients that the scenario's `clients` section defines.
     pub(super) workload: u32,
     pub(super) late: Vec<NodeId>,
     /// The nodes that are exempt from random faults.

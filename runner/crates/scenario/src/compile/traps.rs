@@ -66,7 +66,7 @@ pub(super) fn trap(
         (bounded_delay(diagnostics, &when.after), bounded_delay(diagnostics, &keys.lasting));
     let after = after.unwrap_or(DelayDistribution::NONE);
     warn_if_cut_short(diagnostics, when, (from, until), after, (&keys.lasting, lasting));
-    // A placeholder that the caller replaces.
+    // This action is only a placeholder. The caller replaces it with the fault's real action.
     let blow = TriggeredAction::CutStep;
     Some(TriggeredFault {
         when: trigger?,

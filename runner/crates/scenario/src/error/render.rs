@@ -191,7 +191,7 @@ fn wrap(words: Vec<String>, first: usize, indent: usize) -> String {
     wrapped
 }
 
-/// How a long word outside backticks is shown.
+/// Determines whether a very long word is truncated in an error message. This only applies to words outside backticks.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum LongWordPolicy {
     /// Show the whole word, since it may be a path that the user wants to copy.

@@ -17,7 +17,7 @@ pub struct EventSummary {
     pub what: String,
     /// The node's new role, if the event changed it.
     pub becomes: Option<&'static str>,
-    /// The latency of the message that arrived in this event.
+    /// If the event is the arrival of a message, the time since that message was sent, in nanoseconds.
     pub travelled_ns: Option<u64>,
     /// The messages sent in this event that never arrived. Only filled in when explaining a missing reply.
     #[serde(skip_serializing_if = "Vec::is_empty")]

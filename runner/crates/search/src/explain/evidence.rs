@@ -84,7 +84,8 @@ impl EvidenceStep {
     }
 }
 
-/// The number of top-scoring rows that are used to find related version numbers and restarts.
+/// The number of top-scoring inputs and effects that serve as starting points when searching for related version
+/// numbers and node restarts.
 const TOP_ROWS: usize = 8;
 /// The maximum number of data values to take from a liveness violation message and trace through the run.
 const MAX_VALUES: usize = 2;

@@ -15,7 +15,7 @@ use sim_record::variation::RunVariation;
 pub(super) struct RecordedRun {
     pub(super) run: RunTrace,
     pub(super) lines: EffectSourceLocations,
-    /// Whether there was time to record the states of processes.
+    /// Whether the trace includes the states of processes. They are left out if recording them would take too long.
     pub(super) has_states: bool,
 }
 

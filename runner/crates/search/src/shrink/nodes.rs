@@ -23,7 +23,7 @@ pub(super) enum NodeRemovalMode {
     AlsoInPairs,
 }
 
-/// Removes nodes; returns whether any could be removed.
+/// Tries to remove nodes from the scenario while preserving the failure. Returns whether any node was removed.
 pub(super) fn drop_nodes(search: &mut Shrinker<'_>, removal: NodeRemovalMode) -> bool {
     // Keep all nodes if the property requires the system to make progress. A smaller cluster might have no node for a
     // required role, or too few nodes to tolerate the faults.
@@ -95,7 +95,8 @@ fn first_roles(
     started.collect()
 }
 
-/// Renames the remaining nodes to A, B, C.
+/// If the nodes have single-letter names, tries to rename them to A, B, C and so on, closing the gaps left by removed
+/// nodes.
 pub(super) fn rename_nodes(search: &mut Shrinker<'_>) -> bool {
     let names = search.best.nodes();
     let letters = NodeNames::letters(u32::try_from(names.len()).unwrap_or(u32::MAX));

@@ -83,7 +83,8 @@ struct ControlScenario {
     draft: CandidateScenario,
     /// The number of seeds to try. The scenario must pass on at least one of them.
     tries: u64,
-    /// Loaded on first use, because most candidates do not fail and need no comparison.
+    /// The compiled form of `draft`. It is compiled on first use, because it is only needed if the candidate fails, and
+    /// most candidates do not.
     scenario: OnceCell<Option<Box<dyn PreparedScenario>>>,
 }
 

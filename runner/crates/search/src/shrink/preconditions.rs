@@ -185,7 +185,7 @@ impl<'a> ShrinkConstraints<'a> {
     }
 }
 
-/// When a time limit is extended, it is rounded to a multiple of this many nanoseconds.
+/// When a time limit is extended, it is rounded up to a multiple of this many nanoseconds.
 const LIMIT_GRAIN: u64 = 1_000_000;
 
 /// Whether a property specifies the outcome of individual requests. Such expectations only hold for the scenario as the

@@ -127,7 +127,8 @@ pub(super) fn with_timeout(
     (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
 }
 
-/// Returns a copy of the scenario in which faults that had no end time now end at time `at`.
+/// Returns a copy of the scenario in which permanent `crash`, `kill`, `partition`, `cut` and `link` faults end at time
+/// `at`, provided that they start before then.
 fn healed(draft: &CandidateScenario, at: u64) -> CandidateScenario {
     const CAN_END: [&str; 5] = ["crash", "kill", "partition", "cut", "link"];
     let mut faults = draft.list("faults").to_vec();

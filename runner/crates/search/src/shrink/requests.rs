@@ -81,8 +81,8 @@ pub(super) fn drop_requests(search: &mut Shrinker<'_>) -> bool {
 
 /// Moves requests to clients co-located with a node: first all requests at once, then one at a time.
 pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
-    // Skip this pass unless the result can be checked against a correct implementation. A co-located client cannot fail
-    // over to another node, so it may get no reply in cases where the original client would get one.
+    // Skip this pass unless the result can be checked against the same code without the bug. A co-located client cannot
+    // fail over to another node, so it may get no reply in cases where the original client would get one.
     if search.oracle.preconditions.are_enforced {
         return false;
     }
@@ -180,7 +180,7 @@ pub(super) fn unify_operations(search: &mut Shrinker<'_>) -> bool {
         tasks.dedup();
         tasks
     };
-    // Skip this pass unless the result can be checked against a correct implementation. Checkers may assume that
+    // Skip this pass unless the result can be checked against the same code without the bug. Checkers may assume that
     // written values are unique, so a repeated value could cause a false violation.
     if search.oracle.preconditions.are_enforced {
         return false;

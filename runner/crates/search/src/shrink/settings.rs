@@ -58,7 +58,8 @@ pub(super) fn lower_numbers(search: &mut Shrinker<'_>) -> bool {
     })
 }
 
-/// Rounds the durations in decisions and settings.
+/// Tries to replace the durations in the scenario's settings and schedule with rounder values. Returns whether any was
+/// changed.
 pub(super) fn round_lengths(search: &mut Shrinker<'_>) -> bool {
     let preconditions = search.oracle.preconditions;
     apply_edits(search, |draft| {
@@ -207,7 +208,7 @@ fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     found
 }
 
-/// Returns every randomly distributed duration, with its path.
+/// Returns the path and distribution of every setting whose value is a random delay rather than a fixed duration.
 pub(super) fn ranges(draft: &CandidateScenario) -> Vec<(YamlPath, DelayDistribution)> {
     let mut found = Vec::new();
     for key in ["network", "disk", "config", "nodes", "faults"] {

@@ -33,7 +33,7 @@ pub(super) enum MatchStrictness {
 }
 
 impl FailureFingerprint {
-    /// The value for a run that did not fail.
+    /// The fingerprint of a run that did not fail.
     #[cfg(test)]
     pub(super) const NONE: Self = Self { strictness: MatchStrictness::Kind, hash: 0 };
 
@@ -64,7 +64,7 @@ impl FailureFingerprint {
         Self { strictness, hash }
     }
 
-    /// Returns whether `outcome` is the same kind of failure as the failure that this matcher was created from.
+    /// Returns whether `outcome` failed in the same way as the run from which this fingerprint was computed.
     pub(super) fn matches(self, outcome: &RunOutcome) -> bool {
         Self::of(outcome, self.strictness) == self
     }

@@ -122,7 +122,7 @@ pub(super) fn close_gaps(search: &mut Shrinker<'_>) -> bool {
     })
 }
 
-/// The gaps to try, in milliseconds.
+/// The lengths, in milliseconds, to try when shortening the gap between two consecutive faults or requests.
 const GAPS: [u64; 12] = [0, 1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 1_000];
 
 /// Rounds the times of faults and requests.

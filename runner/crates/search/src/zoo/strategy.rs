@@ -5,7 +5,8 @@
 pub enum SearchStrategy {
     /// Runs the protocol's random-fault scenario as it is.
     Swarm,
-    /// Like `Swarm`, but also gives each message a random priority that determines its latency.
+    /// Like `Swarm`, but also gives each node a random priority that determines the latency of its messages. The
+    /// priorities change a few times during a run.
     Priorities,
 }
 

@@ -45,7 +45,7 @@ pub(super) enum PromptKind {
     Search,
     /// Asks which random decision to change. `marked` is the index of the highlighted decision.
     Decision { decisions: Vec<RandomDecision>, marked: usize },
-    /// The new value of this decision.
+    /// Asks for the outcome that should replace the outcome of this random decision.
     NewValue(RandomDecision),
     /// A new entry for the named section of the scenario, such as `faults` or `script`.
     Entry(&'static str),

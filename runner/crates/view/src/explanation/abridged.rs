@@ -7,7 +7,8 @@ use sim_text::words::{clipped, wrapped};
 
 /// The highest word index at which the name of a message or record is recognised.
 const NAME_WITHIN: usize = 6;
-/// The maximum number of words in a field. Words inside a set such as `{A, B}` do not count towards this limit.
+/// The number of words after which a field normally ends. A field can be longer, for example so that a set such as
+/// `{A, B}` is not split.
 const LONGEST_FIELD: usize = 4;
 /// A set or list such as `{A, B, C}` is kept within a single field if it has at most this many words.
 const LONGEST_SET: usize = 5;

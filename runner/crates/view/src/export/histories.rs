@@ -15,7 +15,7 @@ use sim_record::recording::Recording;
 use sim_record::run::prepared::PreparedScenario;
 use sim_text::words::{clipped, many};
 
-/// The advice to give when an export is refused.
+/// The advice to show when a history cannot be exported in the requested format.
 const ALTERNATIVES: &str =
     "Use --export history for the operations as plain data, or --export events for the whole run";
 

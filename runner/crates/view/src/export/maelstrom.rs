@@ -12,7 +12,7 @@ use super::edn::{EdnValue, is_keyword};
 use super::jepsen::{ABSENT, HistoryWriter, JepsenOperation};
 use sim_record::history::{Operation, OperationStatus};
 
-/// The protocols whose operations use this representation.
+/// The protocols whose client operations are exported in Maelstrom's history format.
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];
 
 /// An operation of a Maelstrom workload.

@@ -45,7 +45,8 @@ pub(super) fn write(run: &RunTrace, out: &mut dyn io::Write) -> io::Result<()> {
     // faults.
     let nothing: VectorClock = vec![0; lanes.names.len()].into();
     let mut last = vec![nothing; lanes.names.len()];
-    // Only keep the clocks that a later event still needs.
+    // The vector clocks of past events. To save memory, an event's clock is only kept until the last event that depends
+    // on it has been written.
     let mut clocks: BTreeMap<EventId, VectorClock> = BTreeMap::new();
     for id in (0..run.events.len()).map(EventId) {
         let event = run.event(id);

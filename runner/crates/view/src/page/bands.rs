@@ -24,7 +24,7 @@ pub(super) struct FaultInterval {
     until: Option<usize>,
 }
 
-/// All bands, in the order in which they begin.
+/// Returns the periods during which a fault is active or a node is down, ordered by start time.
 pub(super) fn bands(run: &RunTrace) -> Vec<FaultInterval> {
     let events = (0..).map(EventId).zip(&run.events);
     let bands = events.filter_map(|(id, event)| match &event.what {

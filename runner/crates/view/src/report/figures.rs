@@ -16,7 +16,7 @@ use sim_text::words::grouped;
 pub struct EstimateReport {
     pub(crate) name: &'static str,
     pub(crate) value: Option<f64>,
-    /// The 95 % confidence interval.
+    /// The lower bound of the 95% confidence interval, if it is known. `high` is the upper bound.
     pub(crate) low: Option<f64>,
     pub(crate) high: Option<f64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -135,7 +135,8 @@ pub(crate) struct FormattedEstimate {
     pub(crate) interval: Option<String>,
     pub(crate) law: Option<String>,
     pub(crate) sigmas: Option<String>,
-    /// The p50, p99 and maximum of the durations.
+    /// The median, 99th percentile and maximum of the measured samples. For a coverage point, the samples are the times
+    /// at which runs first reached it. `None` if there are no samples.
     pub(crate) lengths: Option<[String; 3]>,
 }
 

@@ -107,7 +107,7 @@ fn parts_about(run: &RunTrace, node: Endpoint, other: Endpoint) -> Vec<String> {
     let has =
         |entry: &str| state.range(entry..).next().is_some_and(|(path, _)| path.starts_with(entry));
     let (nodes, index) = (run.world.nodes as usize, run.index(other).unwrap_or(usize::MAX));
-    // Assume that a list with exactly one item per node is indexed by node.
+    // If a list in the state has exactly one item per node, assume that item `i` refers to node `i`.
     let is_its_entry = |path: &str| {
         path.match_indices(&format!("[{index}].")).any(|(at, _)| {
             let list = &path[..at];

@@ -167,7 +167,8 @@ impl TermIndex {
         }
     }
 
-    /// Increases the weight of each term in `terms` that is a version or a timestamp, such as `1/A` or `@7`.
+    /// Assigns a weight to each term in `terms` that is a version or a timestamp, such as `1/A` or `@7`, unless the
+    /// term already has a weight.
     pub(super) fn follow_versions(&mut self, terms: &[TermId]) {
         for term in terms {
             let text = self.entries[term.0].text.clone();

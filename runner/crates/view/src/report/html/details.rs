@@ -32,7 +32,7 @@ pub struct SweepStatistics {
     /// The metrics over simulated time, or `None` if the results were merged from an older version that did not record
     /// them.
     over_time: Option<ChartSeries>,
-    /// The number of injected faults of each family.
+    /// The name of each kind of fault, with the number of times that it was injected across all runs.
     faults: Vec<(&'static str, u64)>,
     /// The number of runs that reached each coverage point.
     points: Vec<(&'static str, u64)>,
@@ -83,7 +83,8 @@ struct ChartSeries {
     unanswered: Vec<u64>,
     p50: Vec<Option<u64>>,
     p99: Vec<Option<u64>>,
-    /// For each fault family, the fraction of time it was active, in thousandths and rounded up.
+    /// For each kind of fault, the fraction of each interval during which such a fault was active. The fractions are in
+    /// thousandths, rounded up.
     faults: BTreeMap<String, Vec<u128>>,
 }
 
