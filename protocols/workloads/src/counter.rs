@@ -81,9 +81,9 @@ pub const fn converges<S: Subject<Protocol: Replica<Value = u64, Reply = Reply>>
 
 /// A sequential implementation of the counter, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-pub struct CounterStateMachine(u64);
+pub struct StateMachine(u64);
 
-impl CounterStateMachine {
+impl StateMachine {
     /// Executes a request.
     pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -196,7 +196,7 @@ mod tests {
     fn the_sequential_counter_has_fresh_reads() {
         assert_sound::<TestNode, _>(
             &OPERATIONS,
-            CounterStateMachine::apply,
+            StateMachine::apply,
             &[fresh_reads(), valid_reads()],
         );
     }

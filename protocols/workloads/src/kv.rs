@@ -22,9 +22,9 @@ pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
 
 /// A sequential implementation of the key-value store, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct KvStateMachine(Kv);
+pub struct StateMachine(Kv);
 
-impl KvStateMachine {
+impl StateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         self.0.apply(request)
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn the_sequential_store_is_linearizable() {
-        assert_sound::<TestNode, _>(&OPERATIONS, KvStateMachine::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, StateMachine::apply, &[linearizable()]);
     }
 
     #[test]

@@ -7,18 +7,18 @@
 //!   [`Protocol::Reply`](sim_core::Protocol::Reply). They are printed in the same syntax that a scenario's `script`
 //!   uses.
 //! - `OPERATIONS` parses the requests in a `script`, and generates random requests.
-//! - A state machine type, such as `CounterStateMachine`, is a sequential implementation of the data type. A protocol
+//! - A state machine type, such as `StateMachine`, is a sequential implementation of the data type. A protocol
 //!   can use it as its replicated state machine.
 //! - Each function returns a property that a protocol can claim to guarantee, such as [`register::linearizable`].
 //!
 //! ```
 //! use sim_workloads::prelude::*;
-//! use sim_workloads::register::{self, Reply, Request, RegisterStateMachine};
+//! use sim_workloads::register::{self, Reply, Request, StateMachine};
 //!
 //! /// A register in the memory of one node.
 //! #[derive(Debug, Subject)]
 //! #[subject(workload = register, guarantees = [linearizable])]
-//! struct Server(RegisterStateMachine);
+//! struct Server(StateMachine);
 //!
 //! impl Protocol for Server {
 //!     type Config = ();
@@ -29,7 +29,7 @@
 //!     type Record = Never;
 //!
 //!     fn new(_: NodeId, _: &Cluster<()>) -> Self {
-//!         Self(RegisterStateMachine::default())
+//!         Self(StateMachine::default())
 //!     }
 //!
 //!     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {

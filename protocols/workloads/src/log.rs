@@ -71,9 +71,9 @@ pub const fn consistent_prefix<S: WorkloadSubject<Request, Reply>>() -> Property
 
 /// A sequential implementation of the log, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct LogStateMachine(Vec<u64>);
+pub struct StateMachine(Vec<u64>);
 
-impl LogStateMachine {
+impl StateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -155,7 +155,7 @@ mod tests {
     fn the_sequential_log_is_linearizable() {
         assert_sound::<TestNode, _>(
             &OPERATIONS,
-            LogStateMachine::apply,
+            StateMachine::apply,
             &[linearizable(), consistent_prefix()],
         );
     }

@@ -53,14 +53,14 @@ pub const OPERATIONS: OperationTable<Request, Request, Reply> = OperationTable {
 /// its reply.
 #[must_use]
 pub const fn linearizable<S: WorkloadSubject<Request, Reply>>() -> Property<S> {
-    linearizability(judge::<RegisterStateMachine>)
+    linearizability(judge::<StateMachine>)
 }
 
 /// A sequential implementation of the register, for use as a replicated state machine.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
-pub struct RegisterStateMachine(Option<u64>);
+pub struct StateMachine(Option<u64>);
 
-impl RegisterStateMachine {
+impl StateMachine {
     /// Executes a request.
     pub const fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         let reply;
@@ -76,7 +76,7 @@ const fn step(value: Option<u64>, request: Request) -> (Option<u64>, Reply) {
     }
 }
 
-impl Model for RegisterStateMachine {
+impl Model for StateMachine {
     type Operation = Request;
     type Result = Reply;
     type Key = Key;
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn the_sequential_register_is_linearizable() {
-        assert_sound::<TestNode, _>(&OPERATIONS, RegisterStateMachine::apply, &[linearizable()]);
+        assert_sound::<TestNode, _>(&OPERATIONS, StateMachine::apply, &[linearizable()]);
     }
 
     #[test]

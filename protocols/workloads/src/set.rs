@@ -78,9 +78,9 @@ where
 
 /// A sequential implementation of the set, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct SetStateMachine(BTreeSet<u64>);
+pub struct StateMachine(BTreeSet<u64>);
 
-impl SetStateMachine {
+impl StateMachine {
     /// Executes a request.
     pub fn apply(&mut self, _: RequestId, request: &Request) -> Reply {
         match *request {
@@ -190,7 +190,7 @@ mod tests {
     fn the_sequential_set_has_fresh_reads() {
         assert_sound::<TestNode, _>(
             &OPERATIONS,
-            SetStateMachine::apply,
+            StateMachine::apply,
             &[fresh_reads(), valid_reads()],
         );
     }

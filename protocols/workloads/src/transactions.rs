@@ -61,9 +61,9 @@ pub const fn read_committed<S: WorkloadSubject<Request, Reply>>() -> Property<S>
 
 /// A sequential implementation of the database, for use as a replicated state machine.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct DatabaseStateMachine(BTreeMap<Key, List>);
+pub struct StateMachine(BTreeMap<Key, List>);
 
-impl DatabaseStateMachine {
+impl StateMachine {
     /// Executes a transaction.
     pub fn apply(&mut self, id: RequestId, request: &Request) -> Reply {
         let read = |key: Key| (key, self.0.get(&key).cloned().unwrap_or_default());
@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn the_sequential_database_has_every_guarantee() {
-        assert_sound::<TestNode, _>(&OPERATIONS, DatabaseStateMachine::apply, &strongest_first());
+        assert_sound::<TestNode, _>(&OPERATIONS, StateMachine::apply, &strongest_first());
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use sim_runner::Catalogue;
 use sim_workloads::prelude::*;
-use sim_workloads::register::{self, RegisterStateMachine, Reply, Request};
+use sim_workloads::register::{self, Reply, Request, StateMachine};
 
 const SERVER: NodeId = NodeId(0);
 
@@ -14,7 +14,7 @@ const SERVER: NodeId = NodeId(0);
 #[subject(name = "server", workload = register, guarantees = [linearizable])]
 #[subject(messages = Message, points = CoveragePoint, explore)]
 struct Node {
-    state: RegisterStateMachine,
+    state: StateMachine,
     /// The reply to each executed request, for deduplication. Client retries and duplicated messages can deliver a
     /// request more than once.
     replies: BTreeMap<RequestId, Reply>,
@@ -42,7 +42,7 @@ impl Protocol for Node {
     type Record = (RequestId, Request);
 
     fn new(_: NodeId, _: &Cluster<()>) -> Self {
-        Self { state: RegisterStateMachine::default(), replies: BTreeMap::new() }
+        Self { state: StateMachine::default(), replies: BTreeMap::new() }
     }
 
     /// Rebuilds the node's state after a crash, by replaying the requests stored on its disk.

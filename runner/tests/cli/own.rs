@@ -95,6 +95,24 @@ fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
     assert_eq!(sandbox.read("there/Cargo.toml").matches(source).count(), 3);
 }
 
+/// The starters of all workloads come from one template, so every workload must define the names that it imports.
+#[test]
+fn the_crate_of_every_workload_imports_names_that_exist() {
+    let sandbox = Sandbox::new();
+    macro_rules! check {
+        ($($workload:ident),+) => {$({
+            #[expect(unused_imports, reason = "the compiler checks that these names exist")]
+            use sim_workloads::$workload::{Reply, Request, StateMachine};
+            let name = stringify!($workload);
+            sandbox.sim(&["new", name, "--workload", name]).assert_code(0);
+            let main = sandbox.read(&format!("{name}/src/main.rs"));
+            let import = format!("use sim_workloads::{name}::{{self, Reply, Request, StateMachine}};");
+            assert!(main.contains(&import), "{main}");
+        })+};
+    }
+    check!(register, kv, counter, set, log, transactions);
+}
+
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn the_crate_of_every_workload_builds_and_passes_its_test() {
