@@ -36,7 +36,7 @@ pub(crate) struct TraceBuffer {
     lines: usize,
     /// The number of the last completed engine event.
     event: u64,
-    /// For each process whose state is shown, the state before its most recent step.
+    /// For each process whose state is shown, its most recently observed state. Empty until the process first starts.
     states: BTreeMap<MachineId, Rc<str>>,
     /// Whether the last block belongs to the current engine event.
     is_open: bool,
@@ -160,14 +160,18 @@ impl TraceBuffer {
         }
     }
 
-    /// Saves a process's state at the start of a step.
+    /// Saves a process's state at the start of a step. On a restart, the state from before the crash is kept instead, so
+    /// that the trace shows what the process lost or recovered incorrectly.
     pub(super) fn state_before(
         &mut self,
         seat: MachineId,
         process: &ProcessView<'_>,
         environment: &EnvironmentWithNames,
+        is_restart: bool,
     ) {
-        if let Some(before) = self.states.get_mut(&seat) {
+        if let Some(before) = self.states.get_mut(&seat)
+            && (!is_restart || before.is_empty())
+        {
             *before = environment.state(process).into();
         }
     }
@@ -180,10 +184,11 @@ impl TraceBuffer {
         environment: &EnvironmentWithNames,
     ) {
         let Some(before) = self.states.get(&seat).cloned() else { return };
-        let Some(block) = self.open() else { return };
         let after = environment.state(process);
         // Many steps leave the state unchanged. In that case, reuse the existing string instead of storing a copy.
         let after = if *before == after { Rc::clone(&before) } else { after.into() };
+        self.states.insert(seat, Rc::clone(&after));
+        let Some(block) = self.open() else { return };
         block.state = Some(StateTransition { before, after });
         self.lines += EventLines::STATE_LINES;
     }

@@ -67,7 +67,8 @@ impl TraceRecorder {
             _ => unreachable!("a handler has no other input"),
         };
         self.write_cause(time, Some(me), line);
-        self.trace_buffer.state_before(seat, process, &self.environment);
+        let is_restart = matches!(input, Input::Start { found: Some(_) });
+        self.trace_buffer.state_before(seat, process, &self.environment, is_restart);
         if let Some(sent) = sender {
             self.received(time, me, &[sent.from], &sent);
         }
