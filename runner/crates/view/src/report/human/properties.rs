@@ -43,15 +43,24 @@ pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<Str
         row[0] = label.at_least(INDENT - 2);
     }
     let mut lines = aligned(&rows);
-    let is_partly_checked = |row: &PropertyResult| {
-        row.tense == ExpectationKind::Eventually
-            && row.how == ExpectationStatus::Held
-            && row.runs < summary.ran
-    };
-    let last = property_results(summary).iter().rposition(is_partly_checked);
-    if let Some(last) = last.filter(|_| summary.broken_runs() == 0) {
-        let why = "(not checked if a run ends too soon after its last fault)";
-        lines.insert(last + 1, format!("{:INDENT$}{why}", ""));
+    if summary.broken_runs() > 0 {
+        return lines;
+    }
+    let results = property_results(summary);
+    // Insert the lower note first, so that the index of the upper one stays valid.
+    for (kind, why) in [
+        (
+            ExpectationKind::Eventually,
+            "(only runs that end in a long fault-free period check this)",
+        ),
+        (ExpectationKind::Always, "(only complete runs with a reply check the client history)"),
+    ] {
+        let is_partly_checked = |row: &PropertyResult| {
+            row.tense == kind && row.how == ExpectationStatus::Held && row.runs < summary.ran
+        };
+        if let Some(last) = results.iter().rposition(is_partly_checked) {
+            lines.insert(last + 1, format!("{:INDENT$}{why}", ""));
+        }
     }
     lines
 }
