@@ -21,7 +21,13 @@ pub enum Flaw {
     #[flaw(trigger = "overwritten_again", scenario = "causal_store/offline")]
     BringsBack,
     /// A node keeps no record of deleted keys, so a stale replica brings their values back.
-    #[breaks(overwritten_stays_away, one_value_per_dot, nothing_unseen_is_lost, same_copies)]
+    #[breaks(
+        overwritten_stays_away,
+        one_value_per_dot,
+        nothing_unseen_is_lost,
+        same_copies,
+        answered_is_kept
+    )]
     #[flaw(trigger = "overwritten_again", scenario = "causal_store/offline")]
     ForgetsTheDeleted,
     /// A client that switches to another node may not see its own writes there.

@@ -28,7 +28,7 @@ pub enum Flaw {
     /// If the reply to a successful commit is lost, the retry is refused as a conflict.
     ///
     /// The retried commit appears to conflict with the writes that its first attempt made.
-    #[breaks(no_false_conflict)]
+    #[breaks(no_false_conflict, reply_fits)]
     #[flaw(trigger = "committed_before", scenario = "mvcc/lossy")]
     ConflictsWithItself,
     /// An aborted transaction is treated as open forever, so old versions are never garbage

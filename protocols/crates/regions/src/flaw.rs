@@ -28,7 +28,7 @@ pub enum Flaw {
     #[flaw(trigger = "moved", scenario = "regions/cut_off")]
     ReadsWithoutLease,
     /// A new leaseholder serves reads before it has applied all of its predecessor's writes.
-    #[breaks(linearizable, atomic, within_bound, reads_its_writes)]
+    #[breaks(linearizable, atomic, within_bound, reads_its_writes, one_shard)]
     #[flaw(trigger = "moved", scenario = "regions/swarm")]
     ReadsAtOnce,
     /// The epoch stays the same when the lease moves, so replicas obey both the old and the new

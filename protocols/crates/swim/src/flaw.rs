@@ -25,7 +25,7 @@ pub enum Flaw {
     RefutesForOthers,
     /// The last message to arrive is treated as the newest, so a stale update overrides a
     /// refutation.
-    #[breaks(views_never_regress, accuracy, completeness, time_to_refute)]
+    #[breaks(views_never_regress, accuracy, completeness, time_to_refute, news_is_bounded)]
     #[flaw(trigger = "outdated", scenario = "swim/lossy")]
     TakesTheLatest,
     /// A declaration of death is final, and a member that was only slow never comes back.
