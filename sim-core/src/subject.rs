@@ -124,7 +124,7 @@ pub use sim_derive::Subject;
 
 pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
 pub use self::highlights::StateSummaryWriter;
-pub use self::operations::{NodeByName, OperationBounds, OperationTable, Operations, Scope};
+pub use self::operations::{ArgumentLimits, NodeByName, OperationTable, Operations, Scope};
 pub use self::quantity::{
     Gauge, Law, MeasurementFn, MetricDefinition, Quantity, RunOf, TheoreticalValue,
 };
@@ -183,9 +183,9 @@ pub use self::HistoryCheckerOf as JudgeOf;
 /// assert_eq!((MaxGossipSubject::OPERATIONS.parse)("offer 7", &|_| None), Ok(7));
 /// # use sim_core::id::{ClientId, RequestId};
 /// # use sim_core::rng::RngKey;
-/// # use sim_core::subject::OperationBounds;
+/// # use sim_core::subject::ArgumentLimits;
 /// # let id = RequestId { client: ClientId(0), number: 1 };
-/// # let scope = OperationBounds { keys: 10, nodes: 3 };
+/// # let scope = ArgumentLimits { keys: 10, nodes: 3 };
 /// # assert!((MaxGossipSubject::OPERATIONS.draw)(0, scope, id, &mut RngKey::new(1).draw()) < 10);
 /// ```
 pub trait Subject: 'static {

@@ -9,7 +9,7 @@ use sim_core::client::SingleReplyClient;
 use sim_core::context::Effect;
 use sim_core::history::{History, Outcome};
 use sim_core::rng::RngKey;
-use sim_core::subject::{CheckerFactory, InvocationOf, OperationBounds, OperationTable, ResultOf};
+use sim_core::subject::{ArgumentLimits, CheckerFactory, InvocationOf, OperationTable, ResultOf};
 use sim_protocol_parts::testing::{request, step};
 
 use crate::prelude::*;
@@ -79,7 +79,7 @@ pub(crate) fn assert_sound<S: Subject, M: Default>(
         (M::default(), History::default(), RngKey::new(1).draw());
     for id in (1..=100).map(request) {
         let kind = id.number as usize % operations.names.len();
-        let request = (operations.draw)(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut draw);
+        let request = (operations.draw)(kind, ArgumentLimits { keys: 3, nodes: 3 }, id, &mut draw);
         let (reply, printed) = (apply(&mut state, id, &request), format!("{request:?}"));
         let parsed = (operations.parse)(&printed, &|_| None).expect(&printed);
         assert_eq!(format!("{parsed:?}"), printed);

@@ -11,7 +11,7 @@
 
 use std::fmt::{self, Debug};
 
-use crate::subject::{OperationBounds, OperationTable};
+use crate::subject::{ArgumentLimits, OperationTable};
 use crate::values::id::{ClientId, RequestId};
 use crate::values::rng::{KeyedRng, RngKey};
 
@@ -24,14 +24,14 @@ pub(super) struct RequestGeneratorArgs {
     /// The kind of operation, as an index into `OperationTable::names`.
     kind: usize,
     id: RequestId,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     random: RngKey,
 }
 
 impl RequestGeneratorArgs {
     pub(super) const fn new(
         kind: usize,
-        scope: OperationBounds,
+        scope: ArgumentLimits,
         id: RequestId,
         draw: &KeyedRng,
     ) -> Self {
@@ -67,7 +67,7 @@ impl RequestGeneratorArgs {
         Some(Self {
             kind: kind.parse().ok()?,
             id: RequestId { client: ClientId(client.parse().ok()?), number: number.parse().ok()? },
-            scope: OperationBounds { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
+            scope: ArgumentLimits { keys: keys.parse().ok()?, nodes: nodes.parse().ok()? },
             random: RngKey::new(u64::from_str_radix(random, 16).ok()?),
         })
     }
@@ -78,7 +78,7 @@ impl fmt::Display for RequestGeneratorArgs {
         let Self {
             kind,
             id: RequestId { client, number },
-            scope: OperationBounds { keys, nodes },
+            scope: ArgumentLimits { keys, nodes },
             random,
         } = self;
         write!(f, "{kind}-{}-{number}-{keys}-{nodes}-{:x}", client.0, random.word())
@@ -97,7 +97,7 @@ mod tests {
 
     fn line() -> ((u32, u64), String) {
         let id = RequestId { client: ClientId(2), number: 7 };
-        let scope = OperationBounds { keys: 1_000_000, nodes: 3 };
+        let scope = ArgumentLimits { keys: 1_000_000, nodes: 3 };
         let mut draw = RngKey::new(5).draw();
         draw.below(10);
         let drawn = RequestGeneratorArgs::new(0, scope, id, &draw);

@@ -15,7 +15,7 @@ use crate::run::counters::RunCounters;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Simulation, SimulationSetup, Workload};
 use crate::subject::{
-    CheckerFactory, HistoryCheckerOf, MeasurementFn, OperationBounds, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, Subject, TaskOf,
 };
 use crate::values::id::{MachineId, RequestId};
 use crate::values::rng::KeyedRng;
@@ -232,7 +232,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
             TaskSource::Drawn if world.clients.count == 0 => return None,
             TaskSource::Drawn => {
                 let mix = OperationWeights::new(&world.clients.mix);
-                let scope = OperationBounds { keys: world.clients.keys, nodes: world.nodes };
+                let scope = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
                     let drawn = RequestGeneratorArgs::new(kind, scope, id, draw);

@@ -76,7 +76,7 @@ pub(super) struct CounterexampleBuilder {
     has_begun: bool,
     messages: Vec<SentMessage>,
     timers: Vec<TimerRecord>,
-    syncs: Vec<SyncRecord>,
+    syncs: Vec<SyncOperation>,
     sent: SmallMap<PacketHeader, u64>,
     steps: SmallMap<(NodeId, StepKind), u64>,
     set: SmallMap<(NodeId, String), u64>,
@@ -113,7 +113,7 @@ struct TimerRecord {
 
 /// The start and completion times of a background disk sync in a counterexample. They determine how long the sync takes
 /// when the counterexample is replayed.
-struct SyncRecord {
+struct SyncOperation {
     node: NodeId,
     /// The position of this sync among all of the node's syncs and flushes, counting from 1.
     nth: u64,
@@ -197,7 +197,7 @@ impl CounterexampleBuilder {
 
     fn synced(&mut self, node: NodeId, goes_on: bool) {
         let (nth, at) = (next(&mut self.fsyncs, node), self.now);
-        self.syncs.extend(goes_on.then_some(SyncRecord { node, nth, at, over: None }));
+        self.syncs.extend(goes_on.then_some(SyncOperation { node, nth, at, over: None }));
     }
 
     fn set(&mut self, node: NodeId, timer: String, shortest: Duration) {

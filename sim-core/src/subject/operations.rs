@@ -34,7 +34,7 @@ pub struct OperationTable<Task, Asked, Told> {
     /// has a `mix` setting.
     pub orders: usize,
     /// Generates a random operation of the given kind, which is an index into `names`.
-    pub draw: fn(usize, OperationBounds, RequestId, &mut KeyedRng) -> Task,
+    pub draw: fn(usize, ArgumentLimits, RequestId, &mut KeyedRng) -> Task,
     /// Parses an operation in a script. The error message describes the expected syntax.
     pub parse: fn(&str, NodeByName<'_>) -> Result<Task, String>,
     /// Parses an expected result in a script. The error message describes the expected syntax.
@@ -72,20 +72,20 @@ impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
 ///
 /// ```
 /// use sim_core::rng::RngKey;
-/// use sim_core::subject::OperationBounds;
+/// use sim_core::subject::ArgumentLimits;
 ///
 /// // Pick one of the keys uniformly at random.
-/// let scope = OperationBounds { keys: 5, nodes: 3 };
+/// let scope = ArgumentLimits { keys: 5, nodes: 3 };
 /// let key = RngKey::new(1).draw().below(u64::from(scope.keys));
 /// assert!(key < 5);
 /// ```
 #[derive(Clone, Copy, Debug)]
-pub struct OperationBounds {
+pub struct ArgumentLimits {
     /// The number of keys.
     pub keys: u32,
     /// The number of nodes, including those that are down.
     pub nodes: u32,
 }
 
-/// The former name of [`OperationBounds`], kept for backward compatibility.
-pub use self::OperationBounds as Scope;
+/// The former name of [`ArgumentLimits`], kept for backward compatibility.
+pub use self::ArgumentLimits as Scope;

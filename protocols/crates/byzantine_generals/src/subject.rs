@@ -49,8 +49,9 @@ impl Subject for ByzantineGeneralsSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
-    /// Returns the number of traitors that the cluster tolerates. With oral messages and m + 1 rounds, tolerating k
-    /// traitors takes more than 2k + m generals (Lamport, Shostak and Pease 1982, Lemma 1).
+    /// Returns the number of traitors that the cluster tolerates, which is at most m = `config.traitors`. With oral
+    /// messages, a small cluster tolerates fewer: the algorithm needs more than 2k + m generals to tolerate k traitors
+    /// (Lamport, Shostak and Pease 1982, Lemma 1).
     fn liars(cluster: &Cluster<Config>) -> usize {
         let config = cluster.config(COMMANDER);
         let most = config.traitors as usize;

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `cache` scenarios can use.
 
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -76,5 +76,5 @@ const PROPERTIES: &[Property<CacheSubject>] = &[
     })),
     kv::linearizability(Kv::linearizable),
     Property::goal::<CacheConvergence>(),
-    Property::invariant::<StateDurability<CacheClusterNode>>(),
+    Property::invariant::<DurabilityChecker<CacheClusterNode>>(),
 ];

@@ -5,7 +5,7 @@ use sim_core::check::consistency::ConsistencyModel;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
 use sim_protocol_parts::copies::ReplicaConvergence;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -133,7 +133,7 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
         || checker_for(ConsistencyModel::Causal),
     ),
     Property::goal::<ReplicaConvergence<_>>(),
-    Property::invariant::<StateDurability<CausalMemoryNode>>(),
+    Property::invariant::<DurabilityChecker<CausalMemoryNode>>(),
 ];
 
 #[cfg(test)]

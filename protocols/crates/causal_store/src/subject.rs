@@ -2,7 +2,7 @@
 
 use sim_core::history::{GenericOperation, Value};
 use sim_protocol_parts::client::{ReadWriteRequest, StickyClient};
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 
@@ -127,7 +127,7 @@ const PROPERTIES: &[Property<CausalStoreSubject>] = &[
         || Box::new(SessionGuarantees),
     ),
     Property::goal::<Convergence>(),
-    Property::invariant::<StateDurability<CausalStore>>(),
+    Property::invariant::<DurabilityChecker<CausalStore>>(),
 ];
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `circuit_breaker` scenarios can use.
 
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -113,7 +113,7 @@ const PROPERTIES: &[Property<CircuitBreakerSubject>] = &[
     Property::invariant::<ExponentialBackoffCheck>(),
     Property::invariant::<ReplyMatchesOutcome>(),
     Property::goal::<EventualRecovery>(),
-    Property::invariant::<StateDurability<PaymentNode>>(),
+    Property::invariant::<DurabilityChecker<PaymentNode>>(),
 ];
 
 #[cfg(test)]

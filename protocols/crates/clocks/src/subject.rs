@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `clocks` scenarios can use.
 
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 
@@ -84,5 +84,5 @@ const PROPERTIES: &[Property<LogicalClocksSubject>] = &[
     Property::invariant::<BoundedHybridClockDrift>(),
     Property::invariant::<HybridClockAccuracy>(),
     Property::invariant::<TimestampStability>(),
-    Property::invariant::<StateDurability<ClockNode>>(),
+    Property::invariant::<DurabilityChecker<ClockNode>>(),
 ];

@@ -49,7 +49,7 @@ impl Subject for ConsistentHashingSubject {
 }
 
 /// Generates a random request, choosing from eight servers with weights between 0.5 and 2.
-fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Request {
     let server = format!("server{}", 1 + draw.below(8));
     match operation {
         0 => Request::Add(server, Weight { thousandths: 500 * (1 + below(4, draw)) }),

@@ -2,7 +2,7 @@
 
 use sim_core::history::{Access, GenericOperation, Value};
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{parse_key, value_of};
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
@@ -58,7 +58,7 @@ const OPERATIONS: OperationsOf<CrdtSubject> = OperationTable {
 };
 
 /// Generates a random operation of the given kind. Amounts are small, and each register write has a unique value.
-fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Command {
+fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Command {
     match OPERATIONS.names[operation] {
         "increment" => Command::Increment(1 + below(9, draw)),
         "decrement" => Command::Decrement(1 + below(9, draw)),
@@ -185,7 +185,7 @@ const PROPERTIES: &[Property<CrdtSubject>] = &[
         counter_bounds_checker,
     ),
     Property::goal::<ReplicaConvergence>(),
-    Property::invariant::<StateDurability<Replica>>(),
+    Property::invariant::<DurabilityChecker<Replica>>(),
 ];
 
 #[cfg(test)]

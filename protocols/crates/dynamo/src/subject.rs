@@ -2,7 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -93,7 +93,7 @@ impl Subject for DynamoSubject {
 /// Generates a random operation. Membership changes never involve the first node.
 fn draw(
     operation: usize,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> ClientOperation {
@@ -183,7 +183,7 @@ const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::invariant::<WeightedPlacement>(),
     Property::goal::<FullReplication>(),
     Property::goal::<NoDeadMembers>(),
-    Property::invariant::<StateDurability<DynamoNode>>(),
+    Property::invariant::<DurabilityChecker<DynamoNode>>(),
     Property::invariant::<NoStaleQuorumReplies<DynamoNode>>(),
 ];
 
@@ -219,7 +219,7 @@ mod tests {
 
     #[test]
     fn random_operations_match_their_names() {
-        let scope = OperationBounds { keys: 1, nodes: 3 };
+        let scope = ArgumentLimits { keys: 1, nodes: 3 };
         let id = RequestId { client: ClientId(0), number: 1 };
         let mut chance = sim_core::rng::RngKey::new(1).draw();
         let drawn: Vec<String> = (0..DynamoSubject::OPERATIONS.usual())

@@ -2,7 +2,7 @@
 
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::ReplicaConvergence;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -61,5 +61,5 @@ const PROPERTIES: &[Property<ErasureCodeSubject>] = &[
         "healed",
         "every running disk has its shard of the newest version of each object",
     ),
-    Property::invariant::<StateDurability<StorageNode>>(),
+    Property::invariant::<DurabilityChecker<StorageNode>>(),
 ];

@@ -2,7 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -73,7 +73,7 @@ impl Subject for GossipSubject {
 
 /// Generates a random request. A `remove` request never targets the first node, so the cluster always has at least one
 /// member.
-fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Request {
     match GossipSubject::OPERATIONS.names[operation] {
         "add" => Request::Add(node_after(1, scope, draw)),
         "remove" => Request::Remove(node_after(1, scope, draw)),
@@ -113,7 +113,7 @@ const PROPERTIES: &[Property<GossipSubject>] = &[
     Property::invariant::<NoSelfGossip>(),
     Property::goal::<ReplicaConvergence>(),
     Property::goal::<RumourTermination>(),
-    Property::invariant::<StateDurability<GossipNode>>(),
+    Property::invariant::<DurabilityChecker<GossipNode>>(),
 ];
 
 #[cfg(test)]

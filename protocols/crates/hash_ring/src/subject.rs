@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `hash_ring` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::operations::node_after;
 use sim_protocol_parts::prelude::*;
@@ -56,7 +56,7 @@ impl Subject for HashRingSubject {
 /// Generates a random request. The first server is never removed, so that the ring cannot become empty.
 fn draw(
     operation: usize,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> Request<Command> {
@@ -90,7 +90,7 @@ const PROPERTIES: &[Property<HashRingSubject>] = &[
     Property::invariant::<MinimalKeyMovement>(),
     kv::linearizability(KvStoreModel::linearizable),
     Property::goal::<EventualRebalance>(),
-    Property::invariant::<StateDurability<HashRingNode>>(),
+    Property::invariant::<DurabilityChecker<HashRingNode>>(),
 ];
 
 #[cfg(test)]

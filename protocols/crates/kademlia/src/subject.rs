@@ -53,7 +53,7 @@ impl Subject for KademliaSubject {
 }
 
 /// Generates a random request. There is one document for each key in the scenario.
-fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Request {
     let document = Document(draw.below(u64::from(scope.keys.max(1))));
     if operation == 0 { Request::Store(document) } else { Request::Find(document) }
 }

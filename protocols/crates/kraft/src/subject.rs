@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `kraft` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogConvergence, StableLeader};
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -74,7 +74,7 @@ impl Subject for KraftSubject {
 
 /// Generates a random request. A reassignment request names up to three brokers. To work out which nodes are brokers,
 /// this assumes the default number of controllers.
-fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Request {
     if operation < ReplicatedLogSubject::OPERATIONS.names.len() {
         return Request::Log((ReplicatedLogSubject::OPERATIONS.draw)(operation, scope, id, draw));
     }
@@ -144,7 +144,7 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
         "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<AllReplicasInSync>(),
-    Property::invariant::<StateDurability<KraftNode>>(),
+    Property::invariant::<DurabilityChecker<KraftNode>>(),
     Property::invariant::<NoStaleQuorumReplies<KraftNode>>(),
     Property::invariant::<NoMissingTimers<KraftNode>>(),
 ];

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `lock_manager` scenarios can use.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -77,6 +77,6 @@ const PROPERTIES: &[Property<LockManagerSubject>] = &[
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<LockManagerNode>>(),
+    Property::invariant::<DurabilityChecker<LockManagerNode>>(),
     Property::invariant::<NoMissingTimers<LockManagerNode>>(),
 ];

@@ -210,7 +210,7 @@ impl LockClient {
     }
 }
 
-fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Operation {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Operation {
     let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "update" => Operation::Update(key),

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `lock_service` scenarios can use.
 
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
 use sim_raft::RaftSubject;
@@ -79,7 +79,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
         || Box::new(HoldCountChecker),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<LockServiceNode>>(),
+    Property::invariant::<DurabilityChecker<LockServiceNode>>(),
     Property::invariant::<NoStaleQuorumReplies<LockServiceNode>>(),
     Property::invariant::<NoMissingTimers<LockServiceNode>>(),
 ];

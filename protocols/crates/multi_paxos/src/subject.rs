@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `multi_paxos` scenarios can use.
 
 use sim_paxos::Ballot;
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogConvergence, StableLeader};
@@ -85,7 +85,7 @@ const PROPERTIES: &[Property<MultiPaxosSubject>] = &[
         "same_log",
         "all running nodes have applied the same log",
     ),
-    Property::invariant::<StateDurability<MultiPaxos<Kv>>>(),
+    Property::invariant::<DurabilityChecker<MultiPaxos<Kv>>>(),
     Property::invariant::<NoStaleQuorumReplies<MultiPaxos<Kv>>>(),
     Property::invariant::<NoMissingTimers<MultiPaxos<Kv>>>(),
 ];

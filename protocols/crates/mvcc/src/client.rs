@@ -227,7 +227,7 @@ impl ClientSession {
     }
 }
 
-fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Operation {
+fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Operation {
     let key = Key(below(scope.keys, draw));
     match OPERATIONS.names[operation] {
         "get" => Operation::Get(key),

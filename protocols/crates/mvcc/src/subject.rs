@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `mvcc` scenarios can use.
 
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
 
@@ -71,6 +71,6 @@ const PROPERTIES: &[Property<MvccSubject>] = &[
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
     Property::goal::<EventualGarbageCollection>(),
-    Property::invariant::<StateDurability<MvccNode>>(),
+    Property::invariant::<DurabilityChecker<MvccNode>>(),
     Property::invariant::<NoMissingTimers<MvccNode>>(),
 ];

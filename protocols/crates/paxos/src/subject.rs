@@ -1,6 +1,6 @@
 //! Makes this protocol available to scenarios as `paxos`.
 
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::prelude::*;
 
 use super::checks::Validity;
@@ -124,7 +124,7 @@ const PROPERTIES: &[Property<PaxosSubject>] = &[
     Property::of::<LearnerTermination>(CheckerFactory::Goal(|cluster| {
         Box::new(LearnerTermination::for_cluster(cluster))
     })),
-    Property::invariant::<StateDurability<Paxos>>(),
+    Property::invariant::<DurabilityChecker<Paxos>>(),
     Property::invariant::<NoStaleQuorumReplies<Paxos>>(),
     Property::invariant::<NoMissingTimers<Paxos>>(),
 ];

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `percolator` scenarios can use.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -88,5 +88,5 @@ const PROPERTIES: &[Property<PercolatorSubject>] = &[
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
     Property::goal::<EventualLockRelease>(),
-    Property::invariant::<StateDurability<PercolatorNode>>(),
+    Property::invariant::<DurabilityChecker<PercolatorNode>>(),
 ];

@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `primary_backup` scenarios can use.
 
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::StableLeader;
@@ -64,6 +64,6 @@ const PROPERTIES: &[Property<PrimaryBackupSubject>] = &[
         "there is exactly one primary, and it does not change",
     ),
     Property::goal::<BackupConvergence>(),
-    Property::invariant::<StateDurability<PrimaryBackupNode<Kv>>>(),
+    Property::invariant::<DurabilityChecker<PrimaryBackupNode<Kv>>>(),
     Property::invariant::<NoMissingTimers<PrimaryBackupNode<Kv>>>(),
 ];

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `query_tasks` scenarios can use.
 
 use sim_core::subject::NodeByName;
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::operations::below;
 use sim_protocol_parts::prelude::*;
 
@@ -49,7 +49,7 @@ impl Subject for QueryTasksSubject {
 }
 
 /// Generates a random query that sums at most 1,000 rows.
-fn draw(_: usize, _: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> SumQuery {
+fn draw(_: usize, _: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> SumQuery {
     SumQuery(below(1_000, draw) + 1)
 }
 
@@ -79,7 +79,7 @@ const PROPERTIES: &[Property<QueryTasksSubject>] = &[
         "a result counts each row of its query exactly once",
         || Box::new(ExactlyOnceChecker),
     ),
-    Property::invariant::<StateDurability<Node>>(),
+    Property::invariant::<DurabilityChecker<Node>>(),
 ];
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use std::num::NonZeroUsize;
 
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::ReplicaConvergence;
-use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
 
@@ -91,6 +91,6 @@ const PROPERTIES: &[Property<QuorumStoreSubject>] = &[
     Property::invariant::<OneValuePerVersion>(),
     kv::linearizability(Kv::linearizable),
     Property::goal::<ReplicaConvergence<_>>(),
-    Property::invariant::<StateDurability<QuorumStore>>(),
+    Property::invariant::<DurabilityChecker<QuorumStore>>(),
     Property::invariant::<NoStaleQuorumReplies<QuorumStore>>(),
 ];

@@ -1,7 +1,7 @@
 //! Makes a Raft-replicated key-value store available to scenarios.
 
 use sim_core::engine::{self, TraceCodec};
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogConvergence, StableLeader};
@@ -208,7 +208,7 @@ const PROPERTIES: &[Property<RaftSubject>] = &[
         "all members that are up have the same log and commit index",
     ),
     Property::goal::<NoPendingReconfiguration>(),
-    Property::invariant::<StateDurability<Raft<Kv>>>(),
+    Property::invariant::<DurabilityChecker<Raft<Kv>>>(),
     Property::invariant::<NoStaleQuorumReplies<Raft<Kv>>>(),
     Property::invariant::<NoMissingTimers<Raft<Kv>>>(),
 ];

@@ -3,7 +3,7 @@
 use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
-use sim_protocol_parts::early::{NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
@@ -90,7 +90,7 @@ impl Subject for RegionsSubject {
 /// Generates a random operation of the given kind.
 fn draw(
     operation: usize,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> ClientOperation {
@@ -223,6 +223,6 @@ const PROPERTIES: &[Property<RegionsSubject>] = &[
         || Box::new(ReadYourWrites),
     ),
     Property::goal::<EventualReplication>(),
-    Property::invariant::<StateDurability<Server>>(),
+    Property::invariant::<DurabilityChecker<Server>>(),
     Property::invariant::<NoStaleQuorumReplies<Server>>(),
 ];

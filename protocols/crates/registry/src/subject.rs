@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `registry` scenarios can use.
 
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
@@ -64,6 +64,6 @@ const PROPERTIES: &[Property<RegistrySubject>] = &[
     Property::invariant::<NoMissedNotifications>(),
     Property::invariant::<RegistryDurability>(),
     Property::goal::<EventualDiscovery>(),
-    Property::invariant::<StateDurability<DiscoveryNode>>(),
+    Property::invariant::<DurabilityChecker<DiscoveryNode>>(),
     Property::invariant::<NoMissingTimers<DiscoveryNode>>(),
 ];

@@ -43,7 +43,7 @@ pub(super) const OPERATIONS: OperationTable<Request, Request, Reply> = Operation
 };
 
 /// Generates a request of the given kind. Every `Produce` request gets a unique value.
-fn draw(operation: usize, _: OperationBounds, id: RequestId, _: &mut KeyedRng) -> Request {
+fn draw(operation: usize, _: ArgumentLimits, id: RequestId, _: &mut KeyedRng) -> Request {
     match operation {
         0 => Request::Produce(value_of(id)),
         _ => Request::Consume(None),

@@ -1,6 +1,6 @@
 //! Makes `replicated_log` available to scenarios.
 
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::{LogConvergence, StableLeader};
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -94,6 +94,6 @@ const PROPERTIES: &[Property<ReplicatedLogSubject>] = &[
     Property::of::<IsrConvergence>(CheckerFactory::Goal(|cluster| {
         Box::new(IsrConvergence::new(cluster))
     })),
-    Property::invariant::<StateDurability<ReplicatedLogNode>>(),
+    Property::invariant::<DurabilityChecker<ReplicatedLogNode>>(),
     Property::invariant::<NoMissingTimers<ReplicatedLogNode>>(),
 ];

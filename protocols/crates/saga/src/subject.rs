@@ -2,7 +2,7 @@
 
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::early::{
-    DurableProtocol, NoMissingTimers, StateDurability, TimerRequirements,
+    DurabilityChecker, DurableProtocol, NoMissingTimers, TimerRequirements,
 };
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::{below, parse_node};
@@ -118,7 +118,7 @@ const UNJUDGED: &[CoveragePoint] = &[
 
 const ROLES: &[&str] = &["coordinator", "service"];
 
-fn trip(scope: OperationBounds, draw: &mut KeyedRng) -> BookingRequest {
+fn trip(scope: ArgumentLimits, draw: &mut KeyedRng) -> BookingRequest {
     BookingRequest(Key(below(scope.keys, draw)))
 }
 
@@ -128,7 +128,7 @@ fn name(draw: &mut KeyedRng) -> SagaDefinitionName {
 
 /// Generates a random request. A request that defines a saga picks one of three names and a random subset of the
 /// services, in random order.
-fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Request {
     match NamedSagaSubject::OPERATIONS.names[operation] {
         "book" => Request::Book(trip(scope, draw)),
         "book as" => Request::BookAs(trip(scope, draw), name(draw)),
@@ -216,7 +216,7 @@ where
             "at some point, every trip has a reservation at either all of the services or \
              none of them",
         ),
-        Property::invariant::<StateDurability<S::Protocol>>(),
+        Property::invariant::<DurabilityChecker<S::Protocol>>(),
         Property::invariant::<NoMissingTimers<S::Protocol>>(),
     ]
 }

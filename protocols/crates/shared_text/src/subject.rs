@@ -71,7 +71,7 @@ const OPERATIONS: OperationsOf<LegacySharedTextSubject> = OperationTable {
 /// Each typed word is unique, because it consists of a letter that identifies the client followed by the request
 /// number. The position is chosen from `0..scope.keys`, so a scenario with fewer keys has more edits at the same
 /// position.
-fn draw(operation: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Command {
+fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Command {
     let at = below(scope.keys, draw);
     match OPERATIONS.names[operation] {
         "type" => {

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
-use sim_protocol_parts::early::StateDurability;
+use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::transactions::{self, consistent};
 
@@ -69,5 +69,5 @@ const PROPERTIES: &[Property<TableCommitsSubject>] = &[
         "transactions appear to run one at a time, each between its request and its reply",
         || consistent(ConsistencyModel::Serializable, RequiredOrder::Time),
     ),
-    Property::invariant::<StateDurability<Node>>(),
+    Property::invariant::<DurabilityChecker<Node>>(),
 ];

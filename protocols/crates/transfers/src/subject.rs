@@ -1,6 +1,6 @@
 //! Makes `transfers` available to scenarios.
 
-use sim_protocol_parts::early::{NoMissingTimers, NoStaleQuorumReplies, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -50,7 +50,7 @@ impl Subject for TransfersSubject {
 
 /// Generates a random transaction on distinct accounts. The amount can be as large as an account's opening balance, so
 /// that some transfers fail because of insufficient funds.
-fn draw(operation: usize, scope: OperationBounds, _: RequestId, draw: &mut KeyedRng) -> Request {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Request {
     let accounts = u64::from(scope.keys.max(2));
     let one = draw.below(accounts);
     let other = (one + 1 + draw.below(accounts - 1)) % accounts;
@@ -114,7 +114,7 @@ const PROPERTIES: &[Property<TransfersSubject>] = sim_raft::with_raft_invariants
         || kv::linearizable::<BankModel>(),
     ),
     Property::goal::<EventualSettlement>(),
-    Property::invariant::<StateDurability<BankNode>>(),
+    Property::invariant::<DurabilityChecker<BankNode>>(),
     Property::invariant::<NoStaleQuorumReplies<BankNode>>(),
     Property::invariant::<NoMissingTimers<BankNode>>(),
 ];

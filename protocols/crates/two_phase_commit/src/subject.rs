@@ -1,6 +1,6 @@
 //! Declares the operations, properties and fault model that `two_phase_commit` scenarios can use.
 
-use sim_protocol_parts::early::{NoMissingTimers, StateDurability};
+use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -91,7 +91,7 @@ const PROPERTIES: &[Property<TwoPhaseCommitSubject>] = &[
     Property::invariant::<VoteDurability>(),
     Property::invariant::<ReplyMatchesOutcome>(),
     Property::goal::<TransactionTermination>(),
-    Property::invariant::<StateDurability<TwoPhaseCommitNode>>(),
+    Property::invariant::<DurabilityChecker<TwoPhaseCommitNode>>(),
     Property::invariant::<NoMissingTimers<TwoPhaseCommitNode>>(),
 ];
 

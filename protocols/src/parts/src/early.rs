@@ -6,13 +6,13 @@
 //!
 //! | invariant | the protocol implements | it finds |
 //! |---|---|---|
-//! | [`StateDurability`] | [`DurableProtocol`] | a missing write or sync, or state that is not restored after a restart |
+//! | [`DurabilityChecker`] | [`DurableProtocol`] | a missing write or sync, or state that is not restored after a restart |
 //! | [`NoStaleQuorumReplies`] | [`QuorumProtocol`] | a stale reply that is counted towards the quorum for a later request |
 //! | [`NoMissingTimers`] | [`TimerRequirements`] | a node that is waiting for something without a timeout |
 //!
 //! To use one of these invariants, add it to the protocol's `Subject::PROPERTIES`, as in
-//! `Property::invariant::<StateDurability<MyNode>>()`. It is then checked in any scenario that lists it by name or sets
-//! `swarm: all`. Setting `always: all` does not enable it.
+//! `Property::invariant::<DurabilityChecker<MyNode>>()`. It is then checked in any scenario that lists it by name or
+//! sets `swarm: all`. Setting `always: all` does not enable it.
 
 mod durability;
 mod quorums;
@@ -20,6 +20,6 @@ mod quorums;
 mod tests;
 mod timers;
 
-pub use self::durability::{DurableProtocol, DurableStateCollector, StateDurability};
+pub use self::durability::{DurabilityChecker, DurableProtocol, DurableStateCollector};
 pub use self::quorums::{NoStaleQuorumReplies, QuorumProtocol, ReplyTally, RoundMessageKind};
 pub use self::timers::{NoMissingTimers, TimerRequirements};

@@ -211,7 +211,7 @@ impl Command {
 #[must_use]
 pub fn draw(
     operation: usize,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> Command {
@@ -436,7 +436,7 @@ mod tests {
     #[test]
     fn each_request_writes_a_value_of_its_own() {
         let id = |client, number| RequestId { client: ClientId(client), number };
-        let scope = OperationBounds { keys: 1, nodes: 3 };
+        let scope = ArgumentLimits { keys: 1, nodes: 3 };
         let mut chance = sim_core::rng::RngKey::new(1).draw();
         let puts = [id(0, 1), id(0, 2), id(1, 1)].map(|id| draw(0, scope, id, &mut chance));
         assert_eq!(format!("{puts:?}"), "[put x 1000001, put x 1000002, put x 2000001]");

@@ -10,7 +10,7 @@ pub fn below(bound: u32, draw: &mut KeyedRng) -> u32 {
 }
 
 /// Picks a random node, excluding the first `spared` nodes.
-pub fn node_after(spared: u32, scope: OperationBounds, draw: &mut KeyedRng) -> NodeId {
+pub fn node_after(spared: u32, scope: ArgumentLimits, draw: &mut KeyedRng) -> NodeId {
     NodeId(spared + below(scope.nodes.saturating_sub(spared), draw))
 }
 

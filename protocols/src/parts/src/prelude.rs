@@ -26,10 +26,10 @@ pub use sim_core::protocol::{
 };
 pub use sim_core::rng::{Draw, KeyedRng};
 pub use sim_core::subject::{
-    self, Check, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described, ExploreOf,
-    FaultClass, FaultModel, Flaws, Forgery, Gauge, Law, MeasurementFn, MessageForgery,
-    MetricDefinition, Named, OperationBounds, OperationTable, Operations, OperationsOf,
-    PermanentCrashTolerance, Point, Property, Quantity, RunOf, Scope, Subject, TheoreticalValue,
+    self, ArgumentLimits, Check, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described,
+    ExploreOf, FaultClass, FaultModel, Flaws, Forgery, Gauge, Law, MeasurementFn, MessageForgery,
+    MetricDefinition, Named, OperationTable, Operations, OperationsOf, PermanentCrashTolerance,
+    Point, Property, Quantity, RunOf, Scope, Subject, TheoreticalValue,
 };
 pub use sim_core::time::{Duration, Time};
 

@@ -91,7 +91,7 @@ pub const OPERATIONS: OperationTable<Request<Command>, Request<Command>, Reply<O
 
 fn draw(
     operation: usize,
-    scope: OperationBounds,
+    scope: ArgumentLimits,
     id: RequestId,
     draw: &mut KeyedRng,
 ) -> Request<Command> {

@@ -12,7 +12,7 @@ use sim_core::check::consistency::{ConsistencyModel, ListAppendChecker, Required
 use sim_core::history::{Access, GenericOperation, Value};
 use sim_core::id::{ClientId, RequestId};
 use sim_core::rng::KeyedRng;
-use sim_core::subject::{OperationBounds, OperationTable};
+use sim_core::subject::{ArgumentLimits, OperationTable};
 
 use crate::kv::{self, Key, parse_key};
 use crate::operations::below;
@@ -74,12 +74,7 @@ impl List {
 
 /// Generates a transaction over two randomly chosen keys. If the same key is chosen twice, the transaction uses only
 /// that key.
-fn draw(
-    operation: usize,
-    scope: OperationBounds,
-    _: RequestId,
-    draw: &mut KeyedRng,
-) -> Transaction {
+fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedRng) -> Transaction {
     let mut key = || Key(below(scope.keys, draw));
     let (one, other) = (key(), key());
     let (mut appends, mut reads) = (vec![one], vec![other]);

@@ -2,9 +2,9 @@
 //! system calls.
 //!
 //! Before a thread runs, the simulator writes the current time to a page of the guest's memory. Each clock read then
-//! advances the reported time by 20 ns. When the reported time would reach the simulated time of the thread's next
-//! system call, `clock_gettime` falls back to making a system call. As a result, the clock always increases, and a
-//! program that busy-waits on the clock still advances the simulation.
+//! advances the reported time by 20 ns. A system call advances simulated time by a larger, fixed amount. Before the
+//! increments add up to that amount, `clock_gettime` falls back to making a system call. As a result, the clock always
+//! increases, and a program that busy-waits on the clock still advances the simulation.
 
 use syscalls::Sysno;
 

@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde_json::{Value, json};
 use sim_core::rng::KeyedRng;
-use sim_core::subject::{OperationBounds, OperationTable};
+use sim_core::subject::{ArgumentLimits, OperationTable};
 use sim_core::{Duration, RequestId};
 
 use crate::answer::OperationResult;
@@ -168,7 +168,7 @@ impl Operation {
 }
 
 /// Generates a random operation of the given kind. Values are unique where Jepsen's checkers require it.
-fn draw(kind: usize, scope: OperationBounds, id: RequestId, draw: &mut KeyedRng) -> Operation {
+fn draw(kind: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Operation {
     let value = u64::from(id.client.0 + 1) * 1_000_000 + u64::from(id.number);
     let key = |draw: &mut KeyedRng| {
         u32::try_from(draw.below(u64::from(scope.keys))).expect("the key count is a u32")
@@ -378,7 +378,7 @@ mod tests {
         let id = RequestId { client: ClientId(2), number: 7 };
         for kind in (0..NAMES.len()).filter(|kind| NAMES[*kind] != "read_existing") {
             let operation =
-                draw(kind, OperationBounds { keys: 3, nodes: 3 }, id, &mut RngKey::new(1).draw());
+                draw(kind, ArgumentLimits { keys: 3, nodes: 3 }, id, &mut RngKey::new(1).draw());
             assert_eq!(parse(&format!("{operation:?}")), Ok(operation));
         }
         assert_eq!(parse("count finally"), Ok(Operation::Count(ReadPhase::Finally)));

@@ -160,8 +160,8 @@ impl TraceBuffer {
         }
     }
 
-    /// Saves a process's state at the start of a step. On a restart, the state from before the crash is kept instead, so
-    /// that the trace shows what the process lost or recovered incorrectly.
+    /// Saves a process's state at the start of a step. On a restart, the state from before the crash is kept instead,
+    /// so that the trace shows what the process lost or recovered incorrectly.
     pub(super) fn state_before(
         &mut self,
         seat: MachineId,

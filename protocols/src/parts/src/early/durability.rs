@@ -8,7 +8,7 @@ use sim_core::trace::HandlerInput;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-/// A protocol that declares which parts of its state must survive a restart, so that [`StateDurability`] can check
+/// A protocol that declares which parts of its state must survive a restart, so that [`DurabilityChecker`] can check
 /// them.
 ///
 /// To avoid rereading the whole disk, the checker calls [`Protocol::restore`] repeatedly on the same process, passing
@@ -138,8 +138,8 @@ const VALUES_PER_STEP: u64 = 32;
 /// After a failed sync, the contents of the disk are unknown, so the process is not checked again until its next
 /// checkpoint.
 #[derive(CustomDebug, Described)]
-#[debug("StateDurability")]
-pub struct StateDurability<P: DurableProtocol> {
+#[debug("DurabilityChecker")]
+pub struct DurabilityChecker<P: DurableProtocol> {
     disks: Vec<Option<DiskModel<P>>>,
 }
 
@@ -319,7 +319,7 @@ fn excerpts(one: &str, other: &str) -> (String, String) {
     (excerpt(one), excerpt(other))
 }
 
-impl<P: DurableProtocol> Invariant<P> for StateDurability<P> {
+impl<P: DurableProtocol> Invariant<P> for DurabilityChecker<P> {
     fn observes_inputs(&self) -> bool {
         true
     }
@@ -352,13 +352,13 @@ impl<P: DurableProtocol> Invariant<P> for StateDurability<P> {
     }
 }
 
-impl<P: DurableProtocol> Default for StateDurability<P> {
+impl<P: DurableProtocol> Default for DurabilityChecker<P> {
     fn default() -> Self {
         Self { disks: Vec::new() }
     }
 }
 
-impl<P: DurableProtocol> Clone for StateDurability<P> {
+impl<P: DurableProtocol> Clone for DurabilityChecker<P> {
     fn clone(&self) -> Self {
         // Processes are not required to implement `Clone`, so leave the shadow process out of the copy. It is rebuilt
         // when it is next needed.
@@ -374,7 +374,7 @@ impl<P: DurableProtocol> Clone for StateDurability<P> {
     }
 }
 
-impl<P: DurableProtocol> Hash for StateDurability<P> {
+impl<P: DurableProtocol> Hash for DurabilityChecker<P> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for disk in self.disks.iter().flatten() {
             (&disk.records, &disk.unsynced, &disk.syncs, disk.is_unknown, disk.debt).hash(state);

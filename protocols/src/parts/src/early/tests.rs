@@ -130,7 +130,7 @@ fn violation(bug: Bug) -> Option<String> {
     let mut setup =
         SimulationSetup::<PollingNode, NoClient>::new(1, world, Cluster::new(vec![bug; 2]));
     setup.invariants = vec![
-        (StateDurability::<PollingNode>::NAME, Box::new(StateDurability::default())),
+        (DurabilityChecker::<PollingNode>::NAME, Box::new(DurabilityChecker::default())),
         (NoStaleQuorumReplies::<PollingNode>::NAME, Box::new(NoStaleQuorumReplies::default())),
         (NoMissingTimers::<PollingNode>::NAME, Box::new(NoMissingTimers::default())),
     ];

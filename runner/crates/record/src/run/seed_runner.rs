@@ -399,9 +399,9 @@ mod tests {
     }
 
     /// Raft with a checker that panics on its first history.
-    struct PanickingCheckerSubject;
+    struct RaftWithPanickingChecker;
 
-    impl Subject for PanickingCheckerSubject {
+    impl Subject for RaftWithPanickingChecker {
         type Protocol = <RaftSubject as Subject>::Protocol;
         type Client = <RaftSubject as Subject>::Client;
         const NAME: &'static str = RaftSubject::NAME;
@@ -425,7 +425,7 @@ mod tests {
 
     #[test]
     fn a_checker_panic_only_fails_its_own_seed() {
-        let runs = runs::<PanickingCheckerSubject>(SCENARIO);
+        let runs = runs::<RaftWithPanickingChecker>(SCENARIO);
         let mut runner = SeedRunner::new(&runs);
         let broken = runner.run(0);
         let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };

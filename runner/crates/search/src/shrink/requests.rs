@@ -79,7 +79,7 @@ pub(super) fn drop_requests(search: &mut Shrinker<'_>) -> bool {
     dropped | renumbered.is_some_and(|draft| search.try_candidate(draft))
 }
 
-/// Moves requests to clients co-located with a node: first all requests at once, then one at a time.
+/// Tries to have each request sent by a node's co-located client. Tries all requests at once, and then one at a time.
 pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
     // Skip this pass unless the result can be checked against the same code without the bug. A co-located client cannot
     // fail over to another node, so it may get no reply in cases where the original client would get one.
