@@ -247,3 +247,14 @@ fn replicas_that_never_converge_are_found_before_the_run_ends() {
     let summary = run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..16, 1, true);
     assert!(summary.failures.contains_key("converges"), "{:?}", summary.verdict());
 }
+
+#[test]
+fn external_programs_need_their_operations_and_properties_named() {
+    for protocol in ["maelstrom", "linux"] {
+        let message = error(&source(protocol, &[]));
+        assert!(message.contains("add `clients.mix` and `expect.always`"), "{message}");
+    }
+    let workload = ["config.workload=echo", "clients.mix={ echo: 1 }", "expect.always=[echoes]"];
+    assert!(error(&source("maelstrom", &workload[..2])).contains("add `expect.always`"));
+    assert_eq!(written(&source("maelstrom", &workload), 1).len(), 1);
+}

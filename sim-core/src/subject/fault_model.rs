@@ -43,6 +43,9 @@ pub struct FaultModel {
     pub timeout: Option<Duration>,
     /// The time that a node takes to start up. Set by [`starts_within`](Self::starts_within).
     pub startup: Duration,
+    /// Whether a scenario must choose the operations and properties. Set by
+    /// [`without_default_workload`](Self::without_default_workload).
+    pub needs_workload: bool,
 }
 
 /// A kind of fault that a protocol may tolerate.
@@ -123,6 +126,7 @@ impl FaultModel {
         recovery: None,
         timeout: None,
         startup: Duration::ZERO,
+        needs_workload: false,
     };
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
@@ -215,6 +219,13 @@ impl FaultModel {
     #[must_use]
     pub const fn starts_within(self, time: Duration) -> Self {
         Self { startup: time, ..self }
+    }
+
+    /// Declares that any one configuration supports only some of the protocol's operations and properties, as when the
+    /// nodes are external programs. `swarm: all` then requires the scenario to choose them, instead of using them all.
+    #[must_use]
+    pub const fn without_default_workload(self) -> Self {
+        Self { needs_workload: true, ..self }
     }
 }
 

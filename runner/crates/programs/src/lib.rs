@@ -51,7 +51,7 @@ mod wasi;
 mod wide;
 
 use sim_core::engine::{self, Engine};
-use sim_core::subject::{self, CoveragePoint, OperationsOf, Property, Subject};
+use sim_core::subject::{self, CoveragePoint, FaultModel, OperationsOf, Property, Subject};
 
 pub use self::answer::OperationResult;
 pub use self::client::WorkloadClient;
@@ -97,6 +97,7 @@ impl Subject for MaelstromSubject {
     const ROLES: &'static [&'static str] = published::ROLES;
     const POINTS: &'static [CoveragePoint] = published::POINTS;
     const PROPERTIES: &'static [Property<Self>] = checks::PROPERTIES;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.without_default_workload();
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
     fn highlight(node: &Node, highlights: &mut dyn subject::StateSummaryWriter) {

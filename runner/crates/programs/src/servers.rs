@@ -59,6 +59,7 @@ impl Subject for RealServerSubject {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .without(&[FaultClass::DiskErrors, FaultClass::StoppedClocks, FaultClass::SilentClients])
         .cluster_sizes(&[1])
+        .without_default_workload()
         .starts_within(Duration::from_secs(3));
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {

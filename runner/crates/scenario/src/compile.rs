@@ -83,7 +83,9 @@ pub(super) fn scenario(
     let tree = expanded.as_ref().unwrap_or(written);
     let arranged = roles::arranged(text, tree, vocabulary, terms);
     let tree = arranged.as_ref().unwrap_or(tree);
-    if let Some(problem) = swarm::unknown_name(tree) {
+    if let Some(problem) =
+        swarm::unknown_name(tree).or_else(|| swarm::missing_workload(written, facts))
+    {
         return Err(vec![problem]);
     }
     let mut problems = Vec::new();

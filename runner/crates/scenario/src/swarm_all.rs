@@ -57,6 +57,17 @@ pub(crate) fn expanded(tree: &Node, facts: &ProtocolMetadata) -> Option<Node> {
     Some(expanded)
 }
 
+/// Returns the keys that the scenario leaves out, and for which `swarm: all` has no default with this protocol.
+pub(crate) fn missing_keys(tree: &Node, facts: &ProtocolMetadata) -> Vec<&'static str> {
+    if !facts.fault_model.needs_workload {
+        return Vec::new();
+    }
+    let defaults = SwarmDefaultsBuilder { written: tree, facts, model: &facts.fault_model };
+    let mix =
+        (defaults.has_clients() && defaults.lacks(&["clients", "mix"])).then_some("clients.mix");
+    mix.into_iter().chain(defaults.names_no_property().then_some("expect.always")).collect()
+}
+
 /// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.
 pub(crate) fn at<'t>(tree: &'t Node, path: &[&str]) -> Option<&'t Node> {
     path.iter().try_fold(tree, |node, key| node.get(key))
@@ -116,8 +127,6 @@ impl SwarmDefaultsBuilder<'_> {
         let (chaos, calm) = self.phases();
         let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);
         let config = map(self.model.config.iter().map(|(key, value)| (*key, scalar(*value))));
-        let names_no_property =
-            ["always", "eventually", "violated"].iter().all(|key| self.lacks(&["expect", key]));
         let nodes = self.model.sizes.first().copied().unwrap_or(USUAL_NODES);
         map_of([
             ("nodes", Some(scalar(nodes.to_string()))),
@@ -127,8 +136,12 @@ impl SwarmDefaultsBuilder<'_> {
             ("clients", self.has_clients().then(|| self.clients(chaos, calm))),
             ("swarm", Some(self.swarm())),
             ("run", Some(run)),
-            ("expect", names_no_property.then(|| self.expect(calm))),
+            ("expect", self.names_no_property().then(|| self.expect(calm))),
         ])
+    }
+
+    fn names_no_property(&self) -> bool {
+        ["always", "eventually", "violated"].iter().all(|key| self.lacks(&["expect", key]))
     }
 
     fn lacks(&self, path: &[&str]) -> bool {
