@@ -5,9 +5,9 @@
 //! cargo run --release --example lock -- run runner/examples/lock.yaml --set config.flaw=lease
 //! ```
 //!
-//! Node 0 is a lock server that grants the lock to the other nodes in turn. When the flaw is enabled, it grants a lease
-//! instead. Once the lease expires, the next node gets the lock, even if the previous holder is merely slow and is
-//! still using it.
+//! Node 0 is a lock server that grants the lock to the other nodes in turn. When the flaw is enabled, the server grants
+//! a lease instead. Once the lease expires, the next node gets the lock, even if the previous holder is merely slow and
+//! is still using it.
 
 use std::collections::VecDeque;
 use std::process::ExitCode;

@@ -49,7 +49,7 @@ impl Catalogue {
         Self(self.0.with::<S>())
     }
 
-    /// Adds a protocol whose engine was instantiated in another crate.
+    /// Adds a protocol for which another crate has already compiled the generic simulation engine.
     #[must_use]
     pub fn with_engine(self, engine: Box<dyn Engine>) -> Self {
         Self(self.0.with_engine(engine))

@@ -68,7 +68,7 @@ const BENCHES: &[Bench] = &[
 
 const MS: DelayDistribution = DelayDistribution::Fixed(Duration::from_millis(1));
 
-/// The behaviour of a node.
+/// The work that each node performs during a benchmark.
 #[derive(Clone, Copy, Debug)]
 enum Workload {
     /// The first node sends this many messages, and every node echoes what it receives.

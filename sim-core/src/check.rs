@@ -186,7 +186,7 @@ pub struct UpcomingStep<'a, P: Protocol> {
     pub seat: MachineId,
     /// The node ID under which the process runs.
     pub node: NodeId,
-    /// The process before the step.
+    /// The state of the process before the handler runs.
     pub state: &'a P,
     /// The event that the handler is about to process.
     pub cause: HandlerInput<'a, P>,

@@ -6,7 +6,8 @@ use sim_core::{Context, Duration, NodeId, Protocol};
 
 use crate::subject::{APPEND, Config, Message, NamedProtocol, NodeCountersGuard, PING, REPLY};
 
-/// A node for benchmark workload W1. It sends every message that it receives back to the sender.
+/// A node for benchmark workload W1. It answers each message with another one, until the configured number of messages
+/// has been sent.
 #[derive(Debug)]
 pub(crate) struct PingPongNode {
     last: u64,
@@ -43,7 +44,7 @@ impl Protocol for PingPongNode {
     }
 }
 
-/// A node for benchmark workload W2. Every 10 ms, it sends a message to ten randomly chosen peers.
+/// A node for benchmark workloads W2 and W5. Every 10 ms, it sends ten messages, each to a randomly chosen peer.
 #[derive(Debug)]
 pub(crate) struct MessageStormNode {
     seq: u64,

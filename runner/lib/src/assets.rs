@@ -32,7 +32,7 @@ pub(crate) enum BuildOrigin {
 }
 
 impl Assets {
-    /// Sets the checkout that the program was built from.
+    /// Records the path of the local source checkout from which this program was built.
     #[must_use]
     pub fn built_from_checkout(self, path: &'static str) -> Self {
         Self { origin: Some(BuildOrigin::Checkout(path)), ..self }

@@ -69,7 +69,8 @@ impl HtmlPage {
     }
 }
 
-/// Returns the window coordinates of an event.
+/// Returns the position in the browser window at which an event is drawn. `event` is a JavaScript expression that gives
+/// the event's index.
 fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = page.canvas.getBoundingClientRect(), id = {event}; \

@@ -14,7 +14,7 @@ use tiny_http::{Header, Response, Server};
 use super::chromium::Chromium;
 use super::play::{LEADERS, body, button, choose_leader};
 
-/// A local web server for the static site, and a browser.
+/// A test fixture that consists of a local web server, which serves the static site, and a browser that visits it.
 struct SiteFixture {
     host: Arc<Server>,
     browser: Chromium,

@@ -31,7 +31,7 @@ fn sandbox() -> Sandbox {
     sandbox
 }
 
-/// A budget that does not run out even on a slow machine.
+/// A command-line option that gives `sim explain` enough time to finish, even on a slow machine.
 const ENOUGH_TIME: &str = "--budget=1h";
 const OF_EVEN: [&str; 8] = [
     "explain",

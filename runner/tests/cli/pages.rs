@@ -63,7 +63,8 @@ fn a_page_that_cannot_be_written_is_an_error() {
     let _ = page("new/page.html").assert_code(0);
 }
 
-/// Uses a file size limit to simulate a full disk.
+/// If the disk is full, writing the HTML timeline must fail without damaging the existing file. This test simulates a
+/// full disk with a file size limit.
 #[test]
 #[cfg(unix)]
 fn a_full_disk_leaves_the_previous_file_intact() {

@@ -12,7 +12,7 @@ enum ExpectedExportResult {
     Same,
     /// The export is written with a warning, and `sim check` gives no verdict.
     Unchecked,
-    /// The export is refused.
+    /// `sim replay` refuses to export the run in this format, and writes no file.
     Refused,
 }
 

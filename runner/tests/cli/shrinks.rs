@@ -56,7 +56,8 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
         "{text}"
     );
     assert!(text.contains(&format!("\n#   sim replay {FILE} --seed 0\n")), "{text}");
-    // The result is small enough to follow by hand.
+    // The shrunk scenario must be small enough to follow by hand: it has a single request, and no faults or random
+    // delays.
     let no_more = ["faults:", "clients:", "disk:", "loss:", "ms.."];
     assert!(!no_more.iter().any(|part| text.contains(part)), "{text}");
     assert_eq!(text.matches("do: ").count(), 1, "{text}");
@@ -119,7 +120,8 @@ fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
         match budget[1] {
             "1" => assert_eq!(output.last_line(), format!("NOT {end}"), "{}", output.out),
             "60" => assert_eq!(output.last_line(), end, "{}", output.out),
-            // How much is removed within a time limit depends on the machine.
+            // How far the scenario is shrunk within a time limit depends on the machine's speed, so only check how the
+            // last line ends.
             _ => assert!(output.last_line().ends_with(end), "{}", output.out),
         }
         let text = sandbox.read(FILE);

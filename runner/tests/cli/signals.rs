@@ -14,7 +14,7 @@ fn start_sweep(sandbox: &Sandbox, arguments: &[&str]) -> Child {
     started(sandbox, arguments, |id| threads(id) >= 4)
 }
 
-/// Starts a process, and waits until it is `ready`.
+/// Starts `sim`, and waits until `ready` returns `true` for its process ID.
 fn started(sandbox: &Sandbox, arguments: &[&str], ready: impl Fn(u32) -> bool) -> Child {
     started_by(&mut sandbox.command(SIM.as_ref(), arguments), ready)
 }

@@ -112,7 +112,8 @@ fn a_schedule_and_overrides_stay_in_place() {
     assert_eq!(differs, 5, "a schedule changes something");
 }
 
-/// Uses the stub register protocol, which prints its generated requests as `""` and cannot parse them back.
+/// This test needs requests that cannot be parsed from their printed form. It therefore uses the stub register
+/// protocol, which prints its generated requests as `""`.
 #[test]
 fn requests_that_cannot_be_parsed_are_written_as_lines_that_generate_them_again() {
     let catalogue = Catalogue::empty().with::<crate::register::StubRegisterSubject>();

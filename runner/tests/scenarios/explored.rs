@@ -47,7 +47,7 @@ const SEARCHED: &[(&str, &[&str])] = &[
     ("raft/every_election", &["nodes=4", FOUR, "config.flaw=duplicate_votes_counted"]),
 ];
 
-/// Overrides that let one of the two proposers start a third ballot.
+/// Overrides for the Paxos scenario that let one of its two proposers retry, so that there are three ballots in total.
 const THIRD: [&str; 2] = ["config.last_round=2", "explore.timers.Retry=1"];
 
 /// Search bounds for a four-node cluster: up to two duplicated messages, and enough steps to elect two leaders.

@@ -70,9 +70,9 @@ fn the_number_of_threads_changes_nothing() {
     }
 }
 
-/// Runs a scenario with its first few seeds and returns the combined fingerprint of the runs. Returns an error if any
-/// run violates a property. The shrunk scenarios in `flaws` folders have almost no randomness, so they are run with
-/// only one seed.
+/// Runs a scenario with its first two seeds, and returns a line with its name and the combined fingerprint of the runs.
+/// Returns an error if a run has a violation that the scenario does not expect. The shrunk scenarios in `flaws` folders
+/// have almost no randomness, so they are run with only one seed.
 fn fingerprint(name: &str, path: &Path) -> Result<String, String> {
     let seeds = if name.contains("/flaws/") { 0..1 } else { 0..2 };
     let summary = run(&*prepare(path, &[]), seeds, 1, false);

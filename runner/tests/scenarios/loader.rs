@@ -70,7 +70,8 @@ fn corpus() -> Vec<Vec<u8>> {
     corpus
 }
 
-/// YAML punctuation, control characters and invalid UTF-8.
+/// Bytes that are likely to confuse the parser when inserted into a scenario, such as YAML punctuation, control
+/// characters and invalid UTF-8.
 const SPECIAL_BYTES: &[u8] = b"\0\t\n\r #:,-[]{}'\"&*!|>%@`~0aZ\x7f\xc3\xff";
 
 /// Mutates input at random, using a xorshift generator.

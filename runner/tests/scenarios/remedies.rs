@@ -71,8 +71,8 @@ fn occurrences(text: &str, error: &str) -> usize {
     read(text).err().map_or(0, same)
 }
 
-/// Repeatedly applies the first suggested fix until the scenario is valid. Returns `None` if an error has no automatic
-/// fix.
+/// Repeatedly applies the first suggested fix until the scenario is valid, and returns the fixed text. Returns `None`
+/// if an error has no automatic fix, or if more than `most` fixes are needed.
 fn fully_fixed(text: &str, most: usize) -> Option<String> {
     let Err(errors) = read(text) else { return Some(text.into()) };
     let mut changes = corrected(&errors).into_iter();

@@ -81,7 +81,7 @@ fn key(section: &str) -> &str {
     section.split([':', '\n']).next().unwrap_or_default()
 }
 
-/// The prefix of a line that specifies overrides.
+/// The prefix of a line in a test case that overrides values in the scenario, as `--set` does on the command line.
 pub(crate) const SET: &str = "# set: ";
 
 /// Applies a test case's changes to the base scenario. Sections that the base does not have are inserted after its

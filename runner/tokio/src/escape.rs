@@ -308,7 +308,8 @@ impl SimulationEscapeMonitor {
         self.has_ended.set(before);
     }
 
-    /// Called after each poll. Ends the run if the task made a call that was refused.
+    /// Does the bookkeeping that follows each poll of a task. Adds the task's output to the trace, and ends the run if
+    /// the simulator rejected one of the task's calls.
     pub(crate) fn after_poll(&self) {
         self.sleeps.set(0);
         if !self.output.borrow().is_empty() {
@@ -319,8 +320,8 @@ impl SimulationEscapeMonitor {
         }
     }
 
-    /// Handles a panic in a task. Such panics often result from the simulator rejecting a call. The panic is propagated
-    /// unless the simulated process has already exited.
+    /// Handles a panic in a task. If the simulator had rejected one of the task's calls, the run ends for that reason
+    /// instead. Otherwise, the panic is propagated, unless the simulated process has already exited.
     pub(crate) fn after_panic(&self, panic: Box<dyn Any + Send>) {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| panic.downcast_ref::<&str>().copied());

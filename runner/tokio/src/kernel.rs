@@ -36,7 +36,8 @@ thread_local! {
     static CURRENT: RefCell<Option<Rc<Kernel>>> = const { RefCell::new(None) };
     /// Whether a node is running. Unlike `CURRENT`, this is safe to read in a signal handler or an allocator.
     static IS_IN_NODE: Cell<bool> = const { Cell::new(false) };
-    /// The number of kernels that this thread has booted.
+    /// The number of simulated kernels that have been created on this thread. It is used to give each kernel a unique
+    /// ID.
     static BOOTED: Cell<u64> = const { Cell::new(0) };
 }
 
@@ -133,8 +134,8 @@ pub(crate) struct Kernel {
     pub(crate) alive: Cell<usize>,
     /// The running task, or `None` for the main task.
     pub(crate) task: Cell<Option<Id>>,
-    /// The seed for random choices that the kernel makes itself, such as the polling order of `select!`. These choices
-    /// do not use the simulation engine's random number generator.
+    /// The seed for random choices that the kernel makes itself, such as the polling order of `select!`. The seed is
+    /// drawn when the node starts, so the individual choices do not go through the simulation engine.
     key: RngKey,
     drawn: Cell<u64>,
 }

@@ -71,7 +71,7 @@ pub mod unix {
     #[derive(Debug)]
     pub struct Signal(());
 
-    /// Listens for signals.
+    /// Creates a listener for the given kind of signal. In a simulation, the listener never receives a signal.
     #[expect(clippy::missing_errors_doc, reason = "this function never fails")]
     pub fn signal(_: SignalKind) -> std::io::Result<Signal> {
         Ok(Signal(()))
@@ -83,7 +83,7 @@ pub mod unix {
             std::future::pending().await
         }
 
-        /// Polls for the next signal.
+        /// Polls for the next signal. This always returns `Pending`, because simulated nodes receive no signals.
         pub fn poll_recv(&mut self, _: &mut Context<'_>) -> Poll<Option<()>> {
             Poll::Pending
         }

@@ -43,7 +43,8 @@ pub(crate) struct LibcState {
     /// The number of random 8-byte words generated since the simulated time last advanced.
     drawn: Cell<u64>,
     clock_reads: Cell<u32>,
-    /// The extra time added by busy-waiting and by skipped sleeps.
+    /// An offset that is added to every clock reading. It accounts for the time that the program would have spent
+    /// busy-waiting, or in blocking waits that the simulator skipped.
     waited: Cell<Duration>,
 }
 

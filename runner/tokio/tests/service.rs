@@ -387,8 +387,8 @@ fn time_tasks_and_select_are_simulated() {
                     .is_cancelled()
             );
             assert_eq!(tasks.join_all().await, [20, 30]);
-            // Both branches are always ready, so `select!` should choose between them at random and pick each at least
-            // once.
+            // Both branches are always ready, so `select!` should choose between them at random and pick each about
+            // half of the time.
             let (mut left, mut right) = (0, 0);
             for _ in 0..100 {
                 tokio::select! {

@@ -64,8 +64,8 @@ fn the_rest_of_the_process_has_the_real_clock() {
     assert_ne!(since.as_secs(), 1_767_225_600);
 }
 
-/// Tests that a loop that busy-waits on the clock terminates. This only works because reading the clock advances
-/// simulated time.
+/// Tests that a loop that busy-waits on the clock terminates. This works because, after many reads in a single step,
+/// each further read advances the clock slightly.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the test checks that this is intercepted")]
 fn a_loop_that_waits_for_the_clock_ends() {

@@ -120,7 +120,7 @@ pub use self::ConsistencyModel as Level;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum RequiredOrder {
-    /// No additional order.
+    /// Requires no ordering beyond what the consistency model itself requires.
     #[default]
     Nothing,
     /// Session order: a transaction is ordered after the earlier transactions in its session.
@@ -230,7 +230,7 @@ pub struct TransactionHistory {
 /// The former name of [`TransactionHistory`], kept for backward compatibility.
 pub use self::TransactionHistory as Transactions;
 
-/// A transaction, without its accesses.
+/// The session, outcome and timing of a transaction. Its reads and writes are stored separately.
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
     session: u32,
@@ -259,7 +259,8 @@ pub enum Verdict {
     Holds,
     /// The history violates the model.
     Violated(Finding),
-    /// The search ran out of budget.
+    /// The search for a valid order of the transactions used up its budget, or was cancelled, before it reached a
+    /// verdict.
     Exhausted,
     /// The history does not contain enough information to decide, for the given reason.
     Unknown(String),
@@ -285,7 +286,7 @@ pub struct Finding {
     pub anomaly: Anomaly,
     /// A cycle in which each transaction depends on the previous one. Empty if the anomaly does not involve a cycle.
     pub cycle: Vec<Dependency>,
-    /// All transactions involved.
+    /// The indexes of all transactions that are involved in the anomaly.
     pub among: Vec<u32>,
     /// The object involved, if the anomaly concerns a single object.
     pub object: Option<u32>,

@@ -38,7 +38,8 @@ pub(crate) fn indented_as_above(text: &str, span: &Range<usize>) -> Vec<TextEdit
     above.map_or_else(Vec::new, |above| indented(text, &line, indentation(&text[above])))
 }
 
-/// Replaces tabs with the indentation of the line above, plus two spaces if that line opens a block.
+/// Fixes a line that is indented with tabs. The line is indented with spaces to match the line above, or two spaces
+/// further if the line above opens a block.
 pub(crate) fn without_tabs(text: &str, span: &Range<usize>) -> Vec<TextEdit> {
     let line = line_at(text, span);
     let Some(above) = line_above(text, &line).map(|above| &text[above]) else { return Vec::new() };

@@ -84,8 +84,8 @@ fn alias_limits() -> AliasLimits {
     serde_saphyr::alias_limits! { max_total_replayed_events: MAX_NODES }
 }
 
-/// A value as returned by the YAML parser. Unquoted scalars have no content yet, because their text is copied from the
-/// source later.
+/// A value as returned by the YAML parser. `Plain` stands for a number or a boolean. It has no content, because its
+/// text is copied from the source later.
 enum RawValue {
     Null,
     Plain,

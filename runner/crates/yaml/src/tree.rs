@@ -78,7 +78,7 @@ impl Node {
         Some((key, value))
     }
 
-    /// The text of a scalar.
+    /// Returns the text of this scalar, or `None` if this node is not a scalar.
     pub fn text(&self) -> Option<&str> {
         match &self.value {
             Value::Scalar { text, .. } => Some(text),

@@ -175,7 +175,7 @@ impl ListFormatter<'_> {
         lines
     }
 
-    /// Formats one labelled field of a flaw.
+    /// Formats one field in the description of a known bug: the label, followed by the word-wrapped text.
     fn field(&self, label: &str, text: &str) -> Vec<String> {
         const LABEL: usize = 12;
         let rows = wrapped(text, self.width.clamp(40, WIDTH) - 4 - LABEL);
@@ -284,7 +284,8 @@ const fn heading(topic: ListTopic) -> &'static str {
     }
 }
 
-/// Properties that are checked in every run, even if the scenario does not list them under `expect`.
+/// The safety properties that are available for every protocol. All except `answered_within` are checked in every run,
+/// even if the scenario does not list them under `expect`.
 const ALWAYS: [[&str; 2]; 4] = [
     [builtin::NO_PANIC, "no handler panics (always checked)"],
     [builtin::NO_RUNAWAY, "no run exceeds its limits (always checked)"],
@@ -322,7 +323,7 @@ const BEHAVIOURS: TableHeadings =
 const SCHEDULERS: TableHeadings =
     TableHeadings { title: "Schedulers", column: "WHAT THE SCHEDULER DOES" };
 
-/// A table with its headings.
+/// The headings and rows of a table. Each row holds a name and its description.
 type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 
 /// Returns the text to show next to a scenario, and the style to print it in. The text is the scenario's description

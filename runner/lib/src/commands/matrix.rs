@@ -179,8 +179,8 @@ impl<'a> MatrixResults<'a> {
         self.cell_reports.extend(cell_reports);
     }
 
-    /// Writes the results of the cells that have run so far to CSV and JSON files. Returns the output folder and the
-    /// JSON text.
+    /// Writes the results of the cells that have run so far as CSV, JSON and SVG charts. Returns the output folder and
+    /// the JSON text.
     fn place(&self) -> anyhow::Result<(PathBuf, String)> {
         let Self { args, source, matrix, rows, .. } = self;
         let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);

@@ -173,7 +173,8 @@ fn ranges(numbers: &[u64]) -> String {
 /// The combined result of all shards.
 struct MergedShards {
     summary: SweepSummary,
-    /// The fingerprint of the first run.
+    /// The fingerprint of the first seed's run, which is used for the determinism check. This is `None` until a run has
+    /// been merged.
     first: Option<u64>,
     /// The total wall-clock time of all shards.
     elapsed: Duration,
@@ -204,7 +205,7 @@ fn merge_shards<'a>(
 }
 
 /// Checks determinism by rerunning the first seed, as `sim run` does. Returns `None` if the rerun matches the original
-/// run.
+/// run, or if the check is skipped because the sweep has too few seeds.
 fn rerun_first_seed(
     scenario: &dyn PreparedScenario,
     summary: &SweepSummary,

@@ -17,9 +17,9 @@ use sim_view::terminal::ColorMode;
 
 /// A scenario that is ready to run.
 pub(super) struct PlannedScenario {
-    /// The source, with the overrides applied.
+    /// The scenario's source, with the command-line overrides applied.
     pub(super) source: ScenarioSource,
-    /// The text of the file, without overrides.
+    /// The original text of the scenario file, before any overrides were applied.
     pub(super) written: String,
     pub(super) work: SweepPlan,
     /// The deliberate bug that the scenario enables, if any.

@@ -114,7 +114,7 @@ fn interactive(_: &Catalogue, _: &ReplayTarget, _: bool) -> anyhow::Result<u8> {
     )
 }
 
-/// Lets the user step through the run.
+/// Opens the terminal debugger, in which the user can step through the run. Returns the exit code.
 #[cfg(feature = "debugger")]
 fn interactive(catalogue: &Catalogue, run: &ReplayTarget, is_colored: bool) -> anyhow::Result<u8> {
     use sim_record::run::editable::EditableRun;
@@ -214,7 +214,8 @@ fn at(since_start: Duration) -> Time {
     Time::ZERO.saturating_add(since_start)
 }
 
-/// Writes the HTML timeline. Returns the outcome and any difference from the saved run.
+/// Replays the run and writes its HTML timeline to `file`. Returns the run's outcome and, if the replay differs from
+/// the saved failure, a description of the difference.
 fn write_timeline(
     catalogue: &Catalogue,
     run: &ReplayTarget,
@@ -245,7 +246,8 @@ fn write_timeline(
     Ok((chronicle.outcome, difference))
 }
 
-/// Writes the text trace. Returns the outcome and any difference from the saved run.
+/// Replays the run and writes its trace to `out`. Returns the run's outcome and, if the replay differs from the saved
+/// failure, a description of the difference.
 fn print_trace(
     run: &ReplayTarget,
     options: TextTraceOptions,

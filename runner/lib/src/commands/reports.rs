@@ -22,7 +22,7 @@ pub(super) struct ReportWriter<'a> {
     formats: &'a [FormatArg<ReportFormat>],
     is_quiet: bool,
     color: ColorMode,
-    /// The number of scenarios.
+    /// The total number of scenarios to run, including any that have not run yet.
     scenarios: usize,
     clock: Stopwatch,
     reports: RefCell<Vec<ScenarioReport>>,

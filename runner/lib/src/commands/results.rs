@@ -69,8 +69,8 @@ fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> 
     write_json(&folder.join("summary.json"), &JsonSweepReport::new(report))
 }
 
-/// Writes all results, and returns the folder and the number of saved failures. If no seed ran, earlier results are
-/// left untouched.
+/// Writes a sweep's summary and its failing runs, and returns the results folder and the number of saved failures. If
+/// no seed ran, returns `None` and leaves any earlier results untouched.
 pub(crate) fn write(
     out: &Path,
     report: &SweepReport<'_>,

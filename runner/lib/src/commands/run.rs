@@ -123,13 +123,14 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
     task.reports.add(sweeper.conclude(&swept, determinism)?)
 }
 
-/// Makes internal panics print the command that replays the current seed.
+/// Configures the panic handler so that, if the simulator itself panics, it prints a command that replays the seed that
+/// was running.
 pub(super) fn install_panic_hint(invocation: &CommandPrefix, source: &ScenarioSource) {
     let (invocation, ScenarioSource { path, overrides, .. }) = (invocation.clone(), source.clone());
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
 
-/// Runs the phases of one scenario's sweep.
+/// Runs one scenario on many seeds, checks that the runs are deterministic, and builds the report.
 struct SweepRunner<'a> {
     task: &'a ScenarioJob<'a>,
     scenario: &'a dyn PreparedScenario,

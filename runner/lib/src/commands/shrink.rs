@@ -118,7 +118,8 @@ pub(super) fn write(
     files::write_atomically(path, &format!("{}{body}", opening.comment(shrunk)))
 }
 
-/// Verifies that the written file still violates the same property.
+/// Runs the shrunk scenario that was written to `path`, and checks that it violates the same property as the original
+/// run.
 pub(super) fn check(
     catalogue: &Catalogue,
     run: &FailingRun,
@@ -211,8 +212,8 @@ fn summary(
         && before != now
     {
         // Warn that the shrunk scenario may expose a different bug than the original run. Omit the warning if the
-        // scenario is known to pass on the same code with the original bug disabled, because that rules out a different
-        // bug.
+        // shrinker was comparing against the same code with the original bug disabled, because that comparison guards
+        // against switching to a different bug.
         let doubt = if control.is_same_code() { "" } else { "; this may be a different bug" };
         let text = format!("the violation now occurs at `{now}` instead of `{before}`{doubt}");
         lines.extend(labelled("step", &text));

@@ -68,5 +68,5 @@ programs! {
     unix: pairs;
 }
 
-/// The output of the programs on the real tokio.
+/// The recorded output of all conformance programs when they run on the real tokio.
 pub const EXPECTED: &str = include_str!("../notes.txt");

@@ -68,7 +68,7 @@ impl File {
         }))
     }
 
-    /// Makes the file's contents durable. If the file is a directory, makes all directory entries durable.
+    /// Makes the file's contents durable. If the file is a directory, makes the names of all files on the disk durable.
     ///
     /// # Errors
     ///

@@ -103,7 +103,8 @@ impl Kernel {
         }
     }
 
-    /// Runs a network operation, and handles the resulting events.
+    /// Runs `operation` on the network stack at time `now`. Then sends any packets that it produced, and wakes the
+    /// tasks whose sockets may have become ready.
     #[inline]
     fn drive<T>(
         &self,

@@ -60,7 +60,7 @@ impl TcpStream {
         stream.take_error()?.map_or(Ok(stream), Err)
     }
 
-    /// Creates a connected pair of local streams.
+    /// Creates two streams on the current node that are connected to each other.
     #[cfg(unix)]
     pub(super) fn pair() -> io::Result<(Self, Self)> {
         /// The path of a temporary listener. It cannot collide with a program's socket, because real paths contain no

@@ -57,7 +57,8 @@ pub(crate) struct DelayInjector {
     /// The remaining delay budget, in nanoseconds. It starts at zero so that start-up is not delayed, which lets a
     /// service open its ports before other nodes try to connect.
     allowance: Cell<u64>,
-    /// The address of the running task's waker, which distinguishes it from other wakers.
+    /// The address of the running task's waker. It is used to tell whether a future is being polled with the task's own
+    /// waker.
     waker: Cell<usize>,
     /// Whether the running task has reached a lock or channel operation since it was woken.
     has_operated: Cell<bool>,
@@ -124,7 +125,7 @@ impl Kernel {
     }
 }
 
-/// The delay state of one task.
+/// Tracks whether a task has been polled yet, and the injected delay that it is currently waiting for, if any.
 #[derive(Default)]
 pub(crate) struct TaskDelayState {
     has_started: bool,
@@ -179,7 +180,8 @@ fn has_task_waker(kernel: &Kernel, cx: &Context<'_>) -> bool {
     kernel.delays.waker.get() == cx.waker().data().addr()
 }
 
-/// Possibly delays the running task before the named operation.
+/// Returns a future that may delay the running task by a random amount. Await it just before a lock or channel
+/// operation. `operation` is the name to show in the trace.
 pub(crate) fn before(operation: &'static str) -> impl Future<Output = ()> {
     let mut is_decided = false;
     poll_fn(move |cx| {

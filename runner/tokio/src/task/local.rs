@@ -10,7 +10,7 @@ use std::thread;
 use pin_project_lite::pin_project;
 
 /// Declares task-local variables. Such a variable only has a value within a future that was passed to
-/// [`LocalKey::scope`].
+/// [`LocalKey::scope`], or a closure that was passed to `sync_scope`.
 ///
 /// ```
 /// sim_tokio::task_local! {
@@ -75,7 +75,7 @@ impl<T: 'static> LocalKey<T> {
         self.0.with_borrow(|value| value.as_ref().map(act)).ok_or(AccessError(()))
     }
 
-    /// Returns a copy of the value.
+    /// Returns a clone of the task-local variable's current value.
     ///
     /// # Panics
     /// Panics if called outside [`scope`](Self::scope).
@@ -86,7 +86,7 @@ impl<T: 'static> LocalKey<T> {
         self.with(T::clone)
     }
 
-    /// Returns a copy of the value.
+    /// Returns a clone of the task-local variable's current value, if it is set.
     ///
     /// # Errors
     /// Fails if called outside [`scope`](Self::scope).

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::Path;
 
-/// What a call would do on the real machine.
+/// The effect that an intercepted `libc` call would have on the real machine if it were allowed to proceed.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum SimulationEscape<'a> {

@@ -159,7 +159,7 @@ thread_local! {
     static IS_UNOBSERVED: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Runs a closure with interception disabled.
+/// Runs a closure without intercepting its `libc` calls, so that they go to the real operating system.
 pub fn unobserved<T>(work: impl FnOnce() -> T) -> T {
     /// Restores the previous value of `IS_UNOBSERVED` when dropped.
     struct RestoreOnDrop(bool);
@@ -220,5 +220,5 @@ pub fn on_new_thread(run: &mut dyn FnMut()) {
     });
 }
 
-/// The usual stack size of a main thread.
+/// The stack size of the thread on which a simulation runs. It matches the usual stack size of a main thread.
 const STACK: usize = 8 << 20;

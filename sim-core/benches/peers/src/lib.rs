@@ -114,11 +114,11 @@ pub fn other_node(rng: &mut impl Rng, me: usize, nodes: usize) -> usize {
 /// Counts of the events in a simulation. Comparing the counts shows whether two simulators did the same amount of work.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct EventCounts {
-    /// Messages that reached a handler.
+    /// The number of messages that were delivered to a node.
     pub delivered: u64,
-    /// Timers that fired.
+    /// The number of timers that fired.
     pub fired: u64,
-    /// Election timers that were reset while they were pending.
+    /// The number of times that an election timer was reset before it fired.
     pub resets: u64,
     /// The simulated time that elapsed, in nanoseconds.
     pub sim_ns: u64,

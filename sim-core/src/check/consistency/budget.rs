@@ -15,7 +15,7 @@ impl<'a> WorkBudget<'a> {
         Self { left: steps, since: 0, should_continue }
     }
 
-    /// Returns a copy that is limited to `steps`.
+    /// Returns a copy of this budget that allows at most `steps` more steps.
     pub(super) fn at_most(self, steps: u64) -> Self {
         Self { left: self.left.min(steps), ..self }
     }
@@ -26,7 +26,8 @@ impl<'a> WorkBudget<'a> {
         Self { left: u64::MAX, ..self }
     }
 
-    /// Deducts `steps`. Returns `None` if the budget is exhausted or the search was cancelled.
+    /// Deducts `steps` from the remaining budget. Returns `None` if the budget is exhausted or the search was
+    /// cancelled.
     pub(super) fn spend(&mut self, steps: u64) -> Option<()> {
         self.left = self.left.checked_sub(steps)?;
         self.since += steps;

@@ -15,7 +15,7 @@ pub(super) struct WriterAssignment(Vec<AmbiguousRead>);
 struct AmbiguousRead {
     /// The index of the read.
     read: usize,
-    /// The candidate writers. `None` stands for the initial value.
+    /// The transactions that may have written the value that was read. `None` stands for the object's initial value.
     sources: Vec<Option<u32>>,
     chosen: usize,
 }

@@ -168,7 +168,8 @@ impl DependencyGraph {
     }
 }
 
-/// Adjacency lists of (edge index, neighbour) pairs.
+/// The outgoing edges of each vertex. Each edge is stored as its index in the graph's edge list, paired with the vertex
+/// that it leads to.
 pub(super) struct AdjacencyLists(MultiMap<(u32, Vertex)>);
 
 impl AdjacencyLists {

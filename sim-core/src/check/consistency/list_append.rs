@@ -110,7 +110,7 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
     }
 }
 
-/// A type-erased transaction.
+/// A transaction from a run's history, in a form that does not depend on the protocol's request and reply types.
 pub(super) struct TransactionRecord {
     pub(super) id: RequestId,
     pub(super) fate: CommitStatus,
@@ -140,7 +140,7 @@ impl TransactionRecord {
     }
 }
 
-/// The lists in a history, keyed by name.
+/// Assigns numeric IDs to the lists in a history and to their values. The lists are keyed by name.
 #[derive(Default)]
 pub(super) struct ListInterner<'a>(BTreeMap<&'a Value, InternedList<'a>>);
 

@@ -245,12 +245,12 @@ impl CandidateWriters<'_> {
         writes.filter(could).map(|write| write.transaction)
     }
 
-    /// Whether any transaction wrote the value that the given read returned.
+    /// Returns whether the read at `index` returned a value that some transaction wrote.
     pub(super) fn is_written(&self, index: usize) -> bool {
         self.indexes[index].1 != NOT_FOUND
     }
 
-    /// Whether the value that the given read returned was written exactly once.
+    /// Returns whether the read at `index` returned a value that was written exactly once.
     pub(super) fn is_written_once(&self, index: usize) -> bool {
         self.written.same(self.indexes[index].1).len() == 1
     }

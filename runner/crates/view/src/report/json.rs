@@ -207,7 +207,7 @@ struct FirstDifference {
     second: Option<String>,
 }
 
-/// The machine-dependent details of a sweep.
+/// The details of a sweep that depend on the machine that ran it, such as its speed and number of threads.
 #[derive(Serialize)]
 struct ExecutionStats {
     elapsed_ms: u64,

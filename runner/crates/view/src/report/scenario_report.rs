@@ -73,9 +73,9 @@ impl ScenarioReport {
 pub struct UnmetExpectation {
     /// The 1-based line of the expectation in the scenario file.
     pub line: usize,
-    /// A one-line summary.
+    /// A one-line summary of what went wrong.
     pub title: String,
-    /// The details, which may span several lines.
+    /// The full explanation of what went wrong, which may span several lines.
     pub text: String,
 }
 

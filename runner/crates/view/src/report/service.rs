@@ -12,17 +12,17 @@ use sim_text::durations::rough;
 pub struct ServiceMetrics {
     /// The number of messages sent between nodes.
     pub(crate) sent: u64,
-    /// Requests that were answered.
+    /// The number of requests that were answered.
     pub(crate) answered: u64,
-    /// Requests that were refused, or not answered in time.
+    /// The number of requests that were refused or not answered in time.
     pub(crate) unanswered: u64,
-    /// The availability of the service.
+    /// The number of 100 ms intervals that were sampled, and how many of them contained a reply.
     pub(crate) served: AvailabilitySamples,
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
     /// The median latency, or `None` if there were no replies.
     pub(crate) p50_latency: Option<Duration>,
-    /// The 99th-percentile latency.
+    /// The 99th-percentile request latency, or `None` if there were no replies.
     pub(crate) p99_latency: Option<Duration>,
 }
 

@@ -14,7 +14,7 @@ use sim_text::words::{WIDTH, many, wrapped};
 
 /// The results of all scenarios in one invocation of `sim run`.
 pub struct SuiteReport<'a> {
-    /// The results so far.
+    /// The results of the scenarios that have finished so far.
     pub reports: &'a [ScenarioReport],
     /// The total number of scenarios, including those that have not run yet.
     pub scenarios: usize,

@@ -13,7 +13,7 @@ use sim_text::words::{grouped, listed, many};
 pub struct FinalVerdict {
     /// The kind of verdict.
     pub word: VerdictKind,
-    /// The reasons, each a sentence without a full stop.
+    /// The reasons for the verdict. Each reason is a sentence without a final full stop.
     pub why: Vec<String>,
     /// Caveats to report with the verdict, such as properties that were not checked or settings that were not applied
     /// as written.
@@ -33,7 +33,7 @@ impl FinalVerdict {
         ending
     }
 
-    /// A verdict without caveats.
+    /// Creates a verdict that has no caveats.
     pub const fn new(word: VerdictKind, why: Vec<String>) -> Self {
         Self { word, why, caveats: Vec::new() }
     }

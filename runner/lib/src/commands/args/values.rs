@@ -28,7 +28,7 @@ pub(crate) enum OutputFormat {
 pub(crate) enum SeedSelection {
     /// Run this many seeds, starting from the scenario's first seed.
     Count(u64),
-    /// An explicit range.
+    /// Run exactly the seeds in this range.
     Range(Range<u64>),
 }
 

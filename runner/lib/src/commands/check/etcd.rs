@@ -65,7 +65,7 @@ struct RaftMessage {
     reject: bool,
 }
 
-/// The reconstructed state of a node.
+/// The state of one etcd node, as reconstructed from the trace so far.
 #[derive(Default)]
 struct NodeState {
     /// The term of each log entry.

@@ -163,7 +163,8 @@ fn all(
 struct ResourceLimits {
     watch: Stopwatch,
     budget: Duration,
-    /// The memory limit in bytes. It is raised if the parsed history alone would exceed it.
+    /// The memory limit in bytes. This can be higher than `--memory`, so that the search still has some room when the
+    /// parsed history takes up most of the allowed memory.
     memory: usize,
 }
 

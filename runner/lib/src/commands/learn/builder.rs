@@ -103,8 +103,9 @@ impl TempBuildDirs {
     ///
     /// # Errors
     ///
-    /// Returns an error if neither this solution nor the reference solution builds, since that indicates a problem with
-    /// this machine's setup.
+    /// Returns an error if the build cannot be started, or if the exercise's reference solution does not compile, which
+    /// indicates a problem with this machine's setup. The reference solution is built the first time that each language
+    /// is used.
     pub(super) fn build(
         &mut self,
         exercise: &Exercise,

@@ -131,7 +131,8 @@ pub(super) struct WrongSolution {
     pub(super) edits: BTreeMap<Language, Vec<[String; 2]>>,
 }
 
-/// The markers around the parts of a reference solution that are removed from the skeleton.
+/// `BEGIN` and `END` mark the parts of a reference solution that learners must write themselves. These parts are left
+/// out of the starter code.
 const BEGIN: &str = "BEGIN SOLUTION";
 const END: &str = "END SOLUTION";
 
@@ -239,7 +240,7 @@ impl Exercise {
         }
     }
 
-    /// Applies a mistake to the reference solution.
+    /// Returns the source code of the reference solution, edited so that it contains `mistake`.
     pub(super) fn with(
         &self,
         mistake: &WrongSolution,

@@ -22,9 +22,10 @@ const SEEDS: u64 = 20;
 /// The result of shrinking a failing run of an incorrect solution, and then testing the reference solution on the
 /// shrunk scenario.
 pub(super) struct ShrinkCheckResult {
-    /// The size of the shrunk run.
+    /// A description of how large the failing run is after shrinking.
     pub(super) size: String,
-    /// If the reference solution does not pass the shrunk scenario, the text of that scenario and the reason.
+    /// The text of the shrunk scenario and the reason why the reference solution does not pass it, or `None` if the
+    /// reference solution passes.
     pub(super) unfair: Option<String>,
 }
 

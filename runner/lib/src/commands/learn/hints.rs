@@ -15,7 +15,7 @@ pub(super) const HINTS: [&str; 4] = [
     "known mistakes that fail like this",
 ];
 
-/// Describes the violated guarantee and the scenario.
+/// Builds the first hint, which describes the guarantee that the solution violated and the scenario in which it failed.
 pub(super) fn promise(
     catalogue: &Catalogue,
     exercise: &Exercise,

@@ -237,7 +237,7 @@ impl<'a> ExerciseSession<'a> {
         Ok(AttemptResult::Done)
     }
 
-    /// Prints the paths of the shrunk failure and its HTML timeline.
+    /// Shrinks the failing run, writes an HTML timeline of the shrunk run, and prints the paths of both files.
     fn show_smallest(&mut self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<()> {
         let Some(smallest) = self.shrunk(failure, program)? else { return Ok(()) };
         let picture = smallest.with_extension("html");
@@ -249,8 +249,8 @@ impl<'a> ExerciseSession<'a> {
     }
 
     /// Shrinks a failing run to a minimal scenario, and returns the path of that scenario. Reuses a cached result if
-    /// there is one. Returns `None` if the failure has no specific seed, or if the learner edits the solution during
-    /// shrinking.
+    /// there is one. Returns `None` if the failure has no specific seed, or if shrinking does not finish, for example
+    /// because the learner edits the solution.
     fn shrunk(&self, failure: &SolutionFailure, program: &Path) -> anyhow::Result<Option<PathBuf>> {
         let Some(seed) = failure.seed else { return Ok(None) };
         let (smallest, origin) = (self.at("results/smallest.yaml"), self.at("results/smallest.of"));
@@ -337,7 +337,7 @@ impl<'a> ExerciseSession<'a> {
     }
 
     /// Runs a command with its output hidden, and kills it if the learner edits the solution. Returns whether the
-    /// command ran to completion.
+    /// command finished successfully.
     fn finish(&self, command: &mut Command) -> anyhow::Result<bool> {
         let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         let (clock, spinner) = (Stopwatch::start(), Spinner::new(false, "shrinking"));

@@ -32,7 +32,8 @@ pub(super) struct LearnerProgress {
     solution: Option<(Language, String)>,
     /// The scenarios that passed the last time they were run. Each maps to the hash of the program that passed it.
     passed: BTreeMap<String, String>,
-    /// The most recent failure. `hints` counts the hints shown for it.
+    /// The solution's most recent failure, if any. The `hints` field counts the hints that have been shown for this
+    /// failure.
     failure: Option<SolutionFailure>,
     hints: usize,
 }

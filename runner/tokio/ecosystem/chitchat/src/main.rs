@@ -84,7 +84,7 @@ async fn serve(node: Node<ChitchatSubject>) {
     }
 }
 
-/// Checks that all nodes eventually have the same view.
+/// Checks that all nodes eventually have identical copies of the owner node's key-value pairs.
 #[derive(Default)]
 struct Convergence {
     views: BTreeMap<NodeId, View>,

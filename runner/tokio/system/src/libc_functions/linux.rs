@@ -59,8 +59,8 @@ fn is_simulating() -> bool {
     with_system(|system| Some(system.is_simulating())) == Some(true)
 }
 
-/// Asks the installed `System` whether a call may affect the real machine. Returns `None` if it may. Otherwise, sets
-/// `errno` to `EPERM` and returns the value that the failed call should return.
+/// Asks the installed `LibcCallHandler` whether a call may affect the real machine. Returns `None` if it may.
+/// Otherwise, sets `errno` to `EPERM` and returns the value that the failed call should return.
 fn refusal(function: &'static str, escape: SimulationEscape<'_>) -> Option<c_int> {
     let is_allowed = with_system(|system| Some(system.allows(function, escape)))?;
     (!is_allowed).then(|| failure(libc::EPERM))

@@ -63,7 +63,7 @@ pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
 }
 
 /// Formats several categories of names under a single label. Each category starts on a new line, as in
-/// `messages: Ping, Pong`. Empty categories are omitted.
+/// `messages: Ping, Pong`. Every category must contain at least one name.
 fn by_category(mut label: &str, sorts: Vec<(&str, Vec<&str>)>) -> Vec<String> {
     let mut lines = Vec::new();
     for (sort, words) in sorts {

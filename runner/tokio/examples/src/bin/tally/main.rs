@@ -199,8 +199,8 @@ mod tests {
 
     use super::*;
 
-    /// Also checks that runs are reproducible. Their fingerprints must be the same each time the test is run, even
-    /// though the service uses the system clock and random numbers.
+    /// Checks that the scenario passes and that its runs are reproducible. Their fingerprints must be the same each
+    /// time the test is run, even though the service uses the system clock and random numbers.
     #[test]
     fn no_addition_is_lost() {
         let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/tally.yaml");

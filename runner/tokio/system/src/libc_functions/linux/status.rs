@@ -9,7 +9,8 @@ use std::{fs, io};
 use super::CStrArg;
 
 thread_local! {
-    /// The result of the next call to `statx`.
+    /// The fake result that the next intercepted `statx` call on this thread will return. If this is `None`, the call
+    /// goes to the real `statx`.
     static NEXT: Cell<Option<libc::statx>> = const { Cell::new(None) };
 }
 
