@@ -353,8 +353,8 @@ fn f2_a_follower_commits_no_further_than_what_it_was_sent() {
     assert_eq!(net.node(0).commit(), Index(1), "later entries may be from an earlier leader");
 }
 
-/// Returns a three-node cluster whose leader has served `requests` requests and compacted all but the last log entry
-/// into a snapshot. The third node was disconnected, so it missed these requests.
+/// Returns a three-node cluster whose leader has served `requests` requests, taken a snapshot, and discarded all but
+/// its last log entry. The third node was disconnected, so it missed these requests.
 fn compacted(requests: u32) -> TestCluster {
     let mut net = TestCluster::new(3);
     net.run_election(0);

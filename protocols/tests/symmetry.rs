@@ -14,7 +14,8 @@ use sim_core::{Cluster, NodeId, Time};
 use sim_protocols::paxos::{self, PaxosSubject};
 use sim_protocols::two_phase_commit::{self, TwoPhaseCommitSubject};
 
-/// Explores every possible run of the cluster, given the client requests in `script`.
+/// Explores every run of the cluster that is possible within the bounds in `budget`, given the client requests in
+/// `script`.
 fn search<S: Subject>(
     cluster: &Cluster<ConfigOf<S>>,
     script: &[(u32, &str)],
@@ -43,7 +44,7 @@ fn search<S: Subject>(
         .expect("the protocol supports exploration")
 }
 
-/// The violated property, if any, and the depth of the search.
+/// Returns the name of the property that a search found to be violated, if any, and the depth that the search reached.
 fn verdict(found: &Found) -> (Option<&'static str>, u32) {
     match &found.ending {
         Ending::Violated(example) => (Some(example.property), found.depth),

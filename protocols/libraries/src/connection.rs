@@ -25,7 +25,8 @@ pub(crate) struct Connection<M> {
     out_of_order: BTreeMap<u64, M>,
 }
 
-/// An acknowledgement, optionally carrying a message.
+/// A packet sent over a connection. Every packet acknowledges the messages received so far, and may also carry a new
+/// message.
 #[derive(Clone)]
 pub(crate) struct Packet<M> {
     from: Incarnation,

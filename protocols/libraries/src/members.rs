@@ -7,7 +7,7 @@ pub(crate) fn number(node: NodeId) -> u64 {
     u64::from(node.0) + 1
 }
 
-/// Converts a library's node number to a `NodeId`. Zero means no node.
+/// Converts a library's node number to a `NodeId`. Returns `None` for zero, which stands for no node.
 pub(crate) fn node(number: u64) -> Option<NodeId> {
     number.checked_sub(1).map(|node| NodeId(u32::try_from(node).expect("a node ID fits in a u32")))
 }

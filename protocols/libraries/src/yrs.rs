@@ -211,7 +211,7 @@ fn apply_update(document: &mut TransactionMut<'_>, update: &[u8]) {
     document.apply_update(update).expect("the update was produced by a valid document");
 }
 
-/// Returns the update needed by a node whose state vector is `known`.
+/// Builds a message that contains the edits that a peer is missing, given the peer's state vector `known`.
 fn update_for(document: &impl ReadTxn, known: &StateVector) -> Message {
     Message::Update(document.encode_state_as_update_v1(known).into())
 }

@@ -18,7 +18,7 @@ pub(super) struct LogSlot<C> {
     votes: SortedMap<(Phase, NodeId), SignedStatement<Vote>>,
     /// The prepare certificate from the latest view in which a batch was prepared.
     pub(super) prepared: Option<Rc<Certificate<C>>>,
-    /// The commit certificate.
+    /// The proof that a batch is committed at this sequence number, or `None` if this replica has no such proof yet.
     pub(super) committed: Option<Rc<Certificate<C>>>,
 }
 
@@ -182,7 +182,8 @@ impl<M: StateMachine> Pbft<M> {
         let about = *proposal.vote;
         let is_committed = slot.committed.is_some();
         let prepared = slot.prepared.as_ref().and_then(|known| known.about()).map(|vote| vote.view);
-        // During a view change, the replica has already reported its prepared batches and must not prepare more.
+        // Do not prepare batches during a view change, because the replica has already reported which batches it has
+        // prepared.
         if self.entered && about.view == self.view && prepared < Some(self.view) {
             self.prepare(cx, about);
         }
@@ -247,7 +248,8 @@ impl<C: Clone> LogSlot<C> {
         votes.map(|((_, node), vote)| (*node, &**vote))
     }
 
-    /// Builds a certificate from the votes of the nodes selected by `counts`.
+    /// Builds a certificate for `proposal` from the votes cast in `phase` by the nodes for which `counts` returns
+    /// `true`.
     fn build_certificate(
         &self,
         proposal: &Proposal<C>,

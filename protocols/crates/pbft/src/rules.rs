@@ -109,8 +109,8 @@ impl<M: StateMachine> Pbft<M> {
 
     /// Called when a message arrives from `from`. Does nothing unless the `SignOfLifeSuffices` flaw is enabled.
     ///
-    /// Only executing a request may restart the view-change timer (§4.5.2). Receiving a message is not enough, because
-    /// a faulty primary can keep sending messages without serving any requests.
+    /// Receiving a message must not restart the view-change timer, because a faulty primary can keep sending messages
+    /// without serving any requests. Only executing a request counts as progress (§4.5.2).
     #[track_caller]
     pub(super) fn note_sender(&mut self, cx: &mut Context<Self>, from: NodeId) {
         if self.flaw == Some(Flaw::SignOfLifeSuffices)

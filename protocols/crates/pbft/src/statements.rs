@@ -167,7 +167,7 @@ impl<C> Batch<C> {
         Self(requests.into())
     }
 
-    /// Returns the null request, which has no effect.
+    /// Returns an empty batch, which has no effect when executed. The paper calls this the null request.
     #[must_use]
     pub fn null() -> Self {
         Self::new(Vec::new())

@@ -119,7 +119,8 @@ impl Client<PercolatorNode> for TransactionClient {
     fn on_timer(&mut self, cx: &mut ClientContext<PercolatorNode, Self>) {
         let Some(running) = &mut self.running else { return };
         if cx.now() >= running.deadline {
-            // Only this client can commit the transaction, so a timeout before the commit phase is a definite failure.
+            // If the deadline passes before the commit phase, report a definite failure, because only this client could
+            // have committed the transaction.
             let may_have_committed = matches!(running.phase, TransactionPhase::Commits(_));
             self.running = None;
             return cx.complete(if may_have_committed {
@@ -220,8 +221,8 @@ impl ActiveTransaction {
         self.awaited.is_empty()
     }
 
-    /// Returns the keys that the transaction must lock. It always locks the keys that it appends to. If it uses locking
-    /// reads, it also locks the keys that it reads.
+    /// Returns the keys that the transaction must lock. These are the keys that it appends to and, if it uses locking
+    /// reads, the keys that it reads. A read-only transaction locks nothing.
     fn keys_to_lock(&self) -> impl Iterator<Item = Key> {
         let Transaction { appends, reads, locks } = &self.transaction;
         appends.iter().chain(reads.iter().filter(|_| *locks && !appends.is_empty())).copied()

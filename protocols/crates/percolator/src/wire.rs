@@ -143,7 +143,8 @@ pub enum Timer {
 /// A record on a node's disk.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record {
-    /// An upper bound on the timestamps that the oracle has issued.
+    /// An upper bound on the timestamps that the oracle has issued. After a restart, the oracle issues only higher
+    /// timestamps.
     Limit(Timestamp),
     /// A transaction has locked keys.
     #[debug("Locked({start:?}, {lock:?})")]

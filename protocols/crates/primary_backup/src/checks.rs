@@ -41,10 +41,11 @@ impl<M: StateMachine> Invariant<PrimaryBackupNode<M>> for OnePrimaryPerView {
 /// This is checked whenever a server becomes primary or restarts as primary.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoLostWrites {
-    /// Two request numbers for each client: its latest request that was written to disk, and its latest request that
-    /// was both written and acknowledged.
+    /// Maps each client to two request numbers. The first identifies its latest request that was written to disk, and
+    /// the second its latest request that was both written and acknowledged.
     requests: SortedMap<ClientId, (u32, u32)>,
-    /// The view and incarnation of the last primary that was checked.
+    /// The view number and restart count of the last primary that was checked. Used to detect a new or restarted
+    /// primary.
     last_checked: (u64, u32),
 }
 
@@ -100,7 +101,8 @@ pub struct BackupConvergence {
 }
 
 impl BackupConvergence {
-    /// Returns the state summary of `server`, if it knows the current view.
+    /// Returns a summary of the state of `server`, or `None` if the server is not running or has not learned of the
+    /// current view.
     fn held(&self, server: Option<NodeId>) -> Option<LogSummary> {
         let &(view, held) = self.servers.get(&server?)?;
         (view == self.view.number).then_some(held)

@@ -21,7 +21,7 @@ pub struct Server<M: StateMachine> {
     pub(super) state: ReplicatedStateMachine<M>,
     /// The latest view in which this server received a state transfer.
     state_view: u64,
-    /// The primary's volatile state, if this server is the primary.
+    /// The in-memory state that only a primary needs, or `None` if this server is not the primary.
     pub(super) primary: Option<PrimaryState<M>>,
     /// The number of ping intervals since the last message arrived.
     silent: u32,

@@ -9,9 +9,9 @@ use sim_protocol_parts::state::{Operation, ReplicatedStateMachine};
 pub struct View {
     /// The view number, starting at one. Zero means that there is no view yet.
     pub number: u64,
-    /// The server that replies to clients.
+    /// The server that replies to clients, or `None` before the first view.
     pub primary: Option<NodeId>,
-    /// The server that replicates the primary's state.
+    /// The server that replicates the primary's state, or `None` if no server is available for this role.
     pub backup: Option<NodeId>,
 }
 
@@ -71,11 +71,11 @@ pub enum Timer {
 /// A record on the disk of a node.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug)]
 pub enum Record<M: StateMachine> {
-    /// The latest view that a node knows.
+    /// The node has moved to this view.
     View(View),
     /// An operation that a server applied.
     Operation(Operation<M::Command>),
-    /// The state that a backup received.
+    /// A copy of the primary's state that this node received as the backup.
     #[debug("State(view {view}, after {})", state.length())]
     State {
         /// The view in which the state was transferred.

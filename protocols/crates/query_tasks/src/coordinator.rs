@@ -22,7 +22,7 @@ pub struct Coordinator {
     queries: SortedMap<ClientId, QueryState>,
 }
 
-/// The latest query of a client.
+/// The coordinator's progress in executing a client's latest query.
 #[derive(Clone, Debug)]
 struct QueryState {
     id: RequestId,
@@ -38,7 +38,7 @@ struct QueryState {
 struct TaskState {
     /// The number of times that the task has been assigned to a worker.
     attempts: u32,
-    /// The attempt whose output is used in the result.
+    /// The number of the attempt whose output is used in the query result, or `None` if no attempt has finished yet.
     selected: Option<u32>,
 }
 
@@ -156,7 +156,7 @@ impl Coordinator {
 }
 
 impl QueryState {
-    /// Assigns a task to the next worker.
+    /// Starts a new attempt at `task` by sending it to the next worker in round-robin order, and sets a timeout.
     fn attempt(&mut self, cx: &mut Cx, config: &Config, task: u32, flaw: Option<Flaw>) {
         let state = &mut self.tasks[task as usize];
         let before = state.attempts;

@@ -49,7 +49,7 @@ impl RowRange {
 pub struct ExecutionId {
     /// The client that submitted the query.
     pub client: ClientId,
-    /// A number that the coordinator never reuses.
+    /// A sequence number for the execution. The coordinator never reuses one, even after a restart.
     pub number: u64,
 }
 
@@ -61,7 +61,7 @@ pub struct TaskAttempt {
     pub run: ExecutionId,
     /// The task's index.
     pub task: u32,
-    /// The number of the attempt.
+    /// Distinguishes the attempts at the same task. The first attempt is number 1.
     pub number: u32,
 }
 
@@ -74,7 +74,7 @@ pub enum Message {
     Store(TaskAttempt, u64),
     /// The exchange confirms that this attempt's output is on disk.
     Stored(TaskAttempt),
-    /// A worker has executed a task.
+    /// A worker tells the coordinator that this attempt has finished and its output is stored.
     Finished(TaskAttempt),
     /// The coordinator asks the exchange node, which stores task outputs, to sum the outputs of these attempts.
     Collect(ExecutionId, Rc<[TaskAttempt]>),
@@ -84,7 +84,7 @@ pub enum Message {
     Forget(ExecutionId),
 }
 
-/// A worker's or the coordinator's timer.
+/// The timers used by the workers and the coordinator.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Named)]
 pub enum Timer {
     /// A worker has finished computing a task.

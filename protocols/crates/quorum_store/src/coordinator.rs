@@ -168,8 +168,8 @@ impl QuorumStore {
         self.operations.insert(id.client, CoordinatedRequest::chosen(self.me, id, &record));
     }
 
-    /// Runs the second phase by sending the result to the nodes that are not known to have it. A read skips this if a
-    /// write quorum already has the result.
+    /// Runs the second phase of a request by sending its result to the nodes that are not known to have it. For a read,
+    /// replies to the client immediately instead if a write quorum already has the result.
     pub(super) fn propagate(&mut self, cx: &mut Context<Self>, id: RequestId) {
         let Some(operation) = self.operations.get(&id.client) else { return };
         let is_held = operation.holders.len() >= self.quorums.write;

@@ -16,7 +16,7 @@ impl DurableProtocol for QuorumStore {
 }
 
 impl QuorumProtocol for QuorumStore {
-    /// A round is identified by the ID of the client request that it serves.
+    /// A round is identified by the number of the client request that it serves.
     type Round = u32;
 
     fn exchange(message: &Message) -> Option<RoundMessageKind<Self::Round>> {

@@ -80,8 +80,8 @@ impl QuorumStore {
         }
     }
 
-    /// Returns the version for a new write. It is higher than every version that the read quorum reported, and than
-    /// every version that this node has already assigned and stored.
+    /// Returns the version for a new write to `key`. It is higher than every version of that key that the read quorum
+    /// reported, or that this node has already assigned and stored.
     pub(super) fn next_version(&self, cx: &Context<Self>, key: Key, newest: Version) -> Version {
         let mut number = newest.max(self.copy(key).version).number + 1;
         if self.flaw == Some(Flaw::VersionByClock) {
@@ -160,7 +160,8 @@ impl QuorumStore {
         self.store(cx, key, stored);
     }
 
-    /// Flushes before acknowledging, because the coordinator relies on the version surviving a crash.
+    /// Flushes a write to disk before it is acknowledged, because the coordinator assumes that an acknowledged write
+    /// survives a crash.
     #[track_caller]
     pub(super) fn make_durable(&self, cx: &mut Context<Self>) {
         if self.flaw != Some(Flaw::AckNotDurable) {

@@ -6,7 +6,8 @@ use sim_protocol_parts::prelude::*;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{number}/{by}")]
 pub struct Version {
-    /// The version number. It is higher than the number of every previously acknowledged write.
+    /// The version number. It is higher than the number of every write to the same key that was acknowledged before
+    /// this write began.
     pub number: u64,
     /// The coordinator that assigned the version. It is used as a tie-breaker when two versions have the same `number`.
     pub by: NodeId,
@@ -87,7 +88,7 @@ pub struct Record {
     pub chosen_for: Option<RequestId>,
 }
 
-/// Formats as `7 (3/n1)`: a value, and its version.
+/// Formats the value followed by its version, for example `7 (3/n1)`.
 impl fmt::Debug for VersionedValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.value, self.version.number) {

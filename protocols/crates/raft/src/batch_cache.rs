@@ -18,7 +18,8 @@ impl<C: Clone + Hash> BatchCache<C> {
         Self { batch: Batch::EMPTY, digest: 0 }
     }
 
-    /// Equivalent to [`Log::batch`], provided that the entry at `from` has not been discarded.
+    /// Returns up to `most` entries starting at index `from`, like [`Log::batch`], but reuses the cached batch if
+    /// possible. The entry at `from` must not have been discarded.
     #[inline]
     pub(super) fn get(&mut self, log: &Log<C>, from: Index, most: usize) -> Batch<C> {
         let end = Index(from.previous().0.saturating_add(most as u64));

@@ -8,12 +8,12 @@ use sim_protocol_parts::prelude::*;
 use super::log::Index;
 use super::members::MembershipConfig;
 
-/// The configurations of one log, in order.
+/// The sequence of membership configurations in a node's log, oldest first.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct MembershipHistory {
     /// The oldest known configuration, with the index at which it took effect.
     first: (Index, Rc<MembershipConfig>),
-    /// The later configurations, with their indexes.
+    /// The configurations that follow `first`, each with the index of its log entry.
     later: Vec<(Index, Rc<MembershipConfig>)>,
 }
 

@@ -26,9 +26,10 @@ pub enum DiskWriteMode {
 pub(super) struct UnsyncedEntries {
     /// The first unsynced entry, if any.
     pub(super) first: Option<Index>,
-    /// The sync in progress, and the last entry that it covers.
+    /// The tag of the sync in progress and the index of the last entry that it covers, or `None` if no sync is in
+    /// progress.
     syncing: Option<(Tag, Index)>,
-    /// The number of syncs so far.
+    /// The number of syncs started so far, which is used to give each sync a unique tag.
     syncs: u64,
 }
 
@@ -65,7 +66,7 @@ impl<M: StateMachine> Raft<M> {
         }
     }
 
-    /// Records that a checkpoint has rewritten the whole state.
+    /// Records that the node's whole state, including its term and vote, has been written to disk but not yet flushed.
     pub(super) fn note_all_written(&mut self) {
         self.vote_unwritten = false;
         self.unflushed = true;

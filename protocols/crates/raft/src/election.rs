@@ -59,8 +59,8 @@ impl<M: StateMachine> Raft<M> {
         cx.send(candidate, Message::Vote { term: self.term, granted });
     }
 
-    /// Handles the reply to a vote request. This node becomes the leader once a majority of the nodes have voted for
-    /// it.
+    /// Handles the reply to a vote request. This node becomes the leader once a majority of the voting members have
+    /// voted for it.
     pub(super) fn on_vote(
         &mut self,
         cx: &mut Context<Self>,

@@ -258,7 +258,8 @@ impl<C> Log<C> {
         Some(&self.slots.get(self.row(index)?)?.entry)
     }
 
-    /// Returns the ID of the entry at `index`. This also works for the log's [base](Self::base).
+    /// Returns the ID of the entry at `index`, or `None` if the log has no such entry. The ID of the last discarded
+    /// entry (the [base](Self::base)) is still available.
     #[must_use]
     pub fn id(&self, index: Index) -> Option<EntryId> {
         let term = if index == self.base.index { self.base.term } else { self.entry(index)?.term };

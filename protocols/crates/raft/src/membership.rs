@@ -30,7 +30,7 @@ use super::{Raft, Role};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct MembershipChange {
     order: AdminCommand,
-    /// The request to reply to on completion.
+    /// The ID of the administrator's request, which is answered when the change completes.
     id: RequestId,
     catching_up: Option<CatchUpRound>,
 }
@@ -58,7 +58,7 @@ fn target(order: &AdminCommand, now: &MembershipConfig) -> Option<MembershipConf
     })
 }
 
-/// Driving a membership change on the leader.
+/// Methods with which the leader carries out a membership change.
 impl<M: StateMachine> Raft<M> {
     /// Starts a membership change. If a change is already in progress, the request is only accepted if it is a retry of
     /// that change.
@@ -191,7 +191,7 @@ impl<M: StateMachine> Raft<M> {
     }
 }
 
-/// Configuration tracking, which applies to every role.
+/// Methods that keep the current membership in sync with the log. All nodes use them, not just the leader.
 impl<M: StateMachine> Raft<M> {
     /// Called when an entry is appended to the log. If the entry contains a configuration, switches to that
     /// configuration.

@@ -18,7 +18,7 @@ use super::members::MembershipConfig;
 pub(super) struct LeaderState {
     /// The progress of each member, this node included, indexed by node.
     pub(super) nodes: Vec<FollowerProgress>,
-    /// The requests awaiting a reply.
+    /// The client requests that this leader has received but not yet answered.
     pub(super) awaited: RequestsAwaitingReply,
 }
 

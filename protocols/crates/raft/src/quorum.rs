@@ -28,7 +28,8 @@ impl<M: StateMachine> Raft<M> {
         }
     }
 
-    /// Steps down as leader unless a majority of the members have replied in time.
+    /// Steps down as leader unless it has heard from a majority of the voters, counting itself, since the previous
+    /// check.
     pub(super) fn check_quorum(&mut self, cx: &mut Context<Self>) {
         if !self.is_leader() {
             return;

@@ -76,8 +76,8 @@ impl<M: StateMachine> Raft<M> {
         self.is_quorum(&self.answered) || self.flaw == Some(Flaw::DeafLeaderStays)
     }
 
-    /// Every node, even a leader, becomes a follower on seeing a higher term, because a majority may have elected a new
-    /// leader (§5.1).
+    /// Returns whether this node becomes a follower when it sees a higher term. Every node must do so, even a leader,
+    /// because a majority may have elected a new leader (§5.1).
     pub(super) fn yields_to_later_terms(&self) -> bool {
         !(self.flaw == Some(Flaw::NeverStepsDown) && self.is_leader())
     }
@@ -152,13 +152,14 @@ impl<M: StateMachine> Raft<M> {
         self.merge(cx, previous, entries);
     }
 
-    /// Two entries at the same index conflict exactly when their terms differ, because a leader creates only one entry
-    /// per index.
+    /// Returns whether two entries at the same index conflict, given their terms. Comparing the terms is enough,
+    /// because a leader creates only one entry per index.
     pub(super) fn conflicts(&self, own: Term, new: Term) -> bool {
         own != new && !self.has_flaw(Flaw::NeverTruncate)
     }
 
-    /// Entries are flushed before they are acknowledged, because the leader relies on them even if this node crashes.
+    /// Flushes new entries before they are acknowledged, because the leader assumes that acknowledged entries survive a
+    /// crash of this node.
     #[track_caller]
     pub(super) fn make_durable(&mut self, cx: &mut Context<Self>) {
         if !self.has_flaw(Flaw::UnsyncedTail) {
@@ -178,8 +179,8 @@ impl<M: StateMachine> Raft<M> {
         acknowledged_in == self.term || self.has_flaw(Flaw::CountsOldAnswers)
     }
 
-    /// A follower commits only up to the last entry in the message, even if the leader has committed more. Any later
-    /// entries in its log may come from an earlier leader.
+    /// Returns the index up to which a follower may commit. This is the leader's commit index, capped at the last entry
+    /// in the leader's message, because any later entries in the follower's log may come from an earlier leader.
     pub(super) fn known_to_be_committed(&self, commit: Index, matched: Index) -> Index {
         let last =
             if !self.has_flaw(Flaw::CommitsOwnTail) { matched } else { self.log.last().index };
@@ -225,8 +226,8 @@ impl<M: StateMachine> Raft<M> {
 
 /// Read rules, which ensure that only the current leader serves reads that bypass the log.
 impl<M: StateMachine> Raft<M> {
-    /// A leader serves a read immediately only while it holds a lease. Otherwise it must confirm its leadership first,
-    /// because a newer leader may have committed writes (dissertation §6.4).
+    /// Returns whether the leader may serve a read immediately, which requires an unexpired lease. Without a lease, it
+    /// must confirm its leadership first, because a newer leader may have committed writes (dissertation §6.4).
     #[track_caller]
     pub(super) fn may_read_now(&self, cx: &mut Context<Self>) -> bool {
         let has_lease = self.reads.lease.is_some_and(|end| cx.now() < end);

@@ -125,7 +125,7 @@ impl<M: StateMachine> Raft<M> {
 
 /// Sending snapshots to followers that are too far behind.
 impl<M: StateMachine> Raft<M> {
-    /// Builds the message for a follower that needs entries which have been discarded.
+    /// Builds an `InstallSnapshot` message, for a follower that needs entries that the leader has already discarded.
     pub(super) fn install_snapshot(&self) -> Message<M> {
         let snapshot = self.snapshot.as_ref().expect("a snapshot covers the discarded entries");
         Message::InstallSnapshot { term: self.term, snapshot: Rc::clone(snapshot) }

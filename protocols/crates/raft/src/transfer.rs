@@ -16,7 +16,7 @@ use super::{Raft, Role};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct LeadershipTransfer {
     to: NodeId,
-    /// The request to reply to on completion.
+    /// The ID of the administrator's request, which is answered when the transfer completes.
     id: RequestId,
 }
 

@@ -89,7 +89,8 @@ pub enum Message<M: StateMachine> {
         /// The number of the confirmation round. The follower echoes it in its reply.
         round: u64,
     },
-    /// The reply to `Confirm`. If `term` equals the leader's term, the follower still recognises that leader.
+    /// The reply to `Confirm`. If `term` equals the leader's term and `round` is not 0, the follower still recognises
+    /// that leader.
     #[debug("Confirmed(term {term}, round {round})")]
     Confirmed {
         /// The follower's term.

@@ -163,7 +163,7 @@ impl Invariant<Server> for CommittedLogAgreement {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct OneShardPerRow {
     entries: CommittedLogs,
-    /// The lowest key that has been split off from each shard.
+    /// For each shard that has been split, the lowest key that has moved to another shard.
     left: SortedMap<ShardId, Key>,
 }
 

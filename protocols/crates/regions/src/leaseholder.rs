@@ -47,14 +47,15 @@ struct PeerProgress {
     length: u64,
     /// The number of entries sent to the replica.
     sent: u64,
-    /// The time at which the most recently acknowledged update was sent.
+    /// The time at which the leaseholder sent the newest update that this replica has acknowledged.
     last_ack: Time,
     /// The replica's clock reading, as reported in its latest acknowledgement.
     clock: Time,
 }
 
 impl LeaseholderState {
-    /// Creates the state of a new leaseholder. The `locked` rows stay blocked until their transactions finish.
+    /// Creates the state of a new leaseholder. `locked` lists the rows that transactions have locked, which cannot be
+    /// read until those transactions finish.
     pub(super) fn new<'a>(locked: impl IntoIterator<Item = &'a Key>) -> Self {
         let busy = locked.into_iter().map(|key| (*key, RowUnblockCondition::Outcome)).collect();
         Self { busy, ..Self::default() }

@@ -125,7 +125,7 @@ pub struct Server {
     replicas: SortedMap<ShardId, Replica>,
     /// Whether this node has restarted, in which case it may have granted a lease before the crash.
     is_restarted: bool,
-    /// The write acknowledged in the last step, if any. Used by the invariants.
+    /// If the last step acknowledged a write, this holds the shard and version of that write. Used by the invariants.
     acknowledged: Option<(ShardId, Version)>,
     /// If the last step served a read under a lease, this holds the shard and epoch of that lease. Used by the
     /// invariants.

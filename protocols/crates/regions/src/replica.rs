@@ -33,7 +33,7 @@ pub struct Replica {
     pub(super) fresh: Time,
     /// If this node is trying to acquire the lease, its claim and the promises that replicas have sent in response.
     pub(super) claim: Option<(LeaseClaim, SortedMap<NodeId, Rc<LogSuffix>>)>,
-    /// The leaseholder's state, if this node is the leaseholder.
+    /// The additional state that only a leaseholder needs, or `None` if this node is not the shard's leaseholder.
     pub(super) leaseholder_state: Option<LeaseholderState>,
 }
 
@@ -88,7 +88,7 @@ impl Replica {
     }
 }
 
-/// Converts a log position to an index.
+/// Converts a log position to a `usize`, so that it can be used to index the log.
 pub(super) fn index(length: u64) -> usize {
     usize::try_from(length).expect("a log fits into memory")
 }

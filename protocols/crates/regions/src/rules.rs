@@ -120,15 +120,15 @@ impl Server {
         }
     }
 
-    /// Returns whether `epoch` is later than the one that this node has promised.
+    /// Returns whether `epoch` is later than every epoch that this node has promised to follow for `shard`.
     pub(super) fn is_later(&self, shard: ShardId, epoch: Epoch) -> bool {
         let promised = self.replicas[&shard].promised;
         epoch > promised || epoch == promised && self.has_flaw(Flaw::KeepsTheEpoch)
     }
 }
 
-/// Returns whether a replica accepts updates from `epoch`. It rejects epochs older than the promised one, since a newer
-/// leaseholder may have taken over.
+/// Returns whether a replica accepts updates from `epoch`, given that it has promised to follow the epoch `promised`.
+/// It rejects older epochs, because a newer leaseholder may have taken over.
 pub(super) fn accepts_epoch(epoch: Epoch, promised: Epoch, flaw: Option<Flaw>) -> bool {
     epoch >= promised || flaw == Some(Flaw::ObeysOldHomes)
 }
@@ -147,8 +147,8 @@ pub(super) fn latest<'a>(
 
 /// Rules for requests.
 impl Server {
-    /// Reads the clock that measures a replica's staleness. This is the local monotonic clock, since wall clocks
-    /// disagree.
+    /// Returns the current time for the purpose of measuring how stale a replica is. This must use the node's monotonic
+    /// clock, because the wall clocks of different nodes may disagree.
     pub(super) fn clock(&self, cx: &Cx) -> Time {
         if !self.has_flaw(Flaw::TrustsWallClocks) { cx.now() } else { cx.wall() }
     }

@@ -130,7 +130,8 @@ impl Server {
         }
     }
 
-    /// Retries the blocked requests.
+    /// Tries again to serve the client requests that are waiting for the shard's lease or for a row to become
+    /// available.
     pub(super) fn serve_waiting(&mut self, cx: &mut Cx, shard: ShardId) {
         let Some(leaseholder) = &mut self.replica(shard).leaseholder_state else { return };
         for asked in std::mem::take(&mut leaseholder.waiting).into_values() {

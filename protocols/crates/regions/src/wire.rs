@@ -80,8 +80,8 @@ impl ReadWriteRequest for ClientOperation {
 pub struct Request {
     /// The operation that the client requested.
     pub ask: ClientOperation,
-    /// The latest version that the client has written or read. A replica that has not reached this version must not
-    /// serve the request.
+    /// The latest version of the requested row that the client has written or read. A replica that has not reached this
+    /// version must not serve the read locally.
     pub seen: Version,
 }
 
@@ -101,7 +101,7 @@ pub struct Reply {
 pub struct ForwardedRequest {
     /// The request's ID.
     pub id: RequestId,
-    /// The node that replies to the client.
+    /// The node that received the request from the client, and that will send the reply.
     pub by: NodeId,
     /// The operation that the client requested.
     pub ask: ClientOperation,
@@ -266,7 +266,7 @@ pub struct UpdateAck {
     pub epoch: Epoch,
     /// The number of entries at the start of the replica's log that match the leaseholder's log.
     pub length: u64,
-    /// The update's send time, echoed back.
+    /// The time at which the leaseholder sent the update, copied from the update itself.
     pub sent: Time,
     /// The current time on the replica's clock.
     pub clock: Time,

@@ -7,7 +7,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{ServiceList, key};
 use super::{DiscoveryNode, REGISTRY, Registry};
 
-/// Returns the registry's state after `step`, or `None` if the step did not complete on the registry node.
+/// Returns the registry's state after `step`. Returns `None` if the step ran on another node or was interrupted by a
+/// crash.
 fn registry<'a>(step: &Step<'a, DiscoveryNode>) -> Option<&'a Registry> {
     match step.state {
         Some(DiscoveryNode::Registry(registry)) => Some(registry),

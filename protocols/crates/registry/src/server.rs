@@ -22,7 +22,7 @@ pub struct Registry {
     waiting: SortedMap<ClientId, RequestId>,
 }
 
-/// The last reply to a client.
+/// Records a client's most recently answered request, and the service list that was sent in reply.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct ClientSession {
     id: RequestId,
@@ -111,7 +111,7 @@ impl Registry {
         }
     }
 
-    /// Returns a removal for each service whose lease has expired.
+    /// Returns a `RegistryChange::Removed` for each service whose lease has expired, without applying the changes.
     fn expired(&self, cx: &mut Context<DiscoveryNode>) -> Vec<RegistryChange> {
         let over = self.renewed.iter().filter(|(_, renewed)| self.has_expired(**renewed, cx.now()));
         let over: Vec<RegistryChange> =

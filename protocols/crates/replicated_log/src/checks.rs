@@ -52,7 +52,8 @@ struct ConfirmedPrefix {
 }
 
 impl ConfirmedRecordTracker {
-    /// Checks a step. `offset_in` extracts the confirmed offset from a reply.
+    /// Notes the records that `step` confirmed to clients, and checks that the latest leader has all confirmed records.
+    /// `offset_in` returns the offset of the record that a reply confirms, if any.
     fn observe(
         &mut self,
         step: &Step<'_, ReplicatedLogNode>,

@@ -17,7 +17,8 @@ pub(super) struct LeaderState {
     /// records before this offset, even if they are above this broker's high watermark.
     pub(super) start: u64,
     followers: SortedMap<NodeId, FollowerProgress>,
-    /// The in-sync replicas in the pending `AlterIsr` request, if any.
+    /// The set of in-sync replicas that this leader has requested from the controller, or `None` if no `AlterIsr`
+    /// request is pending.
     pub(super) requested_isr: Option<NodeSet>,
     /// The produce requests waiting for their records to be committed, keyed by offset.
     waiting: SortedMap<u64, RequestId>,
@@ -86,7 +87,7 @@ impl Broker {
     }
 }
 
-/// Replies must match the leader's log, and consumers must see every record below the high watermark.
+/// Checks that each reply matches the leader's log, and that consumers can read every record below the high watermark.
 impl ReplyValidator for ReplicatedLogNode {
     fn account(&self, id: RequestId, request: &Request, reply: &Reply) -> Result<(), String> {
         let Self::Broker(Broker { log, high_watermark, .. }) = self else { return Ok(()) };
@@ -188,8 +189,8 @@ impl Broker {
         end
     }
 
-    /// Sends a follower the records that it lacks. If there are none, the fetch is held until a record arrives or the
-    /// follower retries.
+    /// Sends a follower the records that it is missing. If it has all of them, delays the reply until a new record is
+    /// appended or the follower fetches again.
     fn answer_fetch(
         &mut self,
         cx: &mut Context<ReplicatedLogNode>,

@@ -73,7 +73,7 @@ fn parse_told(text: &str) -> Result<Reply, String> {
     reply.ok_or_else(|| "write `offset 3`, `7 at 3` or `nothing`".into())
 }
 
-/// Prints the request in script syntax.
+/// Formats the request as it is written in a scenario's script, such as `produce 7`.
 impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -42,7 +42,8 @@ impl Broker {
 
 /// Rules for the local log.
 impl Broker {
-    /// Returns the log position of `offset`. Both are zero-based.
+    /// Returns the position in the log of the record at `offset`. Offsets and positions both start at zero, so they are
+    /// equal unless a bug is enabled.
     pub(super) fn position_of(&self, offset: u64) -> u64 {
         offset.saturating_sub(u64::from(self.has_flaw(Flaw::ReadsTheOneBefore)))
     }

@@ -17,7 +17,7 @@ pub struct Caller {
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct PendingCall {
-    /// The number of calls made so far.
+    /// The number of times that the service has been called for this request.
     attempts: u32,
     /// The time at which the latest attempt was sent. If that attempt has timed out, this is the time of the timeout
     /// instead.

@@ -20,7 +20,7 @@ struct ReservationTracker {
     services: SortedMap<NodeId, (u32, SortedSet<RequestId>)>,
     /// The services that each trip must book, in order. A trip that is not in this map books all services.
     steps: BTreeMap<RequestId, Vec<NodeId>>,
-    /// The last seen incarnation of the coordinator.
+    /// The coordinator's restart count when it was last observed. Used to detect a restart.
     coordinator: u32,
 }
 
@@ -251,7 +251,7 @@ impl LivenessChecker<SagaNode> for SagaTermination {
     }
 }
 
-/// The [`SagaTermination`] property for nodes that support named saga definitions.
+/// Checks the [`SagaTermination`] property on nodes that support named saga definitions.
 #[derive(Clone, Default, Hash, Debug)]
 pub struct NamedSagaTermination(SagaTermination);
 

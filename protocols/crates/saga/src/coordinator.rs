@@ -17,7 +17,7 @@ pub struct Coordinator {
     pub(super) trips: SortedMap<RequestId, TripProgress>,
     /// The outcomes of finished trips.
     pub(super) ended: Sessions<Outcome>,
-    /// All services, in order.
+    /// The IDs of all service nodes, in the order in which a trip books them by default.
     pub(super) services: Vec<NodeId>,
     /// The saga definitions, by name. Each lists the services to call, in order.
     pub(super) definitions: SortedMap<SagaDefinitionName, Vec<NodeId>>,
@@ -102,7 +102,8 @@ impl Coordinator {
         self.trip_steps.iter().map(|(id, (_, steps))| (*id, steps.as_slice()))
     }
 
-    /// Returns the services before and after `service` in the trip.
+    /// Returns the services that come just before and just after `service` among the steps of trip `id`, if there are
+    /// any.
     fn neighbours(&self, id: RequestId, service: NodeId) -> (Option<NodeId>, Option<NodeId>) {
         let steps = self.steps(id);
         let Some(place) = steps.iter().position(|step| *step == service) else {

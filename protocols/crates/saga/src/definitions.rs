@@ -72,7 +72,8 @@ pub trait SagaProtocol: Protocol<Message = Message> {
     /// Extracts the saga record from `record`, if it contains one.
     fn record(record: &Self::Record) -> Option<Record>;
 
-    /// Extracts a new trip's steps from `record`. Trips that use the default steps have no such record.
+    /// If `record` stores the steps of a new trip, returns the trip's ID and the services that it will call. No such
+    /// record is written for a trip that uses the default steps.
     fn steps(record: &Self::Record) -> Option<(RequestId, &[NodeId])> {
         let _ = record;
         None

@@ -36,7 +36,7 @@
 //!
 //! * In the paper, a saga runs against a single database on behalf of one client, and the database keeps the saga's
 //!   log. Here, the services are separate nodes, and each service records the steps that it has performed.
-//! * There are no save points, so compensation always undoes every step of the trip.
+//! * There are no save points, so compensation always continues all the way back to the trip's first step.
 //!
 //! # Read first
 //!

@@ -36,7 +36,7 @@ struct CharacterCounts {
     visible: u32,
 }
 
-/// The B-tree leaf that holds a character.
+/// Records which B-tree leaf holds a character, and whether the character is visible.
 #[derive(Clone, Copy, Default, Debug)]
 struct CharacterLocation {
     leaf: Option<u32>,

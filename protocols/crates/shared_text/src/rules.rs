@@ -110,7 +110,8 @@ impl Text {
         match (side, before) {
             (ChildSide::Before, Some(before)) => (before, side),
             _ if self.flaw != Some(Flaw::InterleavesWords) || before.is_some() => (after, side),
-            // Bug: every letter becomes a child of the root, so letters are sorted individually instead of as words.
+            // Bug: every letter typed at the end of the text becomes a child of the root, so these letters are sorted
+            // individually instead of as words.
             _ => (EditId::BEGINNING, side),
         }
     }

@@ -56,7 +56,7 @@ struct CharacterNode {
     /// the place of a discarded tombstone and inherited its key.
     key: EditId,
     children: [Vec<u32>; 2],
-    /// The number of letters that were typed directly after this one.
+    /// The number of letters that had this letter as their left neighbour when they were typed.
     followers: u32,
     /// Whether this letter is a tombstone that can be garbage collected, because no future edit can refer to it.
     is_collectable: bool,
@@ -233,7 +233,8 @@ impl Text {
         }
     }
 
-    /// Returns the index of a letter, allocating a detached tree node if the letter is unknown.
+    /// Returns the index in `tree` of the letter with ID `name`. If the letter is unknown, first allocates a node for
+    /// it that is not yet attached to a parent.
     fn index(&mut self, name: EditId) -> u32 {
         if let Some(index) = self.indexes.get(name) {
             return *index;

@@ -48,15 +48,15 @@ impl Invariant<SwimNode> for IncarnationValidity {
     }
 }
 
-/// The sender's restart count and a status that it reported. The count comes first, so that a report sent after a
-/// restart always compares as newer.
+/// A member status, paired with the restart count of the node that reported it. The restart count is the first field,
+/// so that a report sent after a restart always compares as newer.
 type Report = (u32, MemberStatus);
 
 /// `views_never_regress`: the status that a member reports for a peer never reverts to an older
 /// one.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct MonotonicMemberStatus {
-    /// For each sender, its last report about each member.
+    /// For each node, the last status that it reported for each member.
     reported: Vec<SortedMap<NodeId, Report>>,
 }
 

@@ -38,7 +38,8 @@ fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     })
 }
 
-/// Returns the time at which each running member stopped believing that `member` is alive.
+/// For each running node, yields the time at which it stopped believing that `member` is alive, or `None` if it still
+/// believes so.
 fn suspicion_times(run: &Run, member: NodeId) -> impl Iterator<Item = Option<Time>> {
     run.processes().map(move |other| other.views().get(&member).and_then(|view| view.doubted))
 }

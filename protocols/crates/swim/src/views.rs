@@ -11,7 +11,8 @@ use super::wire::{Health, MemberStatus, Timer};
 pub struct PeerView {
     /// The peer's latest known status.
     pub status: MemberStatus,
-    /// The time, on the local clock, at which this member stopped considering the peer alive.
+    /// The time, on the local clock, at which this member stopped considering the peer alive. It is `None` while the
+    /// peer is considered alive.
     pub doubted: Option<Time>,
 }
 

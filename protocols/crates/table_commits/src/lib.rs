@@ -75,9 +75,9 @@ pub use self::wire::{AttemptId, FileId, Files, Message, Record, Snapshot, Timer}
 
 sim_protocol_parts::engine!(TableCommitsSubject);
 
-/// The catalogue: the first node.
+/// The ID of the catalogue, which is always the first node.
 pub const CATALOGUE: NodeId = NodeId(0);
-/// The object store: the second node. All others are query engines.
+/// The ID of the object store, which is always the second node. All nodes with higher IDs are query engines.
 pub const STORE: NodeId = NodeId(1);
 
 /// How long a client's requests are redirected to one query engine before the next engine is chosen.

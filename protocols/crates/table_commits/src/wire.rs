@@ -21,7 +21,7 @@ pub type Files = BTreeMap<Key, FileId>;
 /// A snapshot of the table.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct Snapshot {
-    /// The number of commits so far.
+    /// The snapshot's sequence number, which equals the number of commits that it includes.
     pub number: u64,
     /// The number of the snapshot that this one was based on.
     pub parent: u64,
@@ -77,7 +77,7 @@ pub enum Message {
     Commit(AttemptId, Snapshot),
     /// The commit succeeded.
     Committed(AttemptId),
-    /// The commit failed, because the parent was no longer the current snapshot.
+    /// The commit failed, because the snapshot that it was based on was no longer current.
     Conflict(AttemptId),
     /// Asks the store to delete the files of a failed commit.
     Delete(Vec<FileId>),

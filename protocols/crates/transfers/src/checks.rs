@@ -63,7 +63,7 @@ struct ShardSummary {
     /// Each locked account, and the transaction that locks it.
     locks: Vec<(Key, RequestId)>,
     balances: Vec<(Key, i64)>,
-    /// The net change in the shard's total balance.
+    /// The difference between the sum of the shard's current balances and the sum of its opening balances.
     gained: i64,
 }
 

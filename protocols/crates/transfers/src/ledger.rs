@@ -77,7 +77,8 @@ impl Ledger {
         self.sessions.get(&id.client).is_some_and(|(number, _)| *number >= id.number)
     }
 
-    /// Returns the outcome of a finished request.
+    /// Returns the outcome of request `id`, or `None` if it has not finished or its client has since started a newer
+    /// request on this shard.
     pub(super) fn reply_to(&self, id: RequestId) -> Option<Reply> {
         self.sessions.get(&id.client).filter(|(number, _)| *number == id.number)?.1
     }
@@ -117,7 +118,8 @@ impl Ledger {
         }
     }
 
-    /// Locks the first account. A single-account transaction completes immediately instead.
+    /// Locks a transaction's first account. If the transaction involves only one account, completes it immediately
+    /// without taking a lock.
     fn prepare(&mut self, id: RequestId, request: Request, balance: i64, flaw: Option<Flaw>) {
         let (first, second) = rules::lock_order(request, flaw);
         if first == second {

@@ -6,7 +6,8 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{PreparedTransaction, Request};
 use super::{Flaw, Ledger};
 
-/// All transactions lock their accounts in the same order, which prevents deadlock.
+/// Returns a transaction's two accounts in the order in which it must lock them. All transactions use ascending key
+/// order, which prevents deadlock.
 pub(super) fn lock_order(request: Request, flaw: Option<Flaw>) -> (Key, Key) {
     let (one, other) = request.accounts();
     let ordered = (one.min(other), one.max(other));

@@ -57,7 +57,8 @@ impl Request {
         }
     }
 
-    /// Returns the change to `account`'s balance for the given outcome.
+    /// Returns the amount that this request adds to the balance of `account` if it ends with `outcome`. The amount is
+    /// negative for the payer of a successful transfer.
     pub(super) fn adds_to(self, account: Key, outcome: Reply) -> i64 {
         let (Self::Transfer { from, to, amount }, Reply::Done) = (self, outcome) else { return 0 };
         i64::from(amount) * (i64::from(account == to) - i64::from(account == from))

@@ -34,7 +34,8 @@ impl Subject for TwoPhaseCommitSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
-    /// Participants with the same configuration are interchangeable.
+    /// Returns whether two nodes are interchangeable, which is the case if both are participants with the same
+    /// configuration.
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         ![one, other].contains(&COORDINATOR) && cluster.config(one) == cluster.config(other)
     }

@@ -49,8 +49,8 @@ impl Invariant<WriteAheadLog> for NoLostWrites {
 #[derive(Clone, Default, Hash, Debug)]
 struct AcknowledgedWrites {
     incarnation: RestartDetector,
-    /// Two request numbers for each client: the latest request that was written to the log, and the latest request that
-    /// was acknowledged.
+    /// Two request numbers for each client: its latest request that was written to the log, and its latest request that
+    /// was both logged and acknowledged.
     requests: SortedMap<ClientId, (u32, u32)>,
 }
 
@@ -158,7 +158,7 @@ impl Invariant<WriteAheadLog> for BoundedLogLength {
 
 /// `covered_files_go`: every log segment that is covered by the snapshot is removed from disk.
 ///
-/// Only segments written by the running process are checked.
+/// This only checks the segments that a node has written since it last started.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub(super) struct NoObsoleteSegments(SortedMap<(NodeId, u32), SortedSet<u64>>);
 

@@ -183,7 +183,7 @@ impl Storage<Proposal> for StorageAdapter {
     }
 }
 
-/// An upper bound on node numbers.
+/// An exclusive upper bound on node numbers. It is used to pack a ballot number and a node number into one integer.
 const NODES: u64 = 1_000;
 
 /// Encodes a ballot as a single number. For example, ballot 3 of node 2 is 3002.

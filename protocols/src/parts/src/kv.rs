@@ -169,7 +169,8 @@ impl Model for Kv {
     }
 }
 
-/// Applies a command to the value of its key.
+/// Applies `command` to `value`, the current value of the command's key. Returns the key's new value and the command's
+/// output. A value of `None` means that the key is absent.
 const fn step(value: Option<u64>, command: &Command) -> (Option<u64>, Output) {
     match (*command, value) {
         (Command::Put { value, .. }, _) => (Some(value), Output::Done),

@@ -1,4 +1,4 @@
-//! Statistics that nodes collect for a sweep's measurements.
+//! Helpers for the statistics that nodes collect, so that they can be aggregated over many runs.
 
 use std::ops::{Deref, DerefMut};
 

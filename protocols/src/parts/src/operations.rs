@@ -14,7 +14,7 @@ pub fn node_after(spared: u32, scope: ArgumentLimits, draw: &mut KeyedRng) -> No
     NodeId(spared + below(scope.nodes.saturating_sub(spared), draw))
 }
 
-/// Looks up a node by the name used in a script.
+/// Looks up a node by the name that it has in a scenario, such as `A`.
 ///
 /// # Errors
 /// Fails if no node has that name.

@@ -69,7 +69,8 @@ impl<M: StateMachine> ReplicatedStateMachine<M> {
         Self { length, digest, machine, sessions }
     }
 
-    /// Applies an operation, unless its client session shows that it was applied before.
+    /// Applies an operation and returns its output. If this request or a later request from the same client has already
+    /// been applied, only updates the length and digest, and returns `None`.
     pub fn apply(&mut self, operation: &Operation<M::Command>) -> Option<M::Output> {
         self.length += 1;
         self.digest = operation.digest(self.digest);

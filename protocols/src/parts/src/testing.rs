@@ -11,7 +11,7 @@ pub fn formatted_effects<P: Protocol>(cx: &Context<P>) -> Vec<String> {
     cx.effects().iter().map(|effect| format!("{effect:?}")).collect()
 }
 
-/// Returns the first client's request ID with the given number.
+/// Returns the ID of request `number` from the first client.
 pub const fn request(number: u32) -> RequestId {
     RequestId { client: ClientId(0), number }
 }

@@ -87,7 +87,7 @@ fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedR
     Transaction { appends, reads, locks: OPERATIONS.names[operation] == "append_locking" }
 }
 
-/// Parses a transaction in script syntax.
+/// Parses a transaction as it is written in a scenario's script, such as `append x reading y`.
 fn parse(text: &str) -> Result<Transaction, String> {
     const HELP: &str = "write `read x,y`, `append x`, `append x,y`, `append x reading y` or \
                         `append x locking y`";

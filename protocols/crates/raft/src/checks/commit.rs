@@ -161,12 +161,12 @@ impl LeaderCompleteness {
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct CommitMonotonicity {
     seen: LastObservedValues<TermAndCommitIndex>,
-    /// The highest commit index of any node, and the members at that index.
+    /// The highest commit index that any node has reached. `members` holds the cluster membership as of that index.
     highest: Index,
     members: Option<MembershipConfig>,
 }
 
-/// The values that must not decrease while a process is running.
+/// A node's term and commit index, neither of which may decrease while the node is running.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Debug)]
 struct TermAndCommitIndex {
     incarnation: u32,

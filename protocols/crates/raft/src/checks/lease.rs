@@ -15,7 +15,7 @@ use crate::{Raft, ReadMode};
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct LeaseExclusivity {
     latest: Option<(Term, NodeId)>,
-    /// The last leader that sent `TimeoutNow`.
+    /// The term and ID of the last leader that sent `TimeoutNow` to transfer its leadership.
     handed_over: Option<(Term, NodeId)>,
 }
 

@@ -21,8 +21,8 @@ use crate::{Raft, Role};
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoStaleAcksCounted {
     acknowledged: SortedMap<(Term, NodeId), Index>,
-    /// The term and index of each node's most recent acknowledgement. Used to avoid updating `acknowledged` when an
-    /// acknowledgement is repeated.
+    /// For each node, the term of its most recent acknowledgement and the highest index that it has acknowledged in
+    /// that term. This cache avoids most lookups in `acknowledged`.
     latest: Unhashed<LastObservedValues<Option<(Term, Index)>>>,
 }
 

@@ -249,7 +249,8 @@ impl<P: DurableProtocol> DiskModel<P> {
         self.unsynced.iter().map(|(_, record)| record).find(|record| is_wanted(record))
     }
 
-    /// Brings the shadow process up to date with the disk and returns it.
+    /// Returns a copy of the process as it would be after a restart, first restoring any disk records that the copy has
+    /// not seen yet.
     fn restored(&mut self, node: NodeId) -> &ShadowProcess<P> {
         let is_new = self.shadow.is_none();
         let new = || ShadowProcess { process: P::new(node, &self.cluster), records: 0, hash: 0 };
