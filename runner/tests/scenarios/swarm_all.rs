@@ -201,13 +201,13 @@ fn an_embedded_raft_keeps_its_flaws_invariants_and_messages() {
 }
 
 mod unshared {
-    use sim_workloads::counter::{self, CounterStateMachine, Reply, Request};
+    use sim_workloads::counter::{self, Reply, Request, StateMachine};
     use sim_workloads::prelude::*;
 
     /// A deliberately broken replicated counter, whose nodes never tell each other about increments.
     #[derive(Debug, Subject)]
     #[subject(name = "unshared", workload = counter, guarantees = [converges])]
-    pub(super) struct DivergentCounter(CounterStateMachine, u64);
+    pub(super) struct DivergentCounter(StateMachine, u64);
 
     impl Protocol for DivergentCounter {
         type Config = ();
@@ -218,7 +218,7 @@ mod unshared {
         type Record = Never;
 
         fn new(_: NodeId, _: &Cluster<()>) -> Self {
-            Self(CounterStateMachine::default(), 0)
+            Self(StateMachine::default(), 0)
         }
 
         fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{
-    mpsc, Mutex, MutexGuard, OwnedMutexGuard, OwnedRwLockReadGuard, RwLock, Semaphore,
+    Mutex, MutexGuard, OwnedMutexGuard, OwnedRwLockReadGuard, RwLock, Semaphore, mpsc,
 };
 use tokio::time::Instant;
 
