@@ -157,7 +157,7 @@ pub enum Flaw {
         about = "votes are not durable, stale votes are counted, and replies are sent too early"
     )]
     ExerciseAsWritten,
-    /// Raft as presented in a lecture; see `as_written.rs`.
+    /// A faulty version of Raft from a lecture, in which half of the nodes count as a majority; see `as_written.rs`.
     #[breaks(one_leader_per_term, leader_completeness, one_vote_per_term)]
     #[flaw(
         trigger = "half_voted",

@@ -281,7 +281,7 @@ fn satisfies_weak_model(
             let agrees = present.iter().all(|&one| {
                 present.iter().all(|&other| !direct[one][other] || index(one) < index(other))
             });
-            // The contents of each list that was read must match this order of the writers.
+            // Replaying the writes in this order must reproduce every list that was read.
             let lists = reads.iter().all(|(reader, found)| {
                 found.iter().all(|ObservedRead { object, source, list }| {
                     let until = source

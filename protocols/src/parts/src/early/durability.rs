@@ -156,9 +156,8 @@ struct DiskModel<P: Protocol> {
     /// Whether a sync has failed since the last checkpoint.
     is_unknown: bool,
     shadow: Option<ShadowProcess<P>>,
-    /// Limits how often states are compared. A comparison sets this to the number of values that it hashed, and each
-    /// later step that sends a message or reply subtracts `VALUES_PER_STEP`. The next comparison happens when it
-    /// reaches zero.
+    /// A countdown to the next state comparison, so that larger states are compared less often. Each comparison resets
+    /// the countdown to the number of values hashed, and each step that sends something subtracts `VALUES_PER_STEP`.
     debt: u64,
 }
 

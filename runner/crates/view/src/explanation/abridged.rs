@@ -159,8 +159,8 @@ fn status_start(words: &[&str]) -> Option<usize> {
     (is_status && first > 0 && words.len() - first <= MAX_STATUS_WORDS).then_some(first)
 }
 
-/// Returns the number of words in the field at the start of `words`. A field ends at a comma, or after a value and its
-/// timestamp.
+/// Given a printed message or record that is split into `words`, returns how many words make up its first field, such
+/// as `term 3`. A field ends at a comma or after a value, unless `=` or `(` follows that value.
 fn length(words: &[&str]) -> usize {
     let mut length = 0;
     while let Some(word) = words.get(length) {

@@ -15,7 +15,7 @@ use sim_text::paths::{absolute, shown};
 use sim_text::words::listed;
 
 /// Builds the exercise solution in a folder.
-pub(super) struct SolutionBuilder {
+pub(super) struct SolutionCompiler {
     pub(super) folder: PathBuf,
     pub(super) language: Language,
     python: PythonRuntime,
@@ -24,7 +24,7 @@ pub(super) struct SolutionBuilder {
 /// The path of the built program, or the compiler's errors.
 pub(super) type BuildResult = Result<PathBuf, String>;
 
-impl SolutionBuilder {
+impl SolutionCompiler {
     /// Opens a solution's folder, and creates any support library files that are missing from it.
     pub(super) fn open(
         exercise: &Exercise,
@@ -90,7 +90,7 @@ pub(super) fn language_in(
 pub(super) struct TempBuildDirs {
     folder: TempDir,
     python: PythonRuntime,
-    builders: BTreeMap<Language, SolutionBuilder>,
+    builders: BTreeMap<Language, SolutionCompiler>,
 }
 
 impl TempBuildDirs {
@@ -112,14 +112,14 @@ impl TempBuildDirs {
         language: Language,
         solution: &[u8],
     ) -> anyhow::Result<BuildResult> {
-        let build = |builder: &SolutionBuilder, solution: &[u8]| {
+        let build = |builder: &SolutionCompiler, solution: &[u8]| {
             fs::write(builder.solution(), solution)?;
             builder.build()
         };
         let builder = match self.builders.entry(language) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(place) => {
-                let builder = SolutionBuilder::open(
+                let builder = SolutionCompiler::open(
                     exercise,
                     self.folder.path().join(language.name()),
                     language,

@@ -11,7 +11,7 @@ use std::time::Duration as RealTime;
 use anyhow::{Context as _, ensure};
 use sim_core::hash::content;
 
-use super::builder::{self, SolutionBuilder};
+use super::builder::{self, SolutionCompiler};
 use super::course::{self, Exercise};
 use super::grader::{self, Grader, ScenarioVerdict, SolutionFailure};
 use super::hints::{self, HINTS};
@@ -36,7 +36,7 @@ const TIME: &str = "--budget=30s";
 /// Builds and tests a learner's solution to one exercise, and shows the results and hints.
 pub(super) struct ExerciseSession<'a> {
     exercise: &'a Exercise,
-    builder: SolutionBuilder,
+    builder: SolutionCompiler,
     grader: Grader<'a>,
     /// The command that resumes this exercise.
     command: String,
@@ -81,7 +81,7 @@ impl<'a> ExerciseSession<'a> {
         let language = language.or_else(|| exercise.languages().next()).unwrap_or(Language::Rust);
         let skeleton = exercise.skeleton(language)?;
         found.unwrap_or_else(|| LearnerProgress::new(exercise)).write(&folder)?;
-        let builder = SolutionBuilder::open(exercise, folder, language, grader.python)?;
+        let builder = SolutionCompiler::open(exercise, folder, language, grader.python)?;
         builder.create_if_missing(course::TEXT, exercise.text())?;
         builder.create_if_missing(".gitignore", "/target/\n/results/\n")?;
         builder.create_if_missing(&language.solution(), &skeleton)?;
