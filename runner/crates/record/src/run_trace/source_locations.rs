@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::panic::Location;
+use std::path::Path;
 
 use sim_core::events::Event as EngineEvent;
 use sim_core::world::Endpoint;
@@ -52,9 +53,19 @@ pub fn short(line: SourceLocation) -> String {
 /// for workspace members and absolute paths for dependencies. The simulator's engine and its runner for external
 /// programs never count as code under test, even when they are workspace members.
 pub fn is_under_test(line: SourceLocation) -> bool {
-    let is_library =
-        ["sim-core", "runner/crates/programs"].iter().any(|prefix| line.file().starts_with(prefix));
-    !std::path::Path::new(line.file()).is_absolute() && !is_library
+    !Path::new(line.file()).is_absolute() && !is_in_simulator(line)
+}
+
+/// Returns whether a source location is in the simulator's engine or in its runner for external programs, whether these
+/// come from a checkout or from packages.
+pub fn is_in_simulator(line: SourceLocation) -> bool {
+    let is_simulator = |folder: &Path| {
+        // A registry appends the version to the name of a package's folder.
+        let name = folder.file_name().unwrap_or_default().to_string_lossy();
+        let name = name.trim_end_matches(concat!("-", env!("CARGO_PKG_VERSION")));
+        matches!(name, "sim-core" | "sim-programs") || folder.ends_with("runner/crates/programs")
+    };
+    Path::new(line.file()).ancestors().any(is_simulator)
 }
 
 /// Matches effects with their source locations.

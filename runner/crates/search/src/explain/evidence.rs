@@ -253,7 +253,7 @@ impl<'a> EvidenceSelector<'a> {
                 changes,
                 line: own.map(|line| format!("{}:{}", line.file(), line.line())),
                 short: own.map(source_locations::short),
-                is_only_here: line.is_some_and(|line| passing.lacks_line(line)),
+                is_only_here: own.is_some_and(|line| passing.lacks_line(line)),
                 step: step_start(self.run, event).0,
                 view,
                 is_first_difference,

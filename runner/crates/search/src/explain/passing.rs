@@ -41,7 +41,7 @@ impl PassingRunCoverage {
 
     /// Returns `true` if `line` belongs to the code under test but was not executed by the most similar passing run.
     pub(super) fn lacks_line(&self, line: SourceLocation) -> bool {
-        source_locations::is_under_test(line)
+        !source_locations::is_in_simulator(line)
             && self.lines.as_ref().is_some_and(|lines| !lines.contains(&line))
     }
 
