@@ -25,7 +25,7 @@ pub struct Config {
     pub refresh: Duration,
     /// The interval at which replicas are republished.
     pub republish: Duration,
-    /// How long the closest node keeps a cached copy. Zero disables caching.
+    /// The longest time for which a node caches a document that was looked up. Zero disables caching.
     pub cache: Duration,
     /// The flaw (known bug) to enable on this node, if any.
     pub flaw: Option<Flaw>,
