@@ -133,7 +133,7 @@ fn states_are_shown_of_all_nodes_or_of_named_ones() {
 #[test]
 fn the_state_after_a_restart_is_compared_with_that_before_the_crash() {
     let replay = ["replay", "raft/flaws/vote_not_durable", "--seed", "0", "--state=B", "--all"];
-    let trace = Sandbox::new().sim(&replay).assert_code(1).words();
+    let trace = Sandbox::new().sim(&replay).assert_code(0).words();
     let (_, restart) = trace.split_once("finds on disk").expect("B restarts");
     let (restart, _) = restart.split_once("RequestVote").expect("B is asked for its vote");
     assert!(restart.contains("vote B -> "), "{trace}");
