@@ -264,7 +264,6 @@ impl<'a> EvidenceSelector<'a> {
 
     /// Returns the state changes to show for an input, most relevant first. Changes are only shown for:
     /// - the step that violated the property,
-    /// - the step that first computed a number from the violation message,
     /// - the first step that behaves differently with the bug switched off, and
     /// - a step that stores a value mentioned in the violation message, if none of the step's effects contains that
     ///   value.
@@ -278,8 +277,7 @@ impl<'a> EvidenceSelector<'a> {
             self.terms.weight(*term) > 0.0 && self.terms.is_value(*term) && !shown.contains(term)
         };
         let is_violating = self.focus.violating_step(self.run) == Some(input.event);
-        let is_origin = self.value_origin().is_some_and(|origin| origin.is_same(input));
-        let is_decisive = is_violating || is_first_difference || is_origin;
+        let is_decisive = is_violating || is_first_difference;
         if input.place.is_some() || !(is_decisive || input.changed.iter().any(is_hidden)) {
             return Vec::new();
         }

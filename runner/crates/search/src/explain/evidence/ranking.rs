@@ -1,6 +1,6 @@
 //! Selects the inputs and effects that an explanation shows, and orders them by relevance.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, TOP_ROWS, step_start};
 use sim_record::run_trace::{Effect, EventId, EventKind};
@@ -37,12 +37,10 @@ impl EvidenceSelector<'_> {
         required.extend(&self.stuck);
         let best = steps.iter().take(TOP_ROWS).map(|(_, step)| step.rows[0]);
         required.extend(self.restarts(&required.iter().copied().chain(best).collect::<Vec<_>>()));
-        let sender = self.violating_message_sender().and_then(|step| scored.get(&step));
-        for row in sender.map(|step| step.rows[0]).into_iter().chain(self.value_origin()) {
-            let step = step_start(self.run, row.event);
-            if required.iter().all(|other| step_start(self.run, other.event) != step) {
-                required.push(row);
-            }
+        if let Some(sender) = self.violating_message_sender()
+            && required.iter().all(|row| step_start(self.run, row.event) != sender)
+        {
+            required.extend(scored.get(&sender).map(|step| step.rows[0]));
         }
         let mut chosen: Vec<&EvidenceRow> = Vec::new();
         for row in required {
@@ -81,28 +79,6 @@ impl EvidenceSelector<'_> {
         let EventKind::Received(id) = self.run.event(step).what else { return None };
         let message = self.run.message(id);
         message.request.is_none().then(|| step_start(self.run, message.sent))
-    }
-
-    /// Finds the step that computed a number quoted in the violation message, and returns the row of its input. A step
-    /// is taken to have computed a number if it stores the number in the node's state before any message or record has
-    /// it.
-    pub(super) fn value_origin(&self) -> Option<&EvidenceRow> {
-        let mut seen = BTreeSet::new();
-        let mut origins = Vec::new();
-        for row in &self.rows {
-            seen.extend(row.terms.iter().copied());
-            for &term in &row.changed {
-                let weight = self.terms.weight(term);
-                if seen.insert(term)
-                    && weight > 0.0
-                    && self.terms.has_digit(term)
-                    && self.focus.is_cause(row.event)
-                {
-                    origins.push((weight, row));
-                }
-            }
-        }
-        origins.into_iter().max_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, row)| row)
     }
 
     /// Returns whether a row shows the violation itself. This is the case for:

@@ -196,11 +196,8 @@ impl TermIndex {
 
     /// Whether a term looks like a data value: it contains a digit, and is not just a small number.
     pub(super) fn is_value(&self, term: TermId) -> bool {
-        self.has_digit(term) && !is_small_number(&self.entries[term.0].text)
-    }
-
-    pub(super) fn has_digit(&self, term: TermId) -> bool {
-        self.entries[term.0].text.contains(|letter: char| letter.is_ascii_digit())
+        let text = &self.entries[term.0].text;
+        text.contains(|letter: char| letter.is_ascii_digit()) && !is_small_number(text)
     }
 
     /// Returns up to `most` values related to the violation, rarest first.
