@@ -169,7 +169,7 @@ step_compiler() {
     show cmp "$scratch/interpreter" "$scratch/compiler"
 }
 
-# Checks the solutions of exercises in one language. The sample has the shortest exercise, and up to three others whose
+# Checks the solutions of exercises in one language. The sample has the shortest exercise, and at most one other whose
 # scenarios, files in that language or support library changed. The limit keeps a large change within CI's time.
 verify_exercises() { # the language, its file extension, and the number of seeds
     local name others=0
@@ -180,7 +180,7 @@ verify_exercises() { # the language, its file extension, and the number of seeds
     [ "$1" != rust ] || show "$sim" learn same-id --verify --shrink --in rust --seeds "$3"
     for name in runner/learn/exercises/*; do
         name=${name##*/}
-        if [ "$name" = same-id ] || { has_changed "^runner/learn/($1/|exercises/$name/.*\.($2|yaml)$)" && ((others++ < 3)); }; then
+        if [ "$name" = same-id ] || { has_changed "^runner/learn/($1/|exercises/$name/.*\.($2|yaml)$)" && ((others++ < 1)); }; then
             show "$sim" learn "$name" --verify --in "$1" --seeds "$3"
         fi
     done

@@ -62,8 +62,9 @@ step_loader() {
 
 # The tutorial, the crates that a release of `sim new` wrote and, at night, also those that it writes today.
 step_starters() {
-    local tests=(released::)
-    ! is_nightly || tests+=(own::)
+    # The tokio service builds the simulator once more, together with an HTTP client and server.
+    local tests=(released:: --skip tokio_service)
+    ! is_nightly || tests=(released:: own::)
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 "${tests[@]}"
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }

@@ -88,7 +88,7 @@ fn a_generated_async_node_builds_sweeps_and_replays() {
 }
 
 #[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
+#[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn a_generated_tokio_service_builds_sweeps_and_replays() {
     let program = build_and_sweep("shop/simulation", "runner/tokio/Cargo.lock", "faults");
     assert_replays(&program, "tokio_service.json");
