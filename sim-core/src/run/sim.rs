@@ -209,7 +209,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         &self.state.counters
     }
 
-    /// When each coverage point was first reached, in the same order as [`reached`](field@Counters::reached).
+    /// When each coverage point was first reached, in the same order as [`reached`](field@RunCounters::reached).
     #[must_use]
     pub fn first_reached(&self) -> &[Time] {
         &self.state.firsts

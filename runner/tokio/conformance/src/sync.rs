@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{
-    Mutex, MutexGuard, OwnedMutexGuard, OwnedRwLockReadGuard, RwLock, Semaphore, mpsc,
+    mpsc, Mutex, MutexGuard, OwnedMutexGuard, OwnedRwLockReadGuard, RwLock, Semaphore,
 };
 use tokio::time::Instant;
 

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
-use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
+use tokio::net::{lookup_host, TcpListener, TcpSocket, TcpStream};
 use tokio::time::sleep;
 
 use crate::OutputLog;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{interval, sleep, timeout, Instant, MissedTickBehavior};
 
 use crate::OutputLog;
 
