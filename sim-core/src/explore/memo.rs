@@ -7,7 +7,7 @@
 
 use std::ops::Range;
 
-use super::table::IntegerMap;
+use crate::values::integer_map::IntegerMap;
 
 /// A missing cache entry that must be computed before the search can continue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

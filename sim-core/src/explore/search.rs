@@ -16,11 +16,12 @@ use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
 use super::stepper::DynStepExecutor;
 use super::symmetry::PermutationHashes;
-use super::table::{HashSetShard, SHARDS, mix};
+use super::table::{HashSetShard, SHARDS};
 use super::{
     ExplorationError, SearchLimits, SearchProgress, SearchReport, SearchResult, StopReason,
     WorkerPool,
 };
+use crate::values::integer_map::mix;
 
 /// A step from one global state to another.
 #[derive(Clone, Copy, Debug)]

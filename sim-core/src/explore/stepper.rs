@@ -10,7 +10,6 @@ use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
 use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
 use super::search::Transition;
-use super::table::{IntegerMap, mix};
 use super::{Explorable, ExplorationError, ExplorationModel};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
@@ -20,6 +19,7 @@ use crate::contract::protocol::{Cluster, Protocol};
 use crate::run::panics::panic_message;
 use crate::values::hash::{NodePermutation, content};
 use crate::values::id::{ClientId, MachineId, NodeId};
+use crate::values::integer_map::{IntegerMap, mix};
 use crate::values::time::{Duration, Time};
 
 /// The type-erased interface to a [`StepExecutor`].

@@ -9,10 +9,10 @@
 
 use crate::run::queue::EventSequenceNumber;
 use crate::values::hash::content;
+use crate::values::integer_map::IntegerMap;
 use crate::values::rng::RngKey;
 use crate::values::time::{Duration, Time};
 
-use std::collections::BTreeSet;
 use std::hash::Hash;
 
 pub(crate) type Deadline = (Time, EventSequenceNumber);
@@ -24,17 +24,26 @@ pub(crate) struct Timers<T> {
     by_name: TimerIndex,
 }
 
-/// Maps the hash of a timer's name to its slot. This type is not generic, so the B-tree code is compiled only once.
-struct TimerIndex(BTreeSet<(u64, u32)>);
+/// Maps the hash of a timer's name to its slot. Most processes have few timers, so the map is allocated on first use.
+struct TimerIndex(Option<IntegerMap>);
 
 impl TimerIndex {
-    fn insert(&mut self, name: u64, slot: u32) {
-        self.0.insert((name, slot));
+    /// The keys to try for a name. Different timers can have the same hash, so each takes the first free key.
+    fn keys(name: u64) -> impl Iterator<Item = u64> {
+        // The shift leaves room to count upwards without reaching `u64::MAX`.
+        name >> 1..
     }
 
-    fn find(&self, name: u64, is_it: &dyn Fn(usize) -> bool) -> Option<usize> {
-        let named = self.0.range((name, 0)..).take_while(|(other, _)| *other == name);
-        named.map(|(_, slot)| *slot as usize).find(|slot| is_it(*slot))
+    fn insert(&mut self, name: u64, slot: u32) {
+        let slots = self.0.get_or_insert_default();
+        let free = Self::keys(name).find(|key| slots.get(*key).is_none());
+        slots.insert(free.expect("there are more keys than timers"), slot);
+    }
+
+    fn find(&self, name: u64, is_match: &dyn Fn(usize) -> bool) -> Option<usize> {
+        let slots = self.0.as_ref()?;
+        let candidates = Self::keys(name).map_while(|key| slots.get(key));
+        candidates.map(|slot| slot as usize).find(|slot| is_match(*slot))
     }
 }
 
@@ -76,12 +85,12 @@ pub(crate) enum TimerEntryAction {
 
 impl<T: Copy + Eq + Hash> Timers<T> {
     pub(crate) const fn new() -> Self {
-        Self { slots: Vec::new(), by_name: TimerIndex(BTreeSet::new()) }
+        Self { slots: Vec::new(), by_name: TimerIndex(None) }
     }
 
     pub(crate) fn clear(&mut self) {
         self.slots.clear();
-        self.by_name.0.clear();
+        self.by_name = TimerIndex(None);
     }
 
     #[inline]
@@ -294,6 +303,17 @@ mod tests {
         (0..100).step_by(2).for_each(|timer| timers.cancel(timer));
         let fired = (0..100).filter_map(|timer| timers.fire(slots[timer], deadlines[timer]));
         assert_eq!(fired.collect::<Vec<_>>(), (1..100).step_by(2).collect::<Vec<_>>());
+    }
+
+    #[test]
+    fn timers_with_equal_or_adjacent_hashes_are_all_found() {
+        let names = [u64::MAX, 4, 6, 4, 5, u64::MAX, 8];
+        let mut index = TimerIndex(None);
+        (0..).zip(names).for_each(|(slot, name)| index.insert(name, slot));
+        for (slot, name) in names.into_iter().enumerate() {
+            assert_eq!(index.find(name, &|found| found == slot), Some(slot));
+        }
+        assert_eq!(index.find(4, &|_| false), None);
     }
 
     #[test]

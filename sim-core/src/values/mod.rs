@@ -8,6 +8,7 @@ pub mod time;
 pub mod units;
 
 pub(crate) mod fate;
+pub(crate) mod integer_map;
 pub(crate) mod outcome;
 pub(crate) mod small_map;
 
