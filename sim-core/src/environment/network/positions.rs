@@ -11,7 +11,8 @@ use crate::values::time::Time;
 /// The counts are in a fixed-size hash table. An entry from an earlier instant counts as free, so the table never has
 /// to be cleared and does not grow with the cluster.
 pub(crate) struct LinkCounters {
-    slots: [LinkCounterSlot; 1 << SLOTS_LOG2],
+    /// The table is boxed so that moving a simulation does not copy it.
+    slots: Box<[LinkCounterSlot; SLOTS]>,
     /// The simulated time at which the entries in `others` were recorded.
     at: Time,
     /// The counters of links whose slot is already taken by another link. Maps the ID of the first message on a link to
@@ -27,9 +28,8 @@ struct LinkCounterSlot {
     last: u64,
 }
 
-/// The base-2 logarithm of the table size. 64 slots are enough for the links that a typical cluster uses at one
-/// instant.
-const SLOTS_LOG2: u32 = 6;
+/// The table size. In a cluster of up to this many nodes, the links of one sender never share a slot.
+const SLOTS: usize = 128;
 
 /// Packs a message's sender, receiver and position on the link into an ID that is unique within one instant. Each
 /// endpoint takes 20 bits and the position takes 24, which is enough for any run that fits in memory.
@@ -44,9 +44,9 @@ pub(crate) const fn position(message_id: u64) -> u32 {
 }
 
 impl LinkCounters {
-    pub(crate) const fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let free = LinkCounterSlot { at: Time::MAX, last: 0 };
-        Self { slots: [free; 1 << SLOTS_LOG2], at: Time::MAX, others: BTreeMap::new() }
+        Self { slots: Box::new([free; SLOTS]), at: Time::MAX, others: BTreeMap::new() }
     }
 
     /// Increments the link's counter and returns the new value. The first message sent on the link at time `now` gets
@@ -66,9 +66,10 @@ impl LinkCounters {
         to: EndpointIndex,
     ) -> u64 {
         let first = message_id(from, to, 1);
-        let slot = &mut self.slots[slot(first)];
+        let slot_index = slot(from, to);
+        let slot = &mut self.slots[slot_index];
         if slot.at == now {
-            return self.again(now, first);
+            return self.again(now, slot_index, first);
         }
         *slot = LinkCounterSlot { at: now, last: first };
         first
@@ -77,8 +78,8 @@ impl LinkCounters {
     /// The slow path of [`next_message_id`](Self::next_message_id), for a slot that has already been used at this
     /// instant.
     #[inline(never)]
-    fn again(&mut self, now: Time, first: u64) -> u64 {
-        let LinkCounterSlot { last, .. } = &mut self.slots[slot(first)];
+    fn again(&mut self, now: Time, slot_index: usize, first: u64) -> u64 {
+        let LinkCounterSlot { last, .. } = &mut self.slots[slot_index];
         if *last >> 24 == first >> 24 {
             *last += 1;
             return *last;
@@ -93,11 +94,11 @@ impl LinkCounters {
     }
 }
 
-/// Maps a link to its slot in the table, using Fibonacci hashing (Knuth, *The Art of Computer Programming*, volume 3,
-/// section 6.4).
+/// Maps a link to its slot in the table. The factor is odd, so links with the same receiver get different slots too. It
+/// is close to the square root of `SLOTS`, which gives every link among the first eleven endpoints a slot of its own.
 #[inline(always)]
-const fn slot(first: u64) -> usize {
-    (first.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (u64::BITS - SLOTS_LOG2)) as usize
+const fn slot(from: EndpointIndex, to: EndpointIndex) -> usize {
+    from.0.wrapping_mul(11).wrapping_add(to.0) as usize % SLOTS
 }
 
 #[cfg(test)]

@@ -10,6 +10,8 @@
 const SORTED: usize = 64;
 /// A queue with at most this many keys keeps all of them sorted.
 const FEW: usize = 16;
+/// The maximum number of keys for [`sort_by_rank`], whose cost is quadratic.
+const RANKED: usize = 8;
 /// The average number of keys per bucket to aim for when dividing keys into buckets.
 const SHARE: usize = 2;
 /// The maximum number of buckets in one level (rung) of the ladder.
@@ -67,6 +69,18 @@ struct ListNode {
 /// Extracts the time from a key.
 const fn time(key: u128) -> u64 {
     (key >> 64) as u64
+}
+
+/// Sorts a few distinct keys in descending order, by counting how many keys are larger than each. Unlike insertion sort,
+/// this has no branch that depends on the keys, whose order the processor cannot predict.
+#[inline(always)]
+fn sort_by_rank(keys: &mut [u128]) {
+    let unsorted = &mut [0; RANKED][..keys.len()];
+    unsorted.copy_from_slice(keys);
+    for key in &*unsorted {
+        let larger = unsorted.iter().map(|other| usize::from(other > key));
+        keys[larger.fold(0, usize::wrapping_add)] = *key;
+    }
 }
 
 impl LadderQueue {
@@ -198,13 +212,13 @@ impl LadderQueue {
         }
     }
 
-    /// Sorts `near` in descending order. Most buckets have only one or two keys, so those cases bypass the general
-    /// sort.
+    /// Sorts `near` in descending order. Most buckets have only a few keys, so those cases bypass the general sort.
     #[inline(always)]
     fn sort_near(&mut self) {
         match &mut self.near[..] {
             [] | [_] => {}
             [first, second] => (*first, *second) = ((*first).max(*second), (*first).min(*second)),
+            keys if keys.len() <= RANKED => sort_by_rank(keys),
             keys => keys.sort_unstable_by(|one, other| other.cmp(one)),
         }
     }
