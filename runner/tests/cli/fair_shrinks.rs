@@ -35,6 +35,16 @@ fn a_final_read_keeps_its_pause_and_a_hundred_runs_remove_most_requests() {
     passes_without_the_flaw(&sandbox);
 }
 
+#[cfg(feature = "all-protocols")]
+#[test]
+fn a_small_budget_removes_most_faults_even_if_many_requests_remain() {
+    let sandbox = Sandbox::new();
+    let options = ["--no-control", "--runs=1000"];
+    let (_, text) = shrunk(&sandbox, "lock_manager/crashes", "grant_not_durable", &options);
+    assert!(text.contains("from 47 faults") && text.matches("- crash: ").count() <= 5, "{text}");
+    passes_without_the_flaw(&sandbox);
+}
+
 #[test]
 fn a_liveness_violation_keeps_the_nodes_and_the_request_that_it_needs() {
     let sandbox = Sandbox::new();

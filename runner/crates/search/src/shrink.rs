@@ -176,8 +176,20 @@ const STRATEGIES: [ShrinkStrategy; 5] = [
     ShrinkStrategy { is_coarse_first: false, fixes_first: false, others_from: 1_000 },
 ];
 
-/// The number of alternative seeds to try for each candidate while it still has random choices.
-const ALTERNATIVE_SEEDS: u64 = 24;
+/// How many seeds a removal pass tries while the scenario still has random choices.
+#[derive(Clone, Copy)]
+struct Effort {
+    /// The number of alternative seeds for each candidate. Most candidates are rejected, and use all of them.
+    alternative_seeds: u64,
+    /// The number of seeds to try when looking for a shorter failing run.
+    shortest_of: u64,
+}
+
+const QUICK: Effort = Effort { alternative_seeds: 2, shortest_of: 16 };
+const THOROUGH: Effort = Effort { alternative_seeds: 24, shortest_of: 200 };
+
+/// The maximum number of runs for rounding the result of an abandoned strategy.
+const MAX_ROUNDING_RUNS: u64 = 100;
 
 /// Shrinks a failing run. Tries each strategy in turn until one produces a small enough scenario, and returns the
 /// smallest scenario found.
@@ -195,9 +207,12 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
         }
         search.seeds = SeedPolicy::Own;
         (search.best, search.outcome) = (first.clone(), outcome.clone());
-        if !strategy.is_coarse_first || coarse::remove_most(&mut search) {
-            remove_parts(&mut search, strategy);
+        if !strategy.is_coarse_first || remove_cheaply(&mut search, strategy) {
+            remove_parts(&mut search, strategy, THOROUGH);
             pin_random_choices(&mut search);
+        } else {
+            // This result is kept if no later strategy does better.
+            search.with_run_limit(MAX_ROUNDING_RUNS, round_numbers);
         }
         let found = Counterexample::of(&search);
         let is_small = found.fails_on_every_seed && found.size.is_small();
@@ -395,11 +410,7 @@ impl<'a> Shrinker<'a> {
         self.budget.release_reserve(self.oracle.deadline);
         self.seeds = if found.fails_on_every_seed { pins::EVERY } else { SeedPolicy::Own };
         (self.best, self.outcome) = (found.draft.clone(), found.outcome.clone());
-        recovery::leave_time(self);
-        self.try_candidate(times::with_whole_milliseconds(&self.best));
-        self.try_candidate(settings::with_short_quantities(&self.best, &self.oracle.preconditions));
-        times::round(self);
-        settings::round_lengths(self);
+        round_numbers(self);
         let rounded = Counterexample::of(self);
         if rounded.size.is_within(&self.before) { rounded } else { found }
     }
@@ -481,11 +492,28 @@ fn prepare(search: &mut Shrinker<'_>) {
     pins::resolve_traps(search);
 }
 
+/// Makes the removals that take few runs, so that a search with a small budget still gives a useful result.
+///
+/// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
+/// timing, and it is better to start again with a different seed that fails sooner.
+fn remove_cheaply(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
+    const FEW_REQUESTS: u64 = 6;
+    const MAX_QUICK_RUNS: u64 = 1_000;
+    let has_few_requests =
+        |search: &Shrinker<'_>| search.outcome.operations.count() <= FEW_REQUESTS;
+    coarse::remove_most(search);
+    if !has_few_requests(search) {
+        search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
+        search.seeds = SeedPolicy::Own;
+    }
+    has_few_requests(search)
+}
+
 /// Removes every part of the scenario that is not needed for the failure. A removal is kept if the scenario still fails
 /// with the current seed or with one of several other seeds.
-fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
+fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy, effort: Effort) {
     times::end_sooner(search);
-    search.seeds = SeedPolicy::Any { from: strategy.others_from, others: ALTERNATIVE_SEEDS };
+    search.seeds = SeedPolicy::Any { from: strategy.others_from, others: effort.alternative_seeds };
     loop {
         let mut changed = requests::drop_workload(search);
         changed |= strategy.fixes_first && settings::fix_ranges(search);
@@ -500,15 +528,12 @@ fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
         changed |= requests::move_to_local_clients(search);
         changed |= settings::fix_ranges(search);
         changed |= times::close_gaps(search);
-        changed |= search.shortest_of(SHORTEST_OF);
+        changed |= search.shortest_of(effort.shortest_of);
         if !changed || search.is_over() {
             return;
         }
     }
 }
-
-/// The number of seeds to try when looking for a shorter failing run.
-const SHORTEST_OF: u64 = 200;
 
 /// Replaces random choices with scheduled decisions, and then repeats all the removal passes.
 fn pin_random_choices(search: &mut Shrinker<'_>) {
@@ -541,6 +566,17 @@ fn pin_random_choices(search: &mut Shrinker<'_>) {
     }
     nodes::rename_nodes(search);
     recovery::leave_time(search);
+}
+
+/// Finishes a scenario that was not shrunk completely: leaves a correct system time to recover, and rounds the times
+/// and quantities.
+fn round_numbers(search: &mut Shrinker<'_>) {
+    recovery::leave_time(search);
+    search.try_candidate(times::with_whole_milliseconds(&search.best));
+    search
+        .try_candidate(settings::with_short_quantities(&search.best, &search.oracle.preconditions));
+    times::round(search);
+    settings::round_lengths(search);
 }
 
 /// Removes all expectations except for the violated property. Otherwise, a smaller scenario might violate a different

@@ -18,18 +18,11 @@ type RequestGroupingFn = fn(&Node) -> Option<&str>;
 
 /// Removes large parts of the scenario. It first removes faults, then groups of requests (by key, operation, client and
 /// time range), and finally nodes.
-///
-/// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
-/// timing, and it is better to start again with a different seed that fails sooner.
-pub(super) fn remove_most(search: &mut Shrinker<'_>) -> bool {
-    const FEW_REQUESTS: u64 = 6;
+pub(super) fn remove_most(search: &mut Shrinker<'_>) {
     /// The maximum number of runs to spend on this pass. If large removals are possible, they take fewer runs than this
     /// to find.
     const MAX_RUNS: u64 = 100;
-    search.budget.limit_pass(Some(MAX_RUNS));
-    cut(search);
-    search.budget.limit_pass(None);
-    search.outcome.operations.count() <= FEW_REQUESTS
+    search.with_run_limit(MAX_RUNS, cut);
 }
 
 fn cut(search: &mut Shrinker<'_>) {

@@ -50,6 +50,13 @@ impl Shrinker<'_> {
         self.budget.is_over()
     }
 
+    /// Runs `pass`, and stops it after about `runs` runs.
+    pub(super) fn with_run_limit(&mut self, runs: u64, pass: impl FnOnce(&mut Self)) {
+        self.budget.limit_pass(Some(runs));
+        pass(self);
+        self.budget.limit_pass(None);
+    }
+
     /// Accepts the first candidate that reproduces the failure, and returns its index.
     pub(super) fn first(
         &mut self,
