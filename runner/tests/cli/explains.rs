@@ -332,3 +332,16 @@ fn a_saved_failure_is_explained_like_its_seed() {
     let explanation = explained(&sandbox, &["explain", kept]);
     assert_eq!(explanation["chains"], explained(&sandbox, &OF_EVEN)["chains"]);
 }
+
+#[test]
+fn a_restart_shows_the_state_that_it_lost() {
+    let flaw = "--set=config.flaw=vote_not_durable";
+    let command = ["explain", "raft/lost_vote", flaw, "--seed=0", "--no-control", ENOUGH_TIME];
+    let output = Sandbox::new().sim(&command).assert_code(0);
+    let after_restart = output.out.lines().skip_while(|line| !line.contains("restarts")).nth(1);
+    assert!(
+        after_restart.is_some_and(|line| line.contains("sets vote = none (was ")),
+        "{}",
+        output.out
+    );
+}

@@ -17,6 +17,7 @@ mod describer;
 mod exchange;
 mod focus;
 mod ranking;
+mod recovered_state;
 mod restarts;
 mod shapes;
 mod signals;
@@ -28,7 +29,7 @@ use std::collections::BTreeSet;
 use serde::Serialize;
 use sim_core::Time;
 
-use self::describer::{RowDescription, StepDescriber};
+use self::describer::{MAX_CHANGES, RowDescription, StepDescriber};
 pub use self::exchange::PeerRelatedState;
 pub(super) use self::focus::step_start;
 use self::focus::{ViolationContext, triggering_line};
@@ -123,6 +124,11 @@ impl EvidenceRow {
 
     fn effect<'a>(&self, run: &'a RunTrace) -> Option<&'a Effect> {
         run.event(self.event).effects.get(self.place?)
+    }
+
+    fn is_restart(&self, run: &RunTrace) -> bool {
+        self.place.is_none()
+            && matches!(run.event(self.event).what, EventKind::Start { found: Some(_) })
     }
 
     fn is_same(&self, other: &Self) -> bool {
@@ -234,10 +240,16 @@ impl<'a> EvidenceSelector<'a> {
     ) -> Vec<EvidenceStep> {
         let mut chosen: Vec<(usize, &EvidenceRow)> =
             self.ranked(passing, first_difference).into_iter().enumerate().collect();
+        let restart =
+            chosen.iter().find(|(_, row)| row.is_restart(self.run)).map(|(rank, _)| *rank);
         chosen.sort_by_key(|(_, row)| (row.event, row.place));
         let step = |(rank, row): (usize, &EvidenceRow)| {
             let is_first_difference = Some(step_start(self.run, row.event)) == first_difference;
-            let changes = self.relevant_changes(row, is_first_difference);
+            let changes = self.most_relevant_first(if Some(rank) == restart {
+                recovered_state::changes(self.run, row.event)
+            } else {
+                self.relevant_changes(row, is_first_difference)
+            });
             let EvidenceRow { event, what, line, view, .. } = row.clone();
             let own = line.filter(|line| source_locations::is_under_test(line));
             EvidenceStep {
@@ -262,7 +274,7 @@ impl<'a> EvidenceSelector<'a> {
         chosen.into_iter().map(step).collect()
     }
 
-    /// Returns the state changes to show for an input, most relevant first. Changes are only shown for:
+    /// Returns the state changes to show for an input other than a restart. Changes are only shown for:
     /// - the step that violated the property,
     /// - the first step that behaves differently with the bug switched off, and
     /// - a step that stores a value mentioned in the violation message, if none of the step's effects contains that
@@ -281,9 +293,16 @@ impl<'a> EvidenceSelector<'a> {
         if input.place.is_some() || !(is_decisive || input.changed.iter().any(is_hidden)) {
             return Vec::new();
         }
-        let mut changes: Vec<String> = self.describer.changes(input.event).collect();
-        let weight = |text: &str| self.terms.word_weights(text).into_iter().sum::<f64>();
-        changes.sort_by(|one, other| weight(other).total_cmp(&weight(one)));
-        changes
+        self.describer.changes(input.event).collect()
+    }
+
+    /// Sorts state changes by how closely they match the violation message, and keeps the best ones. The match is
+    /// measured per character, because the changes have to share one line.
+    fn most_relevant_first(&self, changes: Vec<String>) -> Vec<String> {
+        let weight =
+            |text: &str| self.terms.word_weights(text).into_iter().sum::<f64>() / text.len() as f64;
+        let mut changes: Vec<_> = changes.into_iter().map(|text| (weight(&text), text)).collect();
+        changes.sort_by(|one, other| other.0.total_cmp(&one.0));
+        changes.into_iter().take(MAX_CHANGES).map(|(_, text)| text).collect()
     }
 }

@@ -159,7 +159,9 @@ fn code(step: &EvidenceStep) -> String {
 /// Joins as many state fields as fit in `width` columns. The first field is always included. If it is too long, it is
 /// shortened, and `weights` determines which of its values are kept.
 fn joined(parts: &[String], weights: &[f64], width: usize) -> String {
-    let parts: Vec<String> = parts.iter().map(|part| with_short_durations(part)).collect();
+    // If the state is an enum with a variant for each role, every path starts with the variant's only field.
+    let parts = parts.iter().map(|part| part.strip_prefix("[0].").unwrap_or(part));
+    let parts: Vec<String> = parts.map(with_short_durations).collect();
     let Some((first, others)) = parts.split_first() else { return String::new() };
     others.iter().fold(MessageFields::of(first, weights).abridged(width), |shown, change| {
         let longer = format!("{shown}; {change}");

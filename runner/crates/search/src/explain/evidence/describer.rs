@@ -15,7 +15,7 @@ use sim_text::durations::rough;
 const LATE_FACTOR: u64 = 5;
 /// The maximum number of state changes to describe per step. When a step has more changes than this, it is usually just
 /// because the items of a list moved.
-const MAX_CHANGES: usize = 12;
+pub(super) const MAX_CHANGES: usize = 12;
 
 /// Describes the steps of a run as text.
 pub(super) struct StepDescriber<'a> {

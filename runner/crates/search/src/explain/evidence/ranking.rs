@@ -11,7 +11,9 @@ const MAX_ROWS: usize = 24;
 const MAX_STEPS: usize = 200;
 /// How much a step's score is reduced each time one of its rows is selected. This stops a single step from dominating
 /// the explanation.
-const PER_ROW_SHOWN: f64 = 3.0;
+const PER_ROW_SHOWN: f64 = 5.0;
+/// The same reduction for the step that violated the property, which is worth showing in more detail.
+const PER_VIOLATING_ROW_SHOWN: f64 = 3.0;
 /// How much a step's score is reduced for each similar step that is already selected. Steps are similar if they have
 /// the same kinds of input and effects.
 const PER_SIMILAR_STEP: f64 = 0.5;
@@ -51,6 +53,7 @@ impl EvidenceSelector<'_> {
             }
         }
 
+        let violating = self.focus.violating_step(self.run);
         while chosen.len() < MAX_ROWS {
             let mut shown: BTreeMap<EventId, u32> = BTreeMap::new();
             chosen
@@ -64,7 +67,9 @@ impl EvidenceSelector<'_> {
                 };
                 let similar = shown.keys().filter(is_similar).map(|_| PER_SIMILAR_STEP);
                 let rows = f64::from(shown.get(id).copied().unwrap_or(0));
-                Some((step.score - similar.sum::<f64>() - PER_ROW_SHOWN * rows, *row))
+                let per_row =
+                    if Some(*id) == violating { PER_VIOLATING_ROW_SHOWN } else { PER_ROW_SHOWN };
+                Some((step.score - similar.sum::<f64>() - per_row * rows, *row))
             });
             let Some((_, row)) = next.max_by(|one, other| one.0.total_cmp(&other.0)) else { break };
             chosen.push(row);

@@ -17,8 +17,7 @@ impl EvidenceSelector<'_> {
             best.iter().map(|row| row.event).chain(blamed.map(|operation| operation.invoked)).min();
         let last = best.iter().map(|row| row.event).max();
         let is_between = |row: &&EvidenceRow| {
-            matches!(self.run.event(row.event).what, EventKind::Start { found: Some(_) })
-                && row.place.is_none()
+            row.is_restart(self.run)
                 && self.focus.is_cause(row.event)
                 && first < Some(row.event)
                 && Some(row.event) <= last
