@@ -24,6 +24,7 @@ rows=$(grep -E "${ONLY:-.}" <<'END'
 turmoil       30000   20000    80    80  20
 bach         150000  100000   800   800   0
 madsim       250000  200000  1200  1000  40
+madsim-thread     0       0     0  1000   0
 moonpool     500000       0  2000  2000   0
 stateright   500000    3000   200  1000   0
 nexosim      800000  400000  4000  3000   0
@@ -37,6 +38,7 @@ END
 run() { # the row, the workload, its size and a seed
     case $1/$2 in
         */register) "$bin/register-$1" "${@:2}" ;;
+        madsim-thread/*) THREAD_PER_SEED=1 "$bin/madsim" "${@:2}" ;;
         sim/*) "${PEER:-$target/release/examples/peer}" "${@:2}" ;;
         sim-async/*) PROGRAMS=nodes "${ASYNC_PEER:-$target/release/peer}" "${@:2}" ;;
         sim-tokio/*) PROGRAMS=services "${ASYNC_PEER:-$target/release/peer}" "${@:2}" ;;

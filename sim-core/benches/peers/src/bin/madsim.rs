@@ -173,6 +173,15 @@ fn simulate(work: Workload, n: u64, seed: u64) -> EventCounts {
     }
 }
 
+/// Runs a simulation on a new thread, as `madsim::runtime::Builder::run` does for each seed of a test.
+fn simulate_on_new_thread(workload: Workload, size: u64, seed: u64) -> EventCounts {
+    let thread = std::thread::spawn(move || simulate(workload, size, seed));
+    thread.join().expect("the simulation does not panic")
+}
+
 fn main() -> std::process::ExitCode {
-    spec::run(simulate)
+    match std::env::var_os("THREAD_PER_SEED") {
+        Some(_) => spec::run(simulate_on_new_thread),
+        None => spec::run(simulate),
+    }
 }
