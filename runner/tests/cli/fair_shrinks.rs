@@ -37,11 +37,12 @@ fn a_final_read_keeps_its_pause_and_a_hundred_runs_remove_most_requests() {
 
 #[cfg(feature = "all-protocols")]
 #[test]
-fn a_small_budget_removes_most_faults_even_if_many_requests_remain() {
+fn a_small_budget_is_enough_if_another_seed_needs_fewer_requests() {
     let sandbox = Sandbox::new();
     let options = ["--no-control", "--runs=1000"];
     let (_, text) = shrunk(&sandbox, "lock_manager/crashes", "grant_not_durable", &options);
-    assert!(text.contains("from 47 faults") && text.matches("- crash: ").count() <= 5, "{text}");
+    assert!(text.contains("from 47 faults, 67 requests"), "{text}");
+    assert!(text.contains("to   1 fault, 2 requests"), "{text}");
     passes_without_the_flaw(&sandbox);
 }
 

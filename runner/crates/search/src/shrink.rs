@@ -160,20 +160,30 @@ pub enum StopReason {
 
 /// An order in which to apply the shrinking passes. No order is always best, so several are tried.
 struct ShrinkStrategy {
-    /// Whether to start by removing large parts of the scenario. That saves runs, but may miss the smallest result.
-    is_coarse_first: bool,
+    /// A cheap pass to start with. That saves runs, but may miss the smallest result.
+    shortcut: Option<Shortcut>,
     /// Whether random ranges are replaced with constants before anything else is removed.
     fixes_first: bool,
     /// The start of the range of other seeds with which each candidate scenario is also tried.
     others_from: u64,
 }
 
-const STRATEGIES: [ShrinkStrategy; 5] = [
-    ShrinkStrategy { is_coarse_first: true, fixes_first: true, others_from: 0 },
-    ShrinkStrategy { is_coarse_first: false, fixes_first: true, others_from: 0 },
-    ShrinkStrategy { is_coarse_first: false, fixes_first: false, others_from: 0 },
-    ShrinkStrategy { is_coarse_first: false, fixes_first: true, others_from: 1_000 },
-    ShrinkStrategy { is_coarse_first: false, fixes_first: false, others_from: 1_000 },
+/// A pass that takes few runs, so that a search with a small budget still gives a useful result.
+#[derive(Clone, Copy)]
+enum Shortcut {
+    /// Removes large parts of the scenario, using only the original seed.
+    LargeCuts,
+    /// Tries every kind of removal, but with only a few other seeds.
+    FewSeeds,
+}
+
+const STRATEGIES: [ShrinkStrategy; 6] = [
+    ShrinkStrategy { shortcut: Some(Shortcut::LargeCuts), fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: Some(Shortcut::FewSeeds), fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: false, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: true, others_from: 1_000 },
+    ShrinkStrategy { shortcut: None, fixes_first: false, others_from: 1_000 },
 ];
 
 /// How many seeds a removal pass tries while the scenario still has random choices.
@@ -188,9 +198,6 @@ struct Effort {
 const QUICK: Effort = Effort { alternative_seeds: 2, shortest_of: 16 };
 const THOROUGH: Effort = Effort { alternative_seeds: 24, shortest_of: 200 };
 
-/// The maximum number of runs for rounding the result of an abandoned strategy.
-const MAX_ROUNDING_RUNS: u64 = 100;
-
 /// Shrinks a failing run. Tries each strategy in turn until one produces a small enough scenario, and returns the
 /// smallest scenario found.
 pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
@@ -201,27 +208,34 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
         return search.end(Counterexample::of(&search));
     }
     let (first, outcome) = (search.best.clone(), search.outcome.clone());
+    let (mut has_completed_one, mut needs_rounding) = (false, false);
     for strategy in &STRATEGIES {
         if search.is_over() {
             break;
         }
+        if has_completed_one && strategy.shortcut.is_some() {
+            continue;
+        }
         search.seeds = SeedPolicy::Own;
         (search.best, search.outcome) = (first.clone(), outcome.clone());
-        if !strategy.is_coarse_first || remove_cheaply(&mut search, strategy) {
+        let is_completed = take_shortcut(&mut search, strategy);
+        has_completed_one |= is_completed;
+        if is_completed {
             remove_parts(&mut search, strategy, THOROUGH);
             pin_random_choices(&mut search);
-        } else {
-            // This result is kept if no later strategy does better.
-            search.with_run_limit(MAX_ROUNDING_RUNS, round_numbers);
         }
         let found = Counterexample::of(&search);
         let is_small = found.fails_on_every_seed && found.size.is_small();
-        search.smallest = Some(search.smaller_of(found));
+        if search.smallest.as_ref().is_none_or(|known| found.weight() < known.weight()) {
+            (search.smallest, needs_rounding) = (Some(found), !is_completed);
+        }
         if is_small {
             break;
         }
     }
     let found = search.smallest.take().unwrap_or_else(|| Counterexample::of(&search));
+    // If the budget is spent, `end` rounds the result anyway.
+    let found = if needs_rounding && !search.is_over() { search.rounded(found) } else { found };
     search.end(found)
 }
 
@@ -403,14 +417,18 @@ impl<'a> Shrinker<'a> {
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)
     }
 
-    /// Rounds the times and quantities in `found` after the search has run out of budget. A few runs are held in
-    /// reserve for this step.
+    /// Rounds the times and quantities in `found` if its strategy was abandoned or ran out of budget. A few runs are
+    /// held in reserve for this step.
     fn rounded(&mut self, found: Counterexample) -> Counterexample {
         self.oracle.deadline = self.deadline.after_percent(ROUNDING_ENDS);
         self.budget.release_reserve(self.oracle.deadline);
         self.seeds = if found.fails_on_every_seed { pins::EVERY } else { SeedPolicy::Own };
         (self.best, self.outcome) = (found.draft.clone(), found.outcome.clone());
-        round_numbers(self);
+        recovery::leave_time(self);
+        self.try_candidate(times::with_whole_milliseconds(&self.best));
+        self.try_candidate(settings::with_short_quantities(&self.best, &self.oracle.preconditions));
+        times::round(self);
+        settings::round_lengths(self);
         let rounded = Counterexample::of(self);
         if rounded.size.is_within(&self.before) { rounded } else { found }
     }
@@ -492,21 +510,22 @@ fn prepare(search: &mut Shrinker<'_>) {
     pins::resolve_traps(search);
 }
 
-/// Makes the removals that take few runs, so that a search with a small budget still gives a useful result.
+/// Runs the strategy's shortcut, if it has one.
 ///
 /// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
 /// timing, and it is better to start again with a different seed that fails sooner.
-fn remove_cheaply(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
+fn take_shortcut(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
     const FEW_REQUESTS: u64 = 6;
     const MAX_QUICK_RUNS: u64 = 1_000;
-    let has_few_requests =
-        |search: &Shrinker<'_>| search.outcome.operations.count() <= FEW_REQUESTS;
-    coarse::remove_most(search);
-    if !has_few_requests(search) {
-        search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
-        search.seeds = SeedPolicy::Own;
+    match strategy.shortcut {
+        None => return true,
+        Some(Shortcut::LargeCuts) => coarse::remove_most(search),
+        Some(Shortcut::FewSeeds) => {
+            search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
+            search.seeds = SeedPolicy::Own;
+        }
     }
-    has_few_requests(search)
+    search.outcome.operations.count() <= FEW_REQUESTS
 }
 
 /// Removes every part of the scenario that is not needed for the failure. A removal is kept if the scenario still fails
@@ -566,17 +585,6 @@ fn pin_random_choices(search: &mut Shrinker<'_>) {
     }
     nodes::rename_nodes(search);
     recovery::leave_time(search);
-}
-
-/// Finishes a scenario that was not shrunk completely: leaves a correct system time to recover, and rounds the times
-/// and quantities.
-fn round_numbers(search: &mut Shrinker<'_>) {
-    recovery::leave_time(search);
-    search.try_candidate(times::with_whole_milliseconds(&search.best));
-    search
-        .try_candidate(settings::with_short_quantities(&search.best, &search.oracle.preconditions));
-    times::round(search);
-    settings::round_lengths(search);
 }
 
 /// Removes all expectations except for the violated property. Otherwise, a smaller scenario might violate a different
