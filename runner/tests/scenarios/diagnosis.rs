@@ -16,9 +16,21 @@ use crate::root;
 
 /// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
 /// has the measured value.
-const MIN_PERCENT: usize = 78;
+const MIN_PERCENT: usize = 80;
 /// Fewer flaws do not give a meaningful percentage.
 const MIN_FLAWS: usize = 100;
+
+/// The options that limit shrinking and explaining.
+#[derive(Clone, Copy)]
+struct Limits {
+    shrink: &'static str,
+    explain: &'static str,
+}
+
+/// The limits that `sim explain` has by default, with which the percentage is measured.
+const DEFAULT_LIMITS: Limits = Limits { shrink: "--runs=10000", explain: "--budget=60s" };
+/// The limits for a small sample, which only checks that the shrunk scenarios are fair.
+const QUICK_LIMITS: Limits = Limits { shrink: "--runs=1500", explain: "--budget=2s" };
 
 /// The result for one flaw.
 struct Diagnosis {
@@ -43,7 +55,7 @@ fn json(output: &Output) -> Value {
 }
 
 /// Finds the first failing seed of the flaw's scenario, shrinks it and explains it.
-fn diagnose(protocol: &str, flaw: &Flaw, budget: &str) -> Diagnosis {
+fn diagnose(protocol: &str, flaw: &Flaw, limits: Limits) -> Diagnosis {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let sim = |arguments: &[&str]| sim(folder.path(), arguments);
     let name = format!("{protocol}/{}", flaw.name);
@@ -59,8 +71,8 @@ fn diagnose(protocol: &str, flaw: &Flaw, budget: &str) -> Diagnosis {
         json(&sim(&["run", scenario, &flawed, "--seeds=0..3000", "--fail-fast", "--format=json"]));
     let seed = swept["failures"][0]["seeds"][0].as_str();
     let seed = format!("--seed={}", seed.unwrap_or_else(|| panic!("{name} was not found")));
-    let limits = ["--no-control", "--runs=1500", "--budget=1h", "--out=small.yaml"];
-    let shrunk = sim(&[&["shrink", scenario, &flawed, &seed][..], &limits].concat());
+    let options = ["--no-control", limits.shrink, "--budget=1h", "--out=small.yaml"];
+    let shrunk = sim(&[&["shrink", scenario, &flawed, &seed][..], &options].concat());
     assert!(shrunk.status.success(), "{name}: {}", String::from_utf8_lossy(&shrunk.stderr));
 
     let correct = ["run", "small.yaml", "--set=config.flaw=none"];
@@ -72,7 +84,7 @@ fn diagnose(protocol: &str, flaw: &Flaw, budget: &str) -> Diagnosis {
     // The first difference is found before any of the searches that use up the budget.
     let faulty =
         &json(&sim(&[&explain[..], &["--budget=3s"]].concat()))["first_difference"]["event"];
-    let blind = json(&sim(&[&explain[..], &["--no-control", budget]].concat()));
+    let blind = json(&sim(&[&explain[..], &["--no-control", limits.explain]].concat()));
     let is_shown = |step: &&Value| step["rank"].as_u64() < blind["evidence_shown"].as_u64();
     let mut shown = blind["evidence"].as_array().expect("a list of steps").iter().filter(is_shown);
     let shows_faulty_step = shown.any(|step| step["step"] == *faulty);
@@ -101,12 +113,11 @@ fn selected() -> Vec<(&'static str, &'static Flaw)> {
 #[expect(clippy::print_stdout, reason = "the counts are the result of the benchmark")]
 fn shrunk_scenarios_are_fair_and_explanations_show_the_faulty_step() {
     let (flaws, next, results) = (selected(), AtomicUsize::new(0), Mutex::new(Vec::new()));
-    // The percentage is measured with the default budget of `sim explain`. A small sample only checks the shrinking.
     let is_measured = flaws.iter().filter(|(_, flaw)| is_held_out(flaw)).count() >= MIN_FLAWS;
-    let budget = if is_measured { "--budget=60s" } else { "--budget=2s" };
+    let limits = if is_measured { DEFAULT_LIMITS } else { QUICK_LIMITS };
     let work = || {
         while let Some((protocol, flaw)) = flaws.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let diagnosis = diagnose(protocol, flaw, budget);
+            let diagnosis = diagnose(protocol, flaw, limits);
             let Diagnosis { name, is_held_out, unfair, shows_faulty_step } = &diagnosis;
             println!(
                 "{name}: held out {is_held_out}, fair {}, faulty step shown {shows_faulty_step}",
