@@ -1,0 +1,158 @@
+//! Decides which shrinking passes run, in which order, and with how many seeds.
+
+use super::nodes::NodeRemovalMode;
+use super::oracle::SeedPolicy;
+use super::search::Shrinker;
+use super::{
+    Counterexample, coarse, lists, losses, nodes, pins, recovery, requests, settings, times,
+};
+
+/// An order in which to apply the shrinking passes. No order is always best, so several are tried.
+struct ShrinkStrategy {
+    /// A cheap pass to start with. That saves runs, but may miss the smallest result.
+    shortcut: Option<Shortcut>,
+    /// Whether random ranges are replaced with constants before anything else is removed.
+    fixes_first: bool,
+    /// The start of the range of other seeds with which each candidate scenario is also tried.
+    others_from: u64,
+}
+
+/// A pass that takes few runs, so that a search with a small budget still gives a useful result.
+#[derive(Clone, Copy)]
+enum Shortcut {
+    /// Removes large parts of the scenario, using only the original seed.
+    LargeCuts,
+    /// Tries every kind of removal, but with only a few other seeds.
+    FewSeeds,
+}
+
+const STRATEGIES: [ShrinkStrategy; 6] = [
+    ShrinkStrategy { shortcut: Some(Shortcut::LargeCuts), fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: Some(Shortcut::FewSeeds), fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: true, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: false, others_from: 0 },
+    ShrinkStrategy { shortcut: None, fixes_first: true, others_from: 1_000 },
+    ShrinkStrategy { shortcut: None, fixes_first: false, others_from: 1_000 },
+];
+
+/// How many seeds a removal pass tries while the scenario still has random choices.
+#[derive(Clone, Copy)]
+struct Effort {
+    /// The number of alternative seeds for each candidate. Most candidates are rejected, and use all of them.
+    alternative_seeds: u64,
+    /// The number of seeds to try when looking for a shorter failing run.
+    shortest_of: u64,
+}
+
+const QUICK: Effort = Effort { alternative_seeds: 2, shortest_of: 16 };
+const THOROUGH: Effort = Effort { alternative_seeds: 24, shortest_of: 200 };
+
+/// Applies each strategy to the current scenario until a result is small enough, and returns the smallest result.
+pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
+    let (first, outcome) = (search.best.clone(), search.outcome.clone());
+    let (mut has_completed_one, mut needs_rounding) = (false, false);
+    for strategy in &STRATEGIES {
+        if search.is_over() {
+            break;
+        }
+        if has_completed_one && strategy.shortcut.is_some() {
+            continue;
+        }
+        search.seeds = SeedPolicy::Own;
+        (search.best, search.outcome) = (first.clone(), outcome.clone());
+        let is_completed = take_shortcut(search, strategy);
+        has_completed_one |= is_completed;
+        if is_completed {
+            remove_parts(search, strategy, THOROUGH);
+            pin_random_choices(search);
+        }
+        let found = Counterexample::of(search);
+        let is_small = found.fails_on_every_seed && found.size.is_small();
+        if search.smallest.as_ref().is_none_or(|known| found.weight() < known.weight()) {
+            (search.smallest, needs_rounding) = (Some(found), !is_completed);
+        }
+        if is_small {
+            break;
+        }
+    }
+    let found = search.smallest.take().unwrap_or_else(|| Counterexample::of(search));
+    // If the budget is spent, `end` rounds the result anyway.
+    if needs_rounding && !search.is_over() { search.rounded(found) } else { found }
+}
+
+/// Runs the strategy's shortcut, if it has one.
+///
+/// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
+/// timing, and it is better to start again with a different seed that fails sooner.
+fn take_shortcut(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
+    const FEW_REQUESTS: u64 = 6;
+    const MAX_QUICK_RUNS: u64 = 1_000;
+    match strategy.shortcut {
+        None => return true,
+        Some(Shortcut::LargeCuts) => coarse::remove_most(search),
+        Some(Shortcut::FewSeeds) => {
+            search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
+            search.seeds = SeedPolicy::Own;
+        }
+    }
+    search.outcome.operations.count() <= FEW_REQUESTS
+}
+
+/// Removes every part of the scenario that is not needed for the failure. A removal is kept if the scenario still fails
+/// with the current seed or with one of several other seeds.
+fn remove_parts(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy, effort: Effort) {
+    times::end_sooner(search);
+    search.seeds = SeedPolicy::Any { from: strategy.others_from, others: effort.alternative_seeds };
+    loop {
+        let mut changed = requests::drop_workload(search);
+        changed |= strategy.fixes_first && settings::fix_ranges(search);
+        changed |= settings::lower_numbers(search);
+        changed |= lists::drop_entries(search, "faults");
+        changed |= lists::drop_entries(search, "schedule");
+        changed |= times::end_sooner(search);
+        changed |= settings::drop_settings(search);
+        changed |= nodes::drop_nodes(search, NodeRemovalMode::AlsoInPairs);
+        changed |= requests::convert_to_script(search);
+        changed |= requests::drop_requests(search);
+        changed |= requests::move_to_local_clients(search);
+        changed |= settings::fix_ranges(search);
+        changed |= times::close_gaps(search);
+        changed |= search.shortest_of(effort.shortest_of);
+        if !changed || search.is_over() {
+            return;
+        }
+    }
+}
+
+/// Replaces random choices with scheduled decisions, and then repeats all the removal passes.
+fn pin_random_choices(search: &mut Shrinker<'_>) {
+    pins::pin_crashes(search);
+    if !search.oracle.must_recover() && !search.oracle.preconditions.needs_progress() {
+        // Only replace random delays with scheduled delays if the property has no deadline. A scheduled delay may be
+        // longer than any random delay, so it could make even a correct system miss the deadline.
+        pins::pin_decisions(search);
+    }
+    loop {
+        let mut changed = lists::drop_entries(search, "schedule");
+        changed |= losses::replace_by_fault(search);
+        changed |= requests::drop_workload(search);
+        changed |= lists::drop_entries(search, "faults");
+        changed |= requests::drop_requests(search);
+        changed |= requests::move_to_local_clients(search);
+        changed |= nodes::drop_nodes(search, NodeRemovalMode::AlsoInPairs);
+        changed |= settings::drop_settings(search);
+        changed |= settings::fix_ranges(search);
+        changed |= settings::lower_numbers(search);
+        changed |= times::end_sooner(search);
+        changed |= times::close_gaps(search);
+        changed |= times::round(search);
+        changed |= settings::round_lengths(search);
+        changed |= requests::unify_operations(search);
+        changed |= requests::shorten_operations(search);
+        if !changed || search.is_over() {
+            break;
+        }
+    }
+    nodes::rename_nodes(search);
+    recovery::leave_time(search);
+}
