@@ -68,7 +68,7 @@ compare_tables() {
     mkdir -p "$out/reference"
     while read -ra arguments; do
         show "$sim" run "${arguments[@]}" --out "$out/reference" --quiet </dev/null
-    done < <(sed -n 's|^sim run \(.*\) --out results/reference$|\1|p' docs/*.md | shard)
+    done < <(sed -n 's|^sim run \(.*\) --out results/reference$|\1|p' docs/course/*.md | shard)
     while read -r table; do
         show diff "results/reference/$table" "$out/reference/$table"
     done < <(cd "$out/reference" && find . -name matrix.csv)

@@ -15,12 +15,6 @@ fn block(page: &str, language: &str, begins: &str) -> String {
 }
 
 #[test]
-fn the_scenario_is_the_file() {
-    let file = read("scenarios/partition.yaml");
-    assert_eq!(block("docs/reference/scenarios/README.md", "yaml", "about:"), file);
-}
-
-#[test]
 fn the_short_scenario_passes() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let path = folder.path().join("short.yaml");

@@ -40,7 +40,7 @@ fn large_sweeps_agree_with_what_was_proved() {
 #[test]
 fn the_figures_of_decisions_are_measured() {
     let reference = root().join("results/reference");
-    let page = read("docs/choosing-a-protocol.md");
+    let page = read("docs/course/choosing-a-protocol.md");
     let path = reference.join("decisions/matrix.csv");
     let mut table = csv::Reader::from_path(&path).expect("a table");
     let cells: Vec<_> = table.records().map(|cell| cell.expect("a row")).collect();
@@ -64,7 +64,7 @@ fn the_figures_of_decisions_are_measured() {
 #[test]
 fn the_two_laws_of_double_spending_match_the_manual() {
     use sim_protocols::nakamoto::laws::{AttackModel, double_spend, double_spend_by_poisson};
-    let page = read("docs/experiments.md");
+    let page = read("docs/course/experiments.md");
     for (percent, blocks) in [(10, 1), (10, 6), (10, 10), (30, 1), (30, 6), (30, 10)] {
         let q = f64::from(percent) / 100.0;
         let laws =

@@ -53,10 +53,10 @@ fn controls(table: &str) -> Vec<NegativeControl<'_>> {
 /// Returns the example commands from `worked-examples.md`, and a command for each scenario linked in the table of
 /// `choosing-a-protocol.md`.
 fn examples() -> BTreeSet<String> {
-    let worked = read("docs/worked-examples.md");
-    let choosing = read("docs/choosing-a-protocol.md");
+    let worked = read("docs/course/worked-examples.md");
+    let choosing = read("docs/course/choosing-a-protocol.md");
     let linked = choosing.lines().filter_map(|row| {
-        let (_, name) = row.strip_suffix(".yaml) |")?.rsplit_once("(../scenarios/")?;
+        let (_, name) = row.strip_suffix(".yaml) |")?.rsplit_once("(../../scenarios/")?;
         Some(format!("run {name}"))
     });
     let linked: Vec<String> = linked.collect();

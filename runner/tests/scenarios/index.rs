@@ -1,4 +1,4 @@
-//! Tests that every command in `docs/worked-examples.md` runs as written. The `controls` module checks that each of
+//! Tests that every command in `docs/course/worked-examples.md` runs as written. The `controls` module checks that each of
 //! them can also fail.
 
 use std::fs;
@@ -19,8 +19,8 @@ pub(super) fn commands(page: &str) -> Vec<Vec<&str>> {
 /// to the release build.
 #[test]
 fn every_command_of_the_index_gives_its_answer() {
-    let page =
-        fs::read_to_string(root().join("docs/worked-examples.md")).expect("the page is readable");
+    let page = fs::read_to_string(root().join("docs/course/worked-examples.md"))
+        .expect("the page is readable");
     let explored = root().join("runner/tests/explored.txt");
     let explored = fs::read_to_string(explored).expect("the results of the searches");
     let scenarios = scenarios();
