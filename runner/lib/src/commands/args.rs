@@ -34,7 +34,7 @@ pub(crate) use values::{
 /// A deterministic simulator for distributed systems. It tests a protocol on thousands of seeds,
 /// with partitions, crashes and lost messages, and can replay any run exactly.
 #[derive(Parser, Debug)]
-#[command(name = "sim", version, max_term_width = 80, after_help = EXIT_CODES)]
+#[command(name = "sim", version, max_term_width = 80, after_help = AFTER_HELP)]
 pub(crate) struct Cli {
     #[command(subcommand)]
     pub(crate) command: Command,
@@ -44,7 +44,12 @@ pub(crate) struct Cli {
     pub(crate) color: ColorMode,
 }
 
-const EXIT_CODES: &str = "\
+const AFTER_HELP: &str = "\
+Examples:
+  sim run partition --seeds 10000   test Raft through a partition and a crash
+  sim replay partition --seed 7     show what happened in one of those runs
+  sim new my-store --workload kv    start a key-value store of your own
+
 Exit codes:
   0    everything was as expected
   1    a property was violated, or a required coverage point was never reached
@@ -56,19 +61,19 @@ Exit codes:
 
 #[derive(Subcommand, Debug)]
 pub(crate) enum Command {
+    /// Create a starter for your own protocol, tokio service or server
+    ///
+    /// By default, this writes a crate with a state machine that defines its own requests and
+    /// properties. `--workload` starts from ready-made clients and checkers, `--async` from nodes
+    /// that are async functions, and `--tokio` from your existing service. `--server` writes a
+    /// scenario and a client for a real server instead of a crate.
+    New(NewArgs),
     /// Run a scenario on many seeds and report violations
     ///
     /// Each seed determines one run, and testing a scenario on many seeds is called a sweep. If you
     /// name several scenarios or a folder, the report has one line per scenario, and the worst
     /// verdict becomes the overall verdict.
     Run(RunArgs),
-    /// Combine the results of `sim run --shard` into one report
-    ///
-    /// The result is the same as if one machine had run all the seeds. For example, `sim run
-    /// SCENARIO --seeds 1000000 --shard 3/100` runs the third of 100 shards. Shards can run on any
-    /// machine and in any order. A shard that ran twice is counted once. If any shards are missing,
-    /// `sim merge` prints the commands needed to run them and exits with code 3.
-    Merge(MergeArgs),
     /// Run one seed and print its trace
     ///
     /// You can also replay a failure that `sim run` saved (results/…/failures/PROPERTY-SEED.json).
@@ -77,12 +82,6 @@ pub(crate) enum Command {
     /// diverges from the recording, `sim` shows both versions of the first event that differs and
     /// exits with code 3.
     Replay(ReplayArgs),
-    /// Open a run in the browser and inject faults interactively
-    ///
-    /// You can crash a node, cut a link or drop a message. Each change produces a new run with its
-    /// own verdict. A button saves the modified run as a scenario for `sim run`. The timeline is
-    /// served on localhost only, until you press Ctrl-C.
-    Play(PlayArgs),
     /// Shrink a failing seed to the smallest scenario that fails in the same way
     ///
     /// First, the run is rewritten as a scenario that explicitly lists its environment, faults and
@@ -91,6 +90,55 @@ pub(crate) enum Command {
     /// result is an ordinary scenario file, which `sim` runs once more to confirm that it fails.
     /// The result does not depend on the number of threads, unless the time budget runs out.
     Shrink(ShrinkArgs),
+    /// Explain why a seed fails
+    ///
+    /// Shows what caused the failure, what change would prevent it, and when it became inevitable.
+    /// To find out, `sim` performs two experiments. In the first, it changes one random decision at
+    /// a time, working backwards from the last one, until the run passes. In the second, it replays
+    /// the run up to various points in time, continues from each point with fresh random decisions,
+    /// and counts how many of the continuations still fail. The result does not depend on the
+    /// number of threads, unless the time budget runs out.
+    Explain(ExplainArgs),
+    /// Open a run in the browser and inject faults interactively
+    ///
+    /// You can crash a node, cut a link or drop a message. Each change produces a new run with its
+    /// own verdict. A button saves the modified run as a scenario for `sim run`. The timeline is
+    /// served on localhost only, until you press Ctrl-C.
+    Play(PlayArgs),
+    /// Exhaustively check every possible run of a small scenario
+    ///
+    /// The search runs the same protocol code as `sim run`. Messages in flight may arrive at any
+    /// time, in any order, or never, and every outcome of every random choice is tried. The
+    /// scenario's `explore` section limits the number of timer firings, crashes and duplicated
+    /// messages. If the search finds a violation, it prints the shortest run that leads to it, and
+    /// saves that run as a scenario that fails on every seed. The result does not depend on the
+    /// number of threads.
+    Explore(ExploreArgs),
+    /// Check a recorded history for linearizability, serializability or another guarantee
+    ///
+    /// Reads histories from Jepsen and Maelstrom (EDN, JSON or log files) and from `sim replay --export`, and prints
+    /// each verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the
+    /// guarantee, 2 if one cannot be read, and 3 if a result is inconclusive.
+    Check(CheckArgs),
+    /// List protocols, scenarios, properties, known bugs and more
+    List(ListArgs),
+    /// Print a scenario. To copy one, run `sim show partition > mine.yaml`
+    Show(ScenarioArgs),
+    /// Work through exercises: implement protocols in Rust, Go or Python
+    ///
+    /// Without an argument, this command lists the exercises. If you name an exercise, it creates a
+    /// folder with the task, starter code and scenarios. It then checks your solution every time
+    /// you save it, until all scenarios pass. If a run fails, it is shrunk to a minimal example and
+    /// shown as a timeline. Teachers can grade solutions with `--mark`, load their own exercises
+    /// with `--course`, and test those exercises with `--verify`.
+    Learn(LearnArgs),
+    /// Combine the results of `sim run --shard` into one report
+    ///
+    /// The result is the same as if one machine had run all the seeds. For example, `sim run
+    /// SCENARIO --seeds 1000000 --shard 3/100` runs the third of 100 shards. Shards can run on any
+    /// machine and in any order. A shard that ran twice is counted once. If any shards are missing,
+    /// `sim merge` prints the commands needed to run them and exits with code 3.
+    Merge(MergeArgs),
     /// Switch on each known bug and report how many seeds are needed to detect it
     ///
     /// A flaw is a known bug that can be switched on. Each flaw comes with a scenario, which is run
@@ -104,44 +152,6 @@ pub(crate) enum Command {
     /// The command exits with code 1 if any of these checks fails. Unless you name flaws or pass
     /// `--fast`, it also writes a table of the results to zoo.md in the results folder.
     Zoo(ZooArgs),
-    /// Exhaustively check every possible run of a small scenario
-    ///
-    /// The search runs the same protocol code as `sim run`. Messages in flight may arrive at any
-    /// time, in any order, or never, and every outcome of every random choice is tried. The
-    /// scenario's `explore` section limits the number of timer firings, crashes and duplicated
-    /// messages. If the search finds a violation, it prints the shortest run that leads to it, and
-    /// saves that run as a scenario that fails on every seed. The result does not depend on the
-    /// number of threads.
-    Explore(ExploreArgs),
-    /// Explain why a seed fails
-    ///
-    /// Shows what caused the failure, what change would prevent it, and when it became inevitable.
-    /// To find out, `sim` performs two experiments. In the first, it changes one random decision at
-    /// a time, working backwards from the last one, until the run passes. In the second, it replays
-    /// the run up to various points in time, continues from each point with fresh random decisions,
-    /// and counts how many of the continuations still fail. The result does not depend on the
-    /// number of threads, unless the time budget runs out.
-    Explain(ExplainArgs),
-    /// Check a recorded history for linearizability, serializability or another guarantee
-    ///
-    /// Reads histories from Jepsen and Maelstrom (EDN, JSON or log files) and from `sim replay --export`, and prints
-    /// each verdict with the assumptions behind it. Exits with 0 if every history passes, 1 if one violates the
-    /// guarantee, 2 if one cannot be read, and 3 if a result is inconclusive.
-    Check(CheckArgs),
-    /// Work through exercises: implement protocols in Rust, Go or Python
-    ///
-    /// Without an argument, this command lists the exercises. If you name an exercise, it creates a
-    /// folder with the task, starter code and scenarios. It then checks your solution every time
-    /// you save it, until all scenarios pass. If a run fails, it is shrunk to a minimal example and
-    /// shown as a timeline. Teachers can grade solutions with `--mark`, load their own exercises
-    /// with `--course`, and test those exercises with `--verify`.
-    Learn(LearnArgs),
-    /// List protocols, scenarios, properties, known bugs and more
-    List(ListArgs),
-    /// Create a starter crate for your own protocol, with scenarios and tests
-    New(NewArgs),
-    /// Print a scenario. To copy one, run `sim show partition > mine.yaml`
-    Show(ScenarioArgs),
     /// Print the JSON schema for scenario files, for autocompletion in editors
     Schema,
     /// Print a shell completion script
