@@ -22,6 +22,18 @@ has_tool() {
     PATH=$scratch/bin:$PATH
 }
 
+# Installs Debian's packages, unless they are there. That changes the machine, so it needs CI or INSTALL_PACKAGES.
+has_packages() {
+    [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
+    if [ -z "${CI:-}${INSTALL_PACKAGES:-}" ]; then
+        echo "install $*, or set INSTALL_PACKAGES=1 to let this script do so" >&2
+        return 1
+    fi
+    local apt=(env DEBIAN_FRONTEND=noninteractive apt-get --yes --no-install-recommends)
+    [ "$(id -u)" = 0 ] || apt=(sudo --non-interactive "${apt[@]}")
+    { "${apt[@]}" update && "${apt[@]}" install "$@"; } >/dev/null 2>&1
+}
+
 has_target() { [ -d "$(rustc --print target-libdir --target "$1")" ] || rustup target add "$1" >/dev/null 2>&1; }
 
 # Runs a command with the oldest supported Rust. The tests use that version, and everything else the default one.

@@ -216,11 +216,11 @@ step_learn() {
             skip "the exercises in Python as Linux programs: this machine cannot run those"
         fi
         lint_python runner/learn/python/bundle.py
-        local only=()
-        is_nightly || only=(same-id)
+        local learn=(learn)
+        is_nightly || learn+=(same-id)
         if has_python; then
             # `--mark` runs Python in this way, and so do machines without ptrace.
-            show "$sim" learn "${only[@]}" --verify --in python --python wasi --seeds 1
+            show "$sim" "${learn[@]}" --verify --in python --python wasi --seeds 1
         else
             skip "the exercises in Python for WASI: CPython for WASI cannot be installed"
         fi

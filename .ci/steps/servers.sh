@@ -1,13 +1,5 @@
 # Real servers, from the starters of `sim new --server`.
 
-# Installs Debian's packages, unless they are there.
-has_packages() {
-    [ "$(dpkg-query --show --showformat '${db:Status-Status}\n' "$@" 2>&1 | sort -u)" != installed ] || return 0
-    local apt=(env DEBIAN_FRONTEND=noninteractive apt-get --yes --no-install-recommends)
-    [ "$(id -u)" = 0 ] || apt=(sudo --non-interactive "${apt[@]}")
-    { "${apt[@]}" update && "${apt[@]}" install "$@"; } >/dev/null 2>&1
-}
-
 # Creates a virtual environment with the libraries of all clients, and the tools that check them.
 clients=$scratch/clients
 has_client_libraries() {

@@ -46,7 +46,7 @@ step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
 
 step_workflows() {
     if has_tool shellcheck; then
-        show shellcheck --external-sources --check-sourced .ci/{run,chromium,packages,release,released} \
+        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released} \
             sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"

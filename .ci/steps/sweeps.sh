@@ -88,11 +88,11 @@ step_swarms() {
 # Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.
 step_zoo() {
     needs_release_build
-    local names depth=(--fast)
-    ! is_nightly || depth=()
+    local names zoo=(zoo --quiet --out "$out")
+    is_nightly || zoo+=(--fast)
     names=$(protocols | shard)
     # shellcheck disable=SC2086 # one word for each protocol
-    show "$sim" zoo --quiet --out "$out" "${depth[@]}" $names
+    show "$sim" "${zoo[@]}" $names
 }
 
 # The same seeds give the same summary on one thread and on two, and in debug and release builds.
@@ -111,6 +111,7 @@ step_determinism() {
 
 # The number of instructions that a message may cost and, at night, a seed of each swarm.
 step_instructions() {
+    [ "$(uname -m)" = x86_64 ] || { skip "the instruction budgets: they are for x86-64"; return; }
     command -v valgrind >/dev/null || { skip "the instruction budgets: valgrind is not installed"; return; }
     needs_release_build
     PEER=$release_target/release/examples/peer show sim-core/benches/instructions.sh

@@ -5,7 +5,13 @@
 
 step_tests() { with_oldest_rust cargo test --workspace; }
 
-has_chromium() { CHROMIUM=$(.ci/chromium) && export CHROMIUM; }
+# CHROMIUM can name another browser.
+find_chromium() { command -v "${CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome; }
+
+has_chromium() {
+    find_chromium >/dev/null || has_packages chromium || return
+    CHROMIUM=$(find_chromium) && export CHROMIUM
+}
 
 step_browser() {
     has_chromium || { skip "the HTML timeline: Chromium cannot be installed"; return; }
@@ -71,9 +77,9 @@ step_starters() {
 
 # The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
 step_tokio() {
-    local profile=()
-    ! is_nightly || profile=(--release)
-    (cd runner/tokio && show cargo test --workspace "${profile[@]}")
+    local profile=test
+    ! is_nightly || profile=release
+    (cd runner/tokio && show cargo test --workspace --profile "$profile")
     (cd runner/tokio/conformance/real && show cargo test)
     if is_nightly; then
         (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)

@@ -22,7 +22,7 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy
       # `.ci/run` installs its linters with it.
       - uses: mamba-org/setup-micromamba@v2
-      - if: runner.os == 'Linux'
+      - if: matrix.os == 'ubuntu-latest'
         run: sudo apt-get update && sudo apt-get install -y valgrind
       - uses: Swatinem/rust-cache@v2
       - run: .ci/run
