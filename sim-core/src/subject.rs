@@ -134,10 +134,11 @@ use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::adversary::ForgeFn;
 use crate::explore::{Exploration, ExplorationModel};
+use crate::observe::history::DataFlow;
 #[cfg(feature = "serde")]
 use crate::observe::tracer::TraceCodec;
 use crate::run::scheduler::DelayPredicate;
-use crate::values::id::NodeId;
+use crate::values::id::{NodeId, RequestId};
 
 /// The former name of [`InvocationOf`], kept for backward compatibility.
 #[doc(no_inline)]
@@ -252,6 +253,18 @@ pub trait Subject: 'static {
     /// default, the view picks fields from the `Debug` output. This is never called during a sweep.
     fn highlight(process: &Self::Protocol, highlights: &mut dyn StateSummaryWriter) {
         let _ = (process, highlights);
+    }
+
+    /// Returns what an operation wrote and read. A sweep that checks histories is inconclusive if no write took effect,
+    /// or if no read returned written data. By default, this is derived from [`OperationTable::reading`].
+    #[must_use]
+    fn data_flow(
+        id: RequestId,
+        operation: &InvocationOf<Self>,
+        result: Option<&ResultOf<Self>>,
+    ) -> DataFlow {
+        let generic = (Self::OPERATIONS.reading)(id, operation, result);
+        generic.map_or(DataFlow::OTHER, |generic| DataFlow::of(&generic, result.is_some()))
     }
 
     /// Returns whether two nodes are interchangeable, meaning that swapping their IDs would not otherwise change any

@@ -178,6 +178,27 @@ pub enum NodeResponse<R> {
 /// The former name of [`NodeResponse`], kept for backward compatibility.
 pub use self::NodeResponse as Answer;
 
+/// A reply that ends an operation without a result. See [`ClientContext::complete_with_error`].
+///
+/// ```
+/// use sim_core::client::ErrorReply;
+///
+/// let from_http = |status: u16| match status {
+///     404 | 412 => ErrorReply::Declined,
+///     _ => ErrorReply::Failed(format!("HTTP status {status}")),
+/// };
+/// assert_eq!(from_http(412), ErrorReply::Declined);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ErrorReply {
+    /// The request's condition was not met, as when a compare-and-set finds another value. A working system sends such
+    /// replies, so the request counts as answered.
+    Declined,
+    /// The system could not handle the request. Contains its error message.
+    Failed(String),
+}
+
 /// The interface through which a client's handlers read the time, send requests and record operations.
 ///
 /// ```
@@ -236,6 +257,8 @@ pub struct ClientContext<P: Protocol, C: Client<P>> {
     pub(crate) acts: Vec<ClientAction<P, C>>,
     /// The source location of each traced action. Only collected in traced runs.
     pub(crate) lines: Option<Vec<SourceLocation>>,
+    /// The error reply that the operation is being completed with, if any.
+    pub(crate) error: Option<ErrorReply>,
 }
 
 /// An action that a client's handler has requested.
@@ -249,7 +272,7 @@ pub(crate) enum ClientAction<P: Protocol, C: Client<P>> {
 
 impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
     pub(crate) const fn new(setup: ClientSetup, draw: KeyedRng) -> Self {
-        Self { setup, now: Time::ZERO, draw, acts: Vec::new(), lines: None }
+        Self { setup, now: Time::ZERO, draw, acts: Vec::new(), lines: None, error: None }
     }
 
     /// The settings of this client.
@@ -281,6 +304,14 @@ impl<P: Protocol, C: Client<P>> ClientContext<P, C> {
     #[track_caller]
     pub fn complete(&mut self, outcome: Outcome<C::Told>) {
         self.record(|| ClientAction::Complete { outcome });
+    }
+
+    /// Like [`complete`](Self::complete), for an operation that got an error reply. If requests keep failing, the report
+    /// quotes the most frequent error.
+    #[track_caller]
+    pub fn complete_with_error(&mut self, outcome: Outcome<C::Told>, error: ErrorReply) {
+        self.error = Some(error);
+        self.complete(outcome);
     }
 
     /// Sends a request to a node.

@@ -1,5 +1,6 @@
 //! A type-erased simulation that reuses its buffers from one run to the next.
 
+use std::cell::RefCell;
 use std::fmt::Debug;
 use std::rc::Rc;
 
@@ -7,10 +8,11 @@ use super::drawn::RequestGeneratorArgs;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
 use crate::check::{HistoryVerdict, Violation};
+use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::environment::world::EnvironmentSettings;
 use crate::observe::events::{Observer, ObserverAdapter};
-use crate::observe::history::{GenericOperation, HistoryTimestamp, Outcome};
+use crate::observe::history::{DataFlow, GenericOperation, HistoryTimestamp, Outcome};
 use crate::run::counters::RunCounters;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Simulation, SimulationSetup, Workload};
@@ -87,8 +89,22 @@ pub trait Simulator {
     /// Returns the role of the process on a machine, or `None` if no process is running there.
     fn role(&self, seat: MachineId) -> Option<&'static str>;
 
+    /// Returns the last time at which a fault began or ended.
+    fn last_fault(&self) -> Time {
+        self.world().calm_from()
+    }
+    /// Whether a fault was still active when the run reached its end.
+    fn has_lasting_fault(&self) -> bool {
+        false
+    }
+
     /// Calls `show` with each client operation, in invocation order.
     fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>));
+    /// Returns what the operation at index `place` wrote and read. See [`Subject::data_flow`].
+    fn data_flow(&self, place: usize) -> DataFlow {
+        let _ = place;
+        DataFlow::OTHER
+    }
     /// Returns the arrival time of each request that has not been sent yet because its client is busy with an earlier
     /// request.
     fn waiting(&self) -> Vec<Time> {
@@ -141,6 +157,20 @@ pub struct OperationView<'a> {
     pub ended: Option<HistoryTimestamp>,
     /// The outcome that the client observed.
     pub outcome: Outcome<&'a dyn Debug>,
+    /// The kind of a randomly generated operation, as an index into the protocol's operation names. This is `None` for a
+    /// scripted operation.
+    pub kind: Option<usize>,
+    /// The error reply that ended the operation, if the client reported one.
+    pub error: Option<&'a ErrorReply>,
+}
+
+impl OperationView<'_> {
+    /// Whether the operation returned a result, or was [declined](ErrorReply::Declined).
+    #[must_use]
+    #[inline]
+    pub const fn is_answered(&self) -> bool {
+        matches!(self.outcome, Outcome::Ok(_)) || matches!(self.error, Some(ErrorReply::Declined))
+    }
 }
 
 /// The former name of [`OperationView`], kept for backward compatibility.
@@ -165,13 +195,15 @@ pub enum MetricValue {
 /// The implementation of [`Simulator`] for the protocol `S`.
 pub(super) struct TypedSimulator<'a, S: Subject> {
     terms: &'a TypedValueStore<S>,
+    /// The kind of each task that was randomly generated in the current run.
+    kinds: Rc<RefCell<Vec<usize>>>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
 }
 
 impl<'a, S: Subject> TypedSimulator<'a, S> {
-    pub(super) const fn new(terms: &'a TypedValueStore<S>) -> Self {
-        Self { terms, simulation: None, checkers: Vec::new() }
+    pub(super) fn new(terms: &'a TypedValueStore<S>) -> Self {
+        Self { terms, kinds: Rc::default(), simulation: None, checkers: Vec::new() }
     }
 
     fn simulation(&self) -> &Simulation<S::Protocol, S::Client> {
@@ -222,6 +254,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         on_draw: Option<ScriptLineCallback>,
         world: &EnvironmentSettings,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
+        self.kinds.borrow_mut().clear();
         let next: Rc<Workload<TaskOf<S>>> = match load {
             TaskSource::Listed(tasks) => {
                 let task = |task: &TaskId| self.terms.task_of(*task).clone();
@@ -233,8 +266,10 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
             TaskSource::Drawn => {
                 let mix = OperationWeights::new(&world.clients.mix);
                 let scope = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
+                let kinds = Rc::clone(&self.kinds);
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
+                    kinds.borrow_mut().push(kind);
                     let drawn = RequestGeneratorArgs::new(kind, scope, id, draw);
                     let task = (S::OPERATIONS.draw)(kind, scope, id, draw);
                     if let Some(on_draw) = &on_draw {
@@ -337,7 +372,16 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         self.simulation().process(seat).map(Protocol::role)
     }
 
+    fn last_fault(&self) -> Time {
+        self.simulation().last_fault()
+    }
+
+    fn has_lasting_fault(&self) -> bool {
+        self.simulation().history().faults_ended().is_none()
+    }
+
     fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>)) {
+        let (log, kinds) = (self.simulation().request_log(), self.kinds.borrow());
         for (place, operation) in self.simulation().history().operations().iter().enumerate() {
             show(&OperationView {
                 id: operation.id,
@@ -346,8 +390,15 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
                 invoked: operation.invoked,
                 ended: operation.ended,
                 outcome: operation.outcome.untyped(),
+                kind: log.tasks[place].and_then(|task| kinds.get(task as usize).copied()),
+                error: log.errors.get(place).and_then(Option::as_ref),
             });
         }
+    }
+
+    fn data_flow(&self, place: usize) -> DataFlow {
+        let operation = &self.simulation().history().operations()[place];
+        S::data_flow(operation.id, &operation.asked, operation.outcome.result())
     }
 
     fn waiting(&self) -> Vec<Time> {
@@ -360,11 +411,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn reading(&self, place: usize) -> Option<GenericOperation> {
         let operation = &self.simulation().history().operations()[place];
-        let reply = match &operation.outcome {
-            Outcome::Ok(reply) => Some(reply),
-            Outcome::Refused | Outcome::Unknown => None,
-        };
-        (S::OPERATIONS.reading)(operation.id, &operation.asked, reply)
+        (S::OPERATIONS.reading)(operation.id, &operation.asked, operation.outcome.result())
     }
 
     fn judge(&mut self, property: &str) -> HistoryVerdict {

@@ -1,7 +1,9 @@
 //! The history of client operations and their results, which is the input to consistency checkers.
 
+mod data_flow;
 mod reading;
 
+pub use data_flow::DataFlow;
 pub use reading::{Access, GenericOperation, Reading, Value};
 
 pub use crate::values::outcome::Outcome;
@@ -117,8 +119,12 @@ impl<O, R> History<O, R> {
     /// Returns the operation that `client` has in progress, if any.
     #[must_use]
     pub fn open(&self, client: ClientId) -> Option<&Operation<O, R>> {
-        let position = (*self.open.get(client.index())?)?;
-        Some(&self.operations[position])
+        Some(&self.operations[self.open_index(client)?])
+    }
+
+    /// Returns the index of the operation that `client` has in progress, if any.
+    pub(crate) fn open_index(&self, client: ClientId) -> Option<usize> {
+        *self.open.get(client.index())?
     }
 
     /// Records the invocation of an operation.

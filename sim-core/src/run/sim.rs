@@ -15,6 +15,7 @@ mod lifecycle;
 mod messages;
 mod postpone;
 mod properties;
+mod request_log;
 mod reseed;
 mod setup;
 mod state;

@@ -26,6 +26,15 @@ pub enum Outcome<R> {
 }
 
 impl<R: fmt::Debug> Outcome<R> {
+    /// Returns the result, if the operation has one.
+    #[cfg(feature = "serde")]
+    pub(crate) const fn result(&self) -> Option<&R> {
+        match self {
+            Self::Ok(result) => Some(result),
+            Self::Refused | Self::Unknown => None,
+        }
+    }
+
     /// Borrows the result as a trait object.
     pub(crate) fn untyped(&self) -> Outcome<&dyn fmt::Debug> {
         match self {

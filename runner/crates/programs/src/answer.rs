@@ -4,6 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use serde_json::Value;
+use sim_core::client::ErrorReply;
 
 use crate::operation::Operation;
 use crate::wide;
@@ -24,9 +25,9 @@ pub enum OperationResult {
 pub(crate) enum ReplyOutcome {
     Done(OperationResult),
     /// The reply is a definite error, which means that the operation had no effect.
-    Refused,
+    Refused(ErrorReply),
     /// The reply is an indefinite error, so the operation may or may not have taken effect.
-    Unknown,
+    Unknown(ErrorReply),
 }
 
 /// The error codes that guarantee that an operation has not taken effect and never will
@@ -35,6 +36,9 @@ const DEFINITE: [u64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
 
 /// Maelstrom's error code for a key that does not exist.
 const NO_SUCH_KEY: u64 = 20;
+
+/// The error codes for an unmet condition: the key is missing, already exists, or has another value.
+const UNMET_CONDITION: [u64; 3] = [NO_SUCH_KEY, 21, 22];
 
 /// The fields that every reply may have.
 const ENVELOPE: [&str; 3] = ["type", "in_reply_to", "msg_id"];
@@ -58,7 +62,12 @@ impl OperationResult {
                 return ReplyOutcome::Done(Self::Value(Value::Null));
             }
             let is_definite = DEFINITE.contains(&code) || operation.is_read();
-            return if is_definite { ReplyOutcome::Refused } else { ReplyOutcome::Unknown };
+            let error = error_reply(operation, code, fields.get("text").and_then(Value::as_str));
+            return if is_definite {
+                ReplyOutcome::Refused(error)
+            } else {
+                ReplyOutcome::Unknown(error)
+            };
         }
         let request = Value::from(operation);
         let expected = format!("{}_ok", request["type"].as_str().unwrap_or_default());
@@ -123,6 +132,23 @@ impl OperationResult {
     }
 }
 
+/// Distinguishes an unmet condition, which is a regular answer to a conditional request, from a failure.
+fn error_reply(operation: &Operation, code: u64, text: Option<&str>) -> ErrorReply {
+    let is_conditional = matches!(
+        operation,
+        Operation::Cas(..)
+            | Operation::ReadExisting(_)
+            | Operation::Get(..)
+            | Operation::Acquire
+            | Operation::Release
+    );
+    match text {
+        _ if is_conditional && UNMET_CONDITION.contains(&code) => ErrorReply::Declined,
+        Some(text) => ErrorReply::Failed(format!("error {code}: {text}")),
+        None => ErrorReply::Failed(format!("error {code}")),
+    }
+}
+
 fn entries(value: &Value) -> Option<impl Iterator<Item = &Value>> {
     Some(value.as_object()?.values())
 }
@@ -184,8 +210,9 @@ mod tests {
     fn meaning(operation: &Operation, body: &str) -> String {
         match OperationResult::parse_reply(operation, body) {
             ReplyOutcome::Done(answer) => format!("{answer:?}"),
-            ReplyOutcome::Refused => "refused".into(),
-            ReplyOutcome::Unknown => "unknown".into(),
+            ReplyOutcome::Refused(ErrorReply::Declined) => "declined".into(),
+            ReplyOutcome::Refused(_) => "refused".into(),
+            ReplyOutcome::Unknown(_) => "unknown".into(),
         }
     }
 
@@ -223,12 +250,14 @@ mod tests {
     #[test]
     fn an_error_says_whether_the_operation_may_have_happened() {
         let cas = Operation::Cas(0, 1, 2);
-        assert_eq!(meaning(&cas, r#"{"type":"error","code":22}"#), "refused");
+        assert_eq!(meaning(&cas, r#"{"type":"error","code":22}"#), "declined");
+        assert_eq!(meaning(&cas, r#"{"type":"error","code":11}"#), "refused");
         assert_eq!(meaning(&cas, r#"{"type":"error","code":13}"#), "unknown");
         assert_eq!(meaning(&Operation::Read(0), r#"{"type":"error","code":13}"#), "refused");
         let missing = r#"{"type":"error","code":20}"#;
         assert_eq!(meaning(&Operation::Read(0), missing), "ok");
-        assert_eq!(meaning(&Operation::ReadExisting(0), missing), "refused");
-        assert_eq!(meaning(&cas, missing), "refused");
+        assert_eq!(meaning(&Operation::ReadExisting(0), missing), "declined");
+        assert_eq!(meaning(&cas, missing), "declined");
+        assert_eq!(meaning(&Operation::Write(0, 1), missing), "refused");
     }
 }

@@ -127,18 +127,18 @@ impl WorkloadClient {
             }
             client::NodeResponse::Reply(reply) => {
                 cx.cancel_timer();
-                cx.complete(match OperationResult::parse_reply(&operation, reply.body()) {
+                match OperationResult::parse_reply(&operation, reply.body()) {
                     ReplyOutcome::Done(answer) => {
                         self.update_offsets(&operation, &answer);
                         self.save_reply_state(&operation, &answer, &reply);
                         match self.drain(&operation, answer) {
-                            Some(answer) => Outcome::Ok(answer),
-                            None => return self.send_request(cx, operation),
+                            Some(answer) => cx.complete(Outcome::Ok(answer)),
+                            None => self.send_request(cx, operation),
                         }
                     }
-                    ReplyOutcome::Refused => Outcome::Refused,
-                    ReplyOutcome::Unknown => Outcome::Unknown,
-                });
+                    ReplyOutcome::Refused(error) => cx.complete_with_error(Outcome::Refused, error),
+                    ReplyOutcome::Unknown(error) => cx.complete_with_error(Outcome::Unknown, error),
+                }
             }
         }
     }

@@ -14,7 +14,7 @@
 //! - `reference`, `store`, `rules` and `flaw` implement the reference solutions, which run on nodes without a program.
 //! - `operation`, `answer` and `client` implement the workloads, and `checks` defines the properties that each workload
 //!   must satisfy.
-//! - `limits` defines resource limits, and `readings` converts operations for export.
+//! - `limits` defines resource limits, `readings` converts operations for export, and `data_flow` classifies them.
 //! - `envelope` validates message envelopes, and `wide` handles JSON integers beyond 64 bits.
 //!
 //! A program is isolated from the real machine, so a run depends only on the program, the scenario and the seed.
@@ -26,6 +26,7 @@ mod answer;
 mod checks;
 mod client;
 mod config;
+mod data_flow;
 mod envelope;
 mod flaw;
 mod guest;
@@ -50,7 +51,9 @@ mod store;
 mod wasi;
 mod wide;
 
+use sim_core::RequestId;
 use sim_core::engine::{self, Engine};
+use sim_core::history::DataFlow;
 use sim_core::subject::{self, CoveragePoint, FaultModel, OperationsOf, Property, Subject};
 
 pub use self::answer::OperationResult;
@@ -99,6 +102,14 @@ impl Subject for MaelstromSubject {
     const PROPERTIES: &'static [Property<Self>] = checks::PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.without_default_workload();
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn data_flow(
+        _: RequestId,
+        operation: &Operation,
+        result: Option<&OperationResult>,
+    ) -> DataFlow {
+        data_flow::of(operation, result)
+    }
 
     fn highlight(node: &Node, highlights: &mut dyn subject::StateSummaryWriter) {
         if let Some(state) = node.state() {

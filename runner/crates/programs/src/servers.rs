@@ -9,19 +9,20 @@ mod config;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "servers/unavailable.rs")]
 mod node;
 
-use sim_core::Duration;
 use sim_core::check::{Invariant, Step};
+use sim_core::history::DataFlow;
 use sim_core::subject::{
     ConfigDiagnostics, CoveragePoint, Described, FaultClass, FaultModel, OperationsOf, Property,
     Subject,
 };
+use sim_core::{Duration, RequestId};
 use sim_os::net::Packet;
 
 use self::config::Config;
 pub(crate) use self::node::Server;
 use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
-use crate::{checks, published};
+use crate::{OperationResult, checks, data_flow, published};
 
 const READY: &str = "ready";
 const EXITED: &str = "exited";
@@ -61,6 +62,14 @@ impl Subject for RealServerSubject {
         .cluster_sizes(&[1])
         .without_default_workload()
         .starts_within(Duration::from_secs(3));
+
+    fn data_flow(
+        _: RequestId,
+        operation: &Operation,
+        result: Option<&OperationResult>,
+    ) -> DataFlow {
+        data_flow::of(operation, result)
+    }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         node::review(review);

@@ -6,7 +6,7 @@ use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
 use crate::check::builtin;
 use crate::contract::client::{
-    Client, ClientAction, ClientContext, ClientSetup, NodeResponse, ScriptedTask,
+    Client, ClientAction, ClientContext, ClientSetup, ErrorReply, NodeResponse, ScriptedTask,
 };
 use crate::contract::decide::{PacketHeader, PacketKind, ask};
 use crate::contract::protocol::Protocol;
@@ -40,6 +40,8 @@ pub(super) struct ClientState<P: Protocol, C: Client<P>> {
     busy: Option<Option<u32>>,
     /// The time at which the current task was handed to the client.
     arrived: Time,
+    /// The index of the current task among those of the workload, or `None` if it came from the script.
+    generated: Option<u32>,
     /// The extra clients that are currently idle. Extra clients are created to send requests that arrive while this
     /// client is busy.
     extra: Vec<ClientId>,
@@ -70,6 +72,7 @@ enum ClientLocation {
 struct QueuedTask<T> {
     task: T,
     line: Option<u32>,
+    generated: Option<u32>,
     at: Option<Time>,
 }
 
@@ -84,6 +87,7 @@ impl<P: Protocol, C: Client<P>> ClientState<P, C> {
             queue: VecDeque::new(),
             busy: None,
             arrived: Time::ZERO,
+            generated: None,
             extra: Vec::new(),
             tasks: 0,
             operations: 0,
@@ -186,7 +190,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         if self.clients[taker.index()].busy.is_some() {
             self.state.reach(builtin::CLIENT_BUSY);
         }
-        self.clients[taker.index()].queue.push_back(QueuedTask { task, line: None, at });
+        let generated = Some(self.state.requests.next_task());
+        self.clients[taker.index()].queue.push_back(QueuedTask { task, line: None, generated, at });
         self.next_task(taker);
     }
 
@@ -215,7 +220,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let beside = ClientLocation::Beside(MachineId(line.through.0));
         let client = self.clients.iter().position(|state| state.location == beside);
         let client = client.expect("each line of the script has a client");
-        let task = QueuedTask { task: line.task.clone(), line: Some(number), at: None };
+        let task =
+            QueuedTask { task: line.task.clone(), line: Some(number), generated: None, at: None };
         self.clients[client].queue.push_back(task);
         let me = self.clients[client].me();
         self.next_task(me);
@@ -232,10 +238,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn start_queued_tasks(&mut self, client: ClientId) {
         while self.state.violation.is_none() && self.clients[client.index()].busy.is_none() {
             let next = self.clients[client.index()].queue.pop_front();
-            let Some(QueuedTask { task, line, at }) = next else { return };
+            let Some(QueuedTask { task, line, generated, at }) = next else { return };
             let expects = line.is_some_and(|line| self.script[line as usize].expect.is_some());
             let state = &mut self.clients[client.index()];
             state.busy = Some(line);
+            state.generated = generated;
             state.arrived = at.unwrap_or(self.state.now);
             state.counts = !expects;
             state.operations += 1;
@@ -363,6 +370,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 if arrived < self.state.now {
                     self.state.late.push((self.history.operations().len(), arrived));
                 }
+                self.state.requests.tasks.push(self.clients[client.index()].generated);
                 self.history.invoke(id, asked, self.state.now);
             }
             ClientAction::Complete { outcome } => self.complete(client, outcome),
@@ -418,7 +426,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     fn complete(&mut self, client: ClientId, outcome: Outcome<C::Told>) {
-        let answered = matches!(outcome, Outcome::Ok(_));
+        let mut answered = matches!(outcome, Outcome::Ok(_));
+        if let Some(error) = self.clients[client.index()].cx.error.take()
+            && let Some(operation) = self.history.open_index(client)
+        {
+            answered |= error == ErrorReply::Declined;
+            self.state.requests.set_error(operation, error);
+        }
         let arrived = self.clients[client.index()].arrived;
         let overdue = self.state.deadlines.check_reply(self.state.now, arrived, answered);
         let operation = self.history.complete(client, outcome, self.state.now);

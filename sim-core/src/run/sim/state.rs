@@ -8,6 +8,7 @@ use std::any::Any;
 use std::mem::swap;
 
 use super::deadlines::Deadlines;
+use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
 use crate::check::NodeFailure;
@@ -35,6 +36,7 @@ pub(super) struct RunState {
     pub(super) positions: LinkCounters,
     /// The history index and arrival time of each operation that had to wait before it was invoked.
     pub(super) late: Vec<(usize, Time)>,
+    pub(super) requests: RequestLog,
     pub(super) begins_when_free: bool,
     pub(super) deadlines: Deadlines,
     pub(super) counters: RunCounters,
@@ -94,6 +96,7 @@ impl RunState {
             network,
             positions: LinkCounters::new(),
             late: Vec::new(),
+            requests: RequestLog::default(),
             begins_when_free: false,
             deadlines: Deadlines::new(&world, reply_within),
             counters: RunCounters::default(),
@@ -119,6 +122,8 @@ impl RunState {
     pub(super) fn reuse_buffers(&mut self, last: &mut Self) {
         last.late.clear();
         swap(&mut self.late, &mut last.late);
+        last.requests.clear();
+        swap(&mut self.requests, &mut last.requests);
         last.deadlines.goals.clear();
         swap(&mut self.deadlines.goals, &mut last.deadlines.goals);
         last.counters.clear();
