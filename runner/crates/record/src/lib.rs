@@ -13,6 +13,7 @@ pub mod checklist;
 pub mod coverage;
 pub(crate) mod descriptions;
 pub mod estimate;
+pub mod evidence;
 pub mod explicit_choices;
 pub mod file_parts;
 pub(crate) mod fingerprints;

@@ -195,7 +195,10 @@ pub(super) fn scenario(
     let queue = clients::queue(&document);
     let expect = expect::expect(&mut diagnostics, &document, vocabulary, calm.as_ref());
     let answered_within = expect::answered_within(&mut diagnostics, &document);
-    let is_schedule_optional = expect::is_schedule_optional(&mut diagnostics, &document);
+    let is_schedule_optional =
+        expect::is_optional(&mut diagnostics, &document, "schedule", |expect| &expect.schedule);
+    let is_evidence_optional =
+        expect::is_optional(&mut diagnostics, &document, "evidence", |expect| &expect.evidence);
     let mut measure = measure::measure(&mut diagnostics, &document, vocabulary);
     let measured = measure::expected(&mut diagnostics, &document, vocabulary, facts);
     let unlisted =
@@ -271,6 +274,7 @@ pub(super) fn scenario(
         traffic,
         answered_within,
         is_schedule_optional,
+        is_evidence_optional,
         queue,
         measured,
         spared,

@@ -119,6 +119,8 @@ pub struct CompiledScenario {
     pub answered_within: Option<Duration>,
     /// Whether a sweep can pass even if an entry in the scenario's `schedule` never takes effect.
     pub is_schedule_optional: bool,
+    /// Whether a sweep can pass even if its requests do not show that the system worked.
+    pub is_evidence_optional: bool,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.

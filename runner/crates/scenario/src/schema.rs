@@ -440,6 +440,7 @@ pub(super) struct ExpectationsSpec {
     pub(super) answered_within: OptionalField<Duration>,
     pub(super) measured: OptionalField<MapEntries<UnparsedRange>>,
     pub(super) schedule: OptionalField<String>,
+    pub(super) evidence: OptionalField<String>,
 }
 
 /// The unparsed range of expected values for a quantity, such as `30%..45%` or `4..8`.

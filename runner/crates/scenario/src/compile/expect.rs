@@ -226,21 +226,19 @@ pub(super) fn answered_within(
     Some(length)
 }
 
-/// Returns whether a sweep may still pass when a decision in the scenario's `schedule` section is never applied.
-pub(super) fn is_schedule_optional(
+/// Reads a key of `expect` that is either `required`, which is the default, or `optional`.
+pub(super) fn is_optional(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
+    key: &str,
+    field: fn(&ExpectationsSpec) -> &Option<Spanned<String>>,
 ) -> bool {
     const CHOICES: [&str; 2] = ["required", "optional"];
-    let schedule = section(&document.expect).and_then(|expect| expect.schedule.as_ref());
-    let Some(Spanned { span, value: Some(text) }) = schedule else { return false };
+    let written = section(&document.expect).and_then(|expect| field(expect).as_ref());
+    let Some(Spanned { span, value: Some(text) }) = written else { return false };
     if !CHOICES.contains(&text.as_str()) {
         let help = did_you_mean(text, CHOICES, "The choices are");
-        diagnostics.error(
-            span,
-            format!("`{text}` is not a valid value for `expect.schedule`"),
-            help,
-        );
+        diagnostics.error(span, format!("`{text}` is not a valid value for `expect.{key}`"), help);
     }
     text == "optional"
 }
