@@ -124,6 +124,7 @@ step_linux() {
         return
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
+    with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored
 
     local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
     mkdir -p "$scratch/linux"

@@ -45,8 +45,15 @@ violates() { # the property, the scenario, and further flags
 
 shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min; }
 
+# The starter that a release wrote still passes.
+released_starter_passes() {
+    (cd "$released_starters/$1" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1")
+}
+released_starters=$PWD/runner/tests/released/f9257e88
+
 check_redis() {
     passes_twice
+    released_starter_passes redis
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
     expect_sim 1 linearizable check history.edn
@@ -56,6 +63,7 @@ check_redis() {
 
 check_etcd() {
     passes_twice
+    released_starter_passes etcd
     violates linearizable swarm.yaml --set config.env.READS=serializable
     violates linearizable swarm.yaml --set config.vars.no_fsync=true
     shrinks
@@ -63,6 +71,7 @@ check_etcd() {
 
 check_postgres() {
     passes_twice
+    released_starter_passes postgres
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
 

@@ -71,7 +71,7 @@ step_starters() {
     # The tokio service builds the simulator once more, together with an HTTP client and server.
     local tests=(released:: --skip tokio_service)
     ! is_nightly || tests=(released:: own::)
-    with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 "${tests[@]}"
+    with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 --skip under_ptrace "${tests[@]}"
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 

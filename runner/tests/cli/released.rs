@@ -1,6 +1,6 @@
-//! Tests backward compatibility with the saved failures and starter crates that release `f659712` generated.
+//! Tests backward compatibility with the saved failures, shards and starters that releases generated.
 //!
-//! The fixtures represent files that users of that release already have, so they must never be edited. See
+//! The fixtures represent files that users already have, so they must never be edited. See
 //! `tests/released/README.md`.
 
 use std::fs;
@@ -9,20 +9,20 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::sandbox::{CommandOutput, SIM};
+use super::sandbox::{CommandOutput, SIM, Sandbox};
 
 fn workspace() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the runner is in the workspace")
 }
 
-fn release() -> PathBuf {
-    workspace().join("runner/tests/released/f659712")
+fn fixture(path: &str) -> PathBuf {
+    workspace().join("runner/tests/released").join(path)
 }
 
 /// Replays a saved failure with `program`, and asserts that the same violation occurs at the same event as in the
 /// original run.
-fn assert_replays(program: &Path, failure: &str) {
-    let folder = release().join("failures");
+fn assert_replays(program: &Path, release: &str, failure: &str) {
+    let folder = fixture(release).join("failures");
     let saved = fs::read_to_string(folder.join(failure)).expect("the saved failure exists");
     let saved: Value = serde_json::from_str(&saved).expect("a saved failure is JSON");
     let mut replay = Command::new(program);
@@ -39,13 +39,55 @@ fn assert_replays(program: &Path, failure: &str) {
 
 #[test]
 fn a_failure_of_a_wasi_program_replays() {
-    assert_replays(Path::new(SIM), "wasi_program.json");
+    assert_replays(Path::new(SIM), "f659712", "wasi_program.json");
 }
 
 #[test]
 fn failures_of_protocols_that_embed_raft_replay() {
-    assert_replays(Path::new(SIM), "kraft.json");
-    assert_replays(Path::new(SIM), "transfers.json");
+    assert_replays(Path::new(SIM), "f659712", "kraft.json");
+    assert_replays(Path::new(SIM), "f659712", "transfers.json");
+}
+
+#[test]
+fn a_failure_of_swarm_all_replays() {
+    assert_replays(Path::new(SIM), "f9257e88", "swarm_all.json");
+}
+
+#[test]
+#[ignore = "needs ptrace: `.ci/run linux`"]
+fn failures_under_ptrace_replay() {
+    assert_replays(Path::new(SIM), "f9257e88", "linux_program.json");
+    assert_replays(Path::new(SIM), "f9257e88", "server.json");
+}
+
+/// Asserts that `new` has every key of `old` with the same value. It may have further keys.
+fn assert_extends(new: &Value, old: &Value, path: &str) {
+    match old {
+        Value::Object(fields) => {
+            for (key, old) in fields {
+                assert_extends(&new[key], old, &format!("{path}.{key}"));
+            }
+        }
+        Value::Array(items) => {
+            assert_eq!(new.as_array().map(Vec::len), Some(items.len()), "{path}");
+            for (index, old) in items.iter().enumerate() {
+                assert_extends(&new[index], old, &format!("{path}[{index}]"));
+            }
+        }
+        _ => assert_eq!(new, old, "{path}"),
+    }
+}
+
+#[test]
+fn shards_merge_into_the_results_that_their_release_reported() {
+    let (sandbox, shards) = (Sandbox::new(), fixture("f9257e88/shards"));
+    sandbox.sim(&["merge", shards.to_str().expect("the path is UTF-8")]).assert_code(0);
+    let new = sandbox.json("results/partition/summary.json");
+    let old = fs::read_to_string(shards.join("summary.json")).expect("the summary exists");
+    let old: Value = serde_json::from_str(&old).expect("a summary is JSON");
+    for key in ["seeds", "verdict", "fingerprint", "simulated_ns", "properties", "exercised"] {
+        assert_extends(&new[key], &old[key], key);
+    }
 }
 
 /// Builds a generated crate with its own manifest and profiles, runs its tests, and runs a sweep of `scenario`. Returns
@@ -53,7 +95,7 @@ fn failures_of_protocols_that_embed_raft_replay() {
 ///
 /// The build uses a lock file from this repository, so that a new release of a dependency cannot break the test.
 fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
-    let folder = release().join(folder);
+    let folder = fixture(folder);
     fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
     let target = workspace().join("target/starters");
     let cargo = |command: &str| {
@@ -62,7 +104,9 @@ fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
             .assert_code(0)
     };
     let tested = cargo("test");
-    assert!(tested.out.contains("3 passed"), "{}", tested.out);
+    let source = fs::read_to_string(folder.join("src/main.rs")).expect("the crate is a program");
+    let tests = source.matches("#[test]").count();
+    assert!(tests > 0 && tested.out.contains(&format!("{tests} passed")), "{}", tested.out);
     cargo("build");
 
     let name = folder.file_name().expect("the folder is named after the crate");
@@ -78,18 +122,33 @@ fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn a_generated_state_machine_builds_and_sweeps() {
-    build_and_sweep("ledger", "Cargo.lock", "lossy");
+    build_and_sweep("f659712/ledger", "Cargo.lock", "lossy");
+    build_and_sweep("f9257e88/payments", "Cargo.lock", "swarm");
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
+fn the_generated_crate_of_each_workload_builds_and_sweeps() {
+    for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
+        build_and_sweep(&format!("f9257e88/{workload}_starter"), "Cargo.lock", "swarm");
+    }
 }
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn a_generated_async_node_builds_sweeps_and_replays() {
-    assert_replays(&build_and_sweep("async_ledger", "Cargo.lock", "lossy"), "async_node.json");
+    assert_replays(
+        &build_and_sweep("f659712/async_ledger", "Cargo.lock", "lossy"),
+        "f659712",
+        "async_node.json",
+    );
+    build_and_sweep("f9257e88/async_payments", "Cargo.lock", "swarm");
 }
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run nightly starters`"]
 fn a_generated_tokio_service_builds_sweeps_and_replays() {
-    let program = build_and_sweep("shop/simulation", "runner/tokio/Cargo.lock", "faults");
-    assert_replays(&program, "tokio_service.json");
+    let program = build_and_sweep("f659712/shop/simulation", "runner/tokio/Cargo.lock", "faults");
+    assert_replays(&program, "f659712", "tokio_service.json");
+    build_and_sweep("f9257e88/shop/simulation", "runner/tokio/Cargo.lock", "faults");
 }
