@@ -3,7 +3,7 @@
 use super::sandbox::{RAFT, Sandbox};
 
 /// A scenario that runs practically forever, unless its only request is lost and the run fails early. That happens with
-/// seed 25, but not with seed 17.
+/// seed 25, but not with seeds 17 to 24.
 const ENDLESS: &str = "\
 protocol: raft
 nodes: [A, B, C]
@@ -18,12 +18,13 @@ expect: { always: [one_leader_per_term] }
 fn a_sweep_whose_first_seed_does_not_finish_is_inconclusive() {
     let sandbox = Sandbox::new();
     sandbox.write("endless.yaml", ENDLESS);
-    let output = sandbox.sim(&["run", "endless.yaml", "--budget=1ms", "--jobs=2"]).assert_code(3);
+    let output = sandbox
+        .sim(&["run", "endless.yaml", "--seeds=24..100", "--budget=1ms", "--jobs=2"])
+        .assert_code(3);
     let words = output.words();
     assert!(words.contains("INCONCLUSIVE: the first seed did not finish"), "{output:#?}");
-    assert!(words.contains("stopped by --budget: seeds 17 and "), "{output:#?}");
-    // The first thread starts at seed 17. The second thread starts eight seeds later, at seed 25, which violates the
-    // property.
+    assert!(words.contains("stopped by --budget: seeds 24 and 26"), "{output:#?}");
+    // Slow seeds are claimed one at a time, so the second thread runs seed 25 while the first is stuck on seed 24.
     assert!(words.contains("seed 25 violated script, but the budget was over"), "{output:#?}");
 }
 

@@ -12,6 +12,8 @@ pub struct TimeBudget {
     clock: Stopwatch,
     from: Duration,
     until: Option<Duration>,
+    /// How long a sweep may continue if it needs more seeds to reach a verdict. This is never before `until`.
+    extended_until: Option<Duration>,
 }
 
 impl TimeBudget {
@@ -19,20 +21,46 @@ impl TimeBudget {
     /// have nothing to report.
     pub const GRACE: Duration = Duration::from_secs(5);
 
+    /// An undecided sweep may take this many times as long as it leaves for each later sweep.
+    const UNDECIDED_WEIGHT: u64 = 16;
+
     /// Starts a budget of the given length. `None` means no limit.
     pub fn new(length: Option<Duration>) -> Self {
-        Self { clock: Stopwatch::start(), from: Duration::ZERO, until: length }
+        Self {
+            clock: Stopwatch::start(),
+            from: Duration::ZERO,
+            until: length,
+            extended_until: length,
+        }
     }
 
     /// Returns the budget for the next sweep by dividing the remaining time equally among the `sweeps` that are left.
     /// Any time that a sweep does not use is available to later sweeps.
     pub fn share(self, sweeps: usize) -> Self {
-        let from = self.clock.elapsed();
-        let share = |until: Duration| {
-            let left = until.as_nanos().saturating_sub(from.as_nanos());
-            from.saturating_add(Duration::from_nanos(left / (sweeps.max(1) as u64)))
+        self.share_percent(sweeps, 100)
+    }
+
+    /// Like [`share`](Self::share), but holds some time back, so that there is still time to spare if one of the last
+    /// sweeps is undecided. The very last sweep gets all that remains.
+    pub fn share_with_reserve(self, sweeps: usize) -> Self {
+        self.share_percent(sweeps, if sweeps > 1 { 75 } else { 100 })
+    }
+
+    fn share_percent(self, sweeps: usize, percent: u64) -> Self {
+        let (from, later) = (self.clock.elapsed(), sweeps.saturating_sub(1) as u64);
+        let part = |end: Option<Duration>, parts: u64, of: u64| {
+            let left = end?.as_nanos().saturating_sub(from.as_nanos());
+            Some(from.saturating_add(Duration::from_nanos(left / of * parts)))
         };
-        Self { from, until: self.until.map(share), ..self }
+        let until = part(self.until, percent, 100 * (later + 1));
+        let extended =
+            part(self.extended_until, Self::UNDECIDED_WEIGHT, Self::UNDECIDED_WEIGHT + later);
+        Self { from, until, extended_until: extended.max(until), ..self }
+    }
+
+    /// Returns the longer budget of a sweep that needs more seeds to reach a verdict.
+    pub(crate) const fn extended(self) -> Self {
+        Self { until: self.extended_until, ..self }
     }
 
     /// The remaining time, or `None` if there is no limit.
@@ -107,6 +135,17 @@ impl<'a> Deadline<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_undecided_sweep_borrows_time_but_stays_within_the_total() {
+        let hours =
+            |budget: TimeBudget| budget.left().unwrap().as_nanos().div_ceil(3_600_000_000_000);
+        let budget = TimeBudget::new(Some(Duration::from_secs(100 * 3_600)));
+        let (first, last) = (budget.share_with_reserve(5), budget.share_with_reserve(1));
+        assert_eq!([first, first.extended(), last, last.extended()].map(hours), [15, 80, 100, 100]);
+        let cell = first.share(5);
+        assert_eq!([cell, cell.extended()].map(hours), [3, 64]);
+    }
 
     #[test]
     fn sweeps_share_the_remaining_time() {

@@ -22,6 +22,7 @@ use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
 use sim_record::run::watch::{self, AdaptiveProgressInterval, RunProgress};
 use sim_record::summary::SweepSummary;
 use sim_record::summary::over_time::RunTimeSeries;
+use sim_record::sweep_verdict::SweepVerdict;
 use sim_text::durations::rough;
 use sim_text::words::{listed, many};
 
@@ -55,12 +56,14 @@ pub enum SummaryDetail {
     OverTime,
 }
 
-/// The number of seeds that a thread claims at a time. It is small enough for all threads to finish at about the same
-/// time, and large enough to make the cost of synchronisation negligible.
-const BLOCK: u64 = 8;
+/// The maximum number of seeds that a thread claims at a time. It makes the cost of synchronisation negligible.
+const MAX_BLOCK: u64 = 8;
 
-/// The maximum number of blocks of seeds, per thread, that may be running or waiting to be added to the summary.
-const AHEAD: usize = 32;
+/// A thread claims only as many seeds as it expects to run in this time, so that slow seeds are spread over all threads.
+const BLOCK_TIME: Duration = Duration::from_millis(20);
+
+/// The maximum number of seeds, per thread, that may be running or waiting to be added to the summary.
+const AHEAD: u64 = 256;
 
 /// The maximum time that a thread holds on to finished outcomes before sending them. This is also the interval between
 /// progress events while no seed is finishing.
@@ -148,6 +151,8 @@ pub fn watched(
 
 /// Runs a sweep until its time budget is used up, and then aborts the seeds that are still running. The first seed is
 /// allowed to exceed the budget by [`TimeBudget::GRACE`]. The summary stops at the first seed that did not finish.
+///
+/// A sweep that shares its budget with later ones borrows time from them while it needs more seeds to reach a verdict.
 #[doc(hidden)]
 pub fn within(
     budget: TimeBudget,
@@ -159,11 +164,17 @@ pub fn within(
     let work = SharedSweepState::new(plan, detail, budget.left().is_some());
     let mut summary = collect_outcomes(scenario, &work, |summary, event| {
         on_event(summary, event);
-        if budget.ends_after(summary.ran) {
-            // Stop the threads, but continue to add the seeds that they have already finished to the summary.
-            work.is_out_of_time.store(true, Ordering::Relaxed);
+        let may_borrow = || !budget.extended().is_over() && needs_more_seeds(summary);
+        if !budget.ends_after(summary.ran) || may_borrow() {
+            return ControlFlow::Continue(());
         }
-        ControlFlow::Continue(())
+        work.is_out_of_time.store(true, Ordering::Relaxed);
+        // The seeds that the threads have already finished are still added, unless that could move an estimate from
+        // few runs out of its expected range when there is no time left to settle it.
+        let is_fragile = !summary.estimates.is_empty()
+            && !summary.judges_sometimes()
+            && summary.verdict() == SweepVerdict::Held;
+        if is_fragile { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
     if !work.is_out_of_time.load(Ordering::Relaxed) {
         return (summary, UnfinishedSeeds::default());
@@ -172,6 +183,13 @@ pub fn within(
     let unfinished = work.unfinished.into_inner().unwrap_or_else(PoisonError::into_inner);
     let unfinished = unfinished.beyond(&summary);
     (summary, unfinished)
+}
+
+/// Returns whether the sweep might only be failing to pass because it has run fewer seeds than the scenario asks for.
+fn needs_more_seeds(summary: &SweepSummary) -> bool {
+    !summary.judges_sometimes()
+        && summary.undecided.is_empty()
+        && matches!(summary.verdict(), SweepVerdict::Inconclusive(_) | SweepVerdict::Unmet(_))
 }
 
 /// Starts the threads, and adds their outcomes to the summary in seed order.
@@ -252,10 +270,8 @@ struct SharedSweepState<'a> {
     clock: Stopwatch,
     /// The current seed and progress of each thread.
     running: Vec<ThreadStatus>,
-    /// The index of the next block of seeds for a thread to claim.
-    next: AtomicU64,
-    /// The total number of blocks of seeds.
-    blocks: u64,
+    /// The number of seeds that threads have claimed.
+    claimed: AtomicU64,
     /// Set to tell the threads to stop.
     over: AtomicBool,
     /// Whether the sweep has a time budget. If so, setting `is_out_of_time` also aborts the runs that are in progress.
@@ -319,8 +335,7 @@ impl<'a> SharedSweepState<'a> {
             detail,
             clock: Stopwatch::start(),
             running: (0..plan.jobs).map(idle).collect(),
-            next: AtomicU64::new(0),
-            blocks: plan.seeds.end.saturating_sub(plan.seeds.start).div_ceil(BLOCK),
+            claimed: AtomicU64::new(0),
             over: AtomicBool::new(false),
             has_budget,
             is_out_of_time: Arc::default(),
@@ -342,17 +357,13 @@ impl<'a> SharedSweepState<'a> {
         let stops_others = SetOnDrop(&self.over);
         let mut worker = scenario.worker_noting(self.plan.notes);
         let mut pace = AdaptiveProgressInterval::SLOWEST;
-        'blocks: loop {
-            let block = self.next.fetch_add(1, Ordering::Relaxed);
-            if block >= self.blocks {
-                break;
-            }
-            self.wait_for_the_slowest(block);
-            let seeds = self.seeds(block);
-            let (end, mut first) = (seeds.end, block * BLOCK);
+        let mut block_size = 1;
+        'blocks: while let Some(seeds) = self.claim(block_size) {
+            let (end, mut first) = (seeds.end, seeds.start - self.plan.seeds.start);
+            self.wait_for_the_slowest(first);
             let mut outcomes = Vec::new();
             let mut now = self.clock.elapsed();
-            let mut sent = now;
+            let (began, mut sent) = (now, now);
             for seed in seeds {
                 running.since.store(now.as_nanos(), Ordering::Relaxed);
                 running.seed.store(seed, Ordering::Relaxed);
@@ -379,6 +390,10 @@ impl<'a> SharedSweepState<'a> {
                     (first, sent) = (first + count, now);
                 }
             }
+            let per_seed = now.as_nanos().saturating_sub(began.as_nanos()) / block_size;
+            // Grow gradually, because a run of a slow scenario can be quick if it fails early.
+            block_size =
+                (BLOCK_TIME.as_nanos() / per_seed.max(1)).clamp(1, MAX_BLOCK.min(2 * block_size));
         }
         std::mem::forget(stops_others);
     }
@@ -433,17 +448,19 @@ impl<'a> SharedSweepState<'a> {
         seeds
     }
 
-    fn seeds(&self, block: u64) -> Range<u64> {
-        let from = self.plan.seeds.start + block * BLOCK;
-        from..from.saturating_add(BLOCK).min(self.plan.seeds.end)
+    /// Claims up to `count` seeds for the calling thread. Returns `None` if no seeds are left.
+    fn claim(&self, count: u64) -> Option<Range<u64>> {
+        let Range { start, end } = self.plan.seeds;
+        let from = start.saturating_add(self.claimed.fetch_add(count, Ordering::Relaxed));
+        (from < end).then(|| from..from.saturating_add(count).min(end))
     }
 
     /// Blocks the calling thread while it is too far ahead of the slowest thread. Outcomes must be added to the summary
     /// in seed order, so this limits how many have to wait in memory.
-    fn wait_for_the_slowest(&self, block: u64) {
-        let ahead = (self.plan.jobs * AHEAD) as u64;
+    fn wait_for_the_slowest(&self, offset: u64) {
+        let ahead = self.plan.jobs as u64 * AHEAD;
         let mut counted = self.counted.lock().unwrap_or_else(PoisonError::into_inner);
-        while block >= *counted / BLOCK + ahead && self.should_continue() {
+        while offset >= *counted + ahead && self.should_continue() {
             // Wait with a timeout, because setting a stop flag does not notify the condition variable.
             let woken = self.moved.wait_timeout(counted, real(Duration::from_millis(50)));
             counted = woken.unwrap_or_else(PoisonError::into_inner).0;
