@@ -17,6 +17,7 @@ mod lists;
 mod measures;
 mod migrations;
 mod names;
+mod outputs;
 mod own;
 mod pages;
 mod plays;

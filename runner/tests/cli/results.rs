@@ -26,7 +26,7 @@ fn files_do_not_depend_on_the_number_of_threads() {
 }
 
 #[test]
-fn saved_failures_replace_those_of_an_earlier_sweep() {
+fn the_failures_folder_holds_those_of_the_latest_sweep() {
     let sandbox = Sandbox::new();
     let names = || -> Vec<String> {
         let folder = sandbox.at("results/ring/failures");

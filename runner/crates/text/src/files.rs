@@ -53,7 +53,7 @@ pub fn write_atomically_with(
     write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
 ) -> io::Result<()> {
     if is_device(path) {
-        let mut file = BufWriter::new(File::options().write(true).open(path)?);
+        let mut file = BufWriter::new(File::options().append(true).open(path)?);
         write(&mut file)?;
         return file.flush();
     }
@@ -76,8 +76,27 @@ pub fn write_atomically_with(
 }
 
 /// Whether the path is a special file, such as `/dev/stdout` or a pipe.
-fn is_device(path: &Path) -> bool {
-    fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
+pub(crate) fn is_device(path: &Path) -> bool {
+    // If the shell has redirected a stream, its name leads to a regular file, which must not be replaced.
+    let streams = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"];
+    streams.iter().any(|stream| path.starts_with(stream))
+        || fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
+}
+
+/// Creates a folder if necessary, and takes an advisory lock on it until the returned file is closed.
+pub fn lock_folder(folder: &Path) -> io::Result<File> {
+    fs::create_dir_all(folder)?;
+    if let Ok(handle) = File::open(folder)
+        && handle.lock().is_ok()
+    {
+        return Ok(handle);
+    }
+    // Windows and NFS can only lock regular files.
+    let file =
+        File::options().write(true).create(true).truncate(false).open(folder.join(".lock"))?;
+    // Some file systems have no locks at all, which is no reason to discard the results of a sweep.
+    let _ = file.lock();
+    Ok(file)
 }
 
 /// Creates a temporary file that is deleted on drop unless it is persisted. The file stays locked while it is in use,

@@ -10,6 +10,7 @@ pub mod durations;
 pub mod files;
 pub mod inputs;
 pub mod names;
+pub mod outputs;
 pub mod paths;
 pub mod suggest;
 pub mod table;

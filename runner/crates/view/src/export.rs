@@ -28,6 +28,7 @@ use self::histories::HistoryExporter;
 use sim_record::recording::Recording;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::RunTrace;
+use sim_text::outputs::FileKind;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -63,6 +64,17 @@ impl ExportFormat {
     fn name(self) -> String {
         let value = clap::ValueEnum::to_possible_value(&self);
         value.map(|value| value.get_name().to_owned()).unwrap_or_default()
+    }
+
+    /// The kind of file that this format produces.
+    pub const fn file_kind(self) -> FileKind {
+        match self {
+            Self::Jepsen | Self::Elle => FileKind::Edn,
+            Self::History | Self::Events | Self::Trace => FileKind::JsonLines,
+            Self::Mermaid => FileKind::Mermaid,
+            Self::Perfetto => FileKind::ChromeTrace,
+            Self::Shiviz => FileKind::Shiviz,
+        }
     }
 
     /// Whether the format needs the full event trace rather than just the history.

@@ -10,6 +10,7 @@ pub mod human;
 pub mod json;
 mod junit;
 mod markdown;
+pub mod no_result;
 pub mod plot;
 pub mod scenario_report;
 pub mod service;
@@ -109,8 +110,25 @@ pub struct ExecutionDetails<'a> {
     pub jobs: usize,
     /// The command that started `sim`, used to print commands that the user can copy.
     pub invocation: &'a CommandPrefix,
-    /// The results folder and the number of failures saved in it, or `None` if the results could not be written.
-    pub results: Option<(PathBuf, usize)>,
+    /// The result files, or `None` if they could not be written.
+    pub results: Option<SavedResults>,
+}
+
+/// The contents of a scenario's results folder after a sweep.
+pub struct SavedResults {
+    /// The folder that contains `summary.json`.
+    pub folder: PathBuf,
+    /// The number of failures that this sweep saved.
+    pub failures: usize,
+    /// The number of failures that remain from earlier sweeps.
+    pub earlier_failures: usize,
+}
+
+impl SavedResults {
+    /// The subfolder for the failures of the latest sweep.
+    pub const FAILURES: &str = "failures";
+    /// The subfolder for the failures of earlier sweeps.
+    pub const EARLIER_FAILURES: &str = "earlier-failures";
 }
 
 impl ExecutionDetails<'_> {

@@ -30,11 +30,8 @@ pub(super) fn check(
     args: &CheckArgs,
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    if let Some(page) = &args.html {
-        if args.files.len() > 1 {
-            bail!("--html writes a report on a single history: pass only one file");
-        }
-        files::ensure_file_writable(page)?;
+    if args.html.is_some() && args.files.len() > 1 {
+        bail!("--html writes a report on a single history: pass only one file");
     }
     let mut verdicts = VerdictPrinter {
         out: BufferedStdout::new(color),

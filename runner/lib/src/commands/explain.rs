@@ -21,7 +21,8 @@ use sim_search::progress::Spinner;
 use sim_search::shrink::{
     ReferenceImplementation, ReferenceRunResult, SharedBestResult, ShrinkOptions, StopReason,
 };
-use sim_text::{files, paths};
+use sim_text::outputs::{self, FileKind};
+use sim_text::paths;
 use sim_view::explanation;
 use sim_view::invocation::CommandPrefix;
 use sim_view::page::origin::{self, RunOrigin};
@@ -161,7 +162,7 @@ fn shrink_first(
         return Ok(None);
     }
     let path = file_of(run, args.scenario.path());
-    files::ensure_file_writable(&path)
+    outputs::check(&path, FileKind::Scenario, &[&run.source.path])
         .and_then(|()| shrink::write(run, &shrunk, &path, false))
         .context("cannot save the shrunk run; use --no-shrink to explain the original one")?;
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))

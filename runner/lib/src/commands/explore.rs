@@ -33,6 +33,7 @@ use sim_search::shrink::{
     self, FailureOrigin, ReferenceImplementation, ScenarioHeader, SharedBestResult, ShrinkOptions,
 };
 use sim_text::durations::spent;
+use sim_text::outputs::{self, FileKind};
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 use sim_text::{files, paths};
 use sim_view::invocation::CommandPrefix;
@@ -175,7 +176,7 @@ impl CounterexampleWriter<'_> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
-        files::ensure_file_writable(&path)?;
+        outputs::check(&path, FileKind::Scenario, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().run(0);
         if !matches!(&outcome.verdict, Verdict::Violated(it) if it.property == *property) {

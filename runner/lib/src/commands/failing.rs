@@ -5,7 +5,7 @@ use std::sync::atomic::AtomicBool;
 use sim_core::Duration;
 use sim_core::subject::Flaw;
 
-use super::{INCONCLUSIVE, apply_overrides, prepare, seed_or_only};
+use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
 use crate::commands::args;
 use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::run::catalogue::Catalogue;
@@ -51,6 +51,7 @@ pub(super) fn find_run(
         let text = prepared.as_scenario(&source.text, seed, None);
         return FailingRun::of(catalogue, source, seed, text);
     }
+    results::ensure_not_archived(path)?;
     let kept = saved_failure::read(path)?;
     let changed = apply_overrides(kept.source.clone(), &scenario.changes)?;
     let seed = seed.unwrap_or(kept.seed);

@@ -67,13 +67,21 @@ pub(super) fn run(
         stopped: Vec::new(),
         clock,
     };
+    let folders = matrix
+        .cells
+        .iter()
+        .enumerate()
+        .map(|(place, cell)| grid::folder(name, place, &cell.labels));
+    let folders: Vec<String> = folders.collect();
+    results::clear_previous_matrix(&args.out, name, &folders, args.prune)?;
+    results::withdraw_pass(&args.out, name);
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
         let plan = plan(args, scenario, stop);
         let budget = task.budget.share(cells.len() - place);
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
-        let folder = grid::folder(name, place, cell);
+        let folder = &folders[place];
         let ended =
             |summary: &SweepSummary, unfinished: &UnfinishedSeeds, overdue: &[SeedProgress]| {
                 let interrupted =
@@ -82,11 +90,11 @@ pub(super) fn run(
                 ending.why.extend(describe_overdue(overdue));
                 account_for_unfinished(&mut ending, summary, unfinished);
                 let mut report = SweepReport {
-                    name: &folder,
+                    name: folder,
                     ending,
                     ..SweepReport::new(&path, source, scenario, summary)
                 };
-                let results = results::write(&args.out, &report, scenario, args.max_failures)?;
+                let results = results::write(&args.out, &report, args.max_failures, args.prune)?;
                 report.ending.why.extend(stopped(unfinished));
                 let word = report.ending.word;
                 let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
@@ -113,7 +121,7 @@ pub(super) fn run(
                     progress.is_at(|| about(&labels, summary, &[]));
                     if so_far.is_due() {
                         let report = SweepReport::new(&path, source, scenario, summary);
-                        results::write_interim(&args.out, &SweepReport { name: &folder, ..report });
+                        results::write_interim(&args.out, &SweepReport { name: folder, ..report });
                     }
                 }
                 SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
@@ -184,7 +192,7 @@ impl<'a> MatrixResults<'a> {
     fn place(&self) -> anyhow::Result<(PathBuf, String)> {
         let Self { args, source, matrix, rows, .. } = self;
         let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);
-        let mut files = vec![("matrix.csv".into(), csv), ("matrix.json".into(), json.clone())];
+        let mut files = vec![("matrix.csv".into(), csv), (results::MATRIX.into(), json.clone())];
         for measure in grid::measures(rows) {
             files.extend(plot::drawings(matrix, rows, measure)?);
         }
@@ -195,8 +203,7 @@ impl<'a> MatrixResults<'a> {
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
         let Self { source, matrix, rows, cell_reports, broken, stopped, clock, .. } = self;
-        let endings: Vec<&FinalVerdict> = rows.iter().map(|row| &row.ending).collect();
-        let mut ending = FinalVerdict::together(&endings, matrix.cells.len(), "cell");
+        let mut ending = grid::verdict(matrix, rows);
         if !stopped.is_empty() {
             ending.why.push(format!("stopped by --budget: {}", listed(stopped)));
         }

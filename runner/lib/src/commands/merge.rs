@@ -19,24 +19,29 @@ use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
 use sim_record::summary::SweepSummary;
 use sim_scenario::ScenarioSource;
+use sim_text::words::many;
 use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
     DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
-    VerdictKind, human,
+    VerdictKind, human, no_result,
 };
-use sim_view::terminal::{BufferedStdout, ColorMode};
+use sim_view::terminal::ColorMode;
 
 #[derive(Args, Debug)]
 pub(crate) struct MergeArgs {
     /// The folders that contain the shards' results: their `--out` folders, or copies of them
     #[arg(value_name = "DIR", required = true)]
-    folders: Vec<PathBuf>,
+    pub(super) folders: Vec<PathBuf>,
 
     /// The folder to write results to
     #[arg(long, value_name = "DIR", default_value = "results")]
     out: PathBuf,
+
+    /// Delete the failures that earlier sweeps saved, instead of keeping them in earlier-failures/
+    #[arg(long)]
+    prune: bool,
 
     /// Accept shards from different binaries, provided that all were built from the same source
     #[arg(long)]
@@ -45,7 +50,7 @@ pub(crate) struct MergeArgs {
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
     #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = FormatArgParser::<ReportFormat>::new())]
-    formats: Vec<FormatArg<ReportFormat>>,
+    pub(super) formats: Vec<FormatArg<ReportFormat>>,
 }
 
 pub(super) fn merge(
@@ -54,19 +59,9 @@ pub(super) fn merge(
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
-    let reports = ReportWriter::new(&args.formats, false, color, 1)?;
+    let reports = ReportWriter::new(&args.formats, false, color, 1);
     let (sweep, files) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
-    let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
-    if !missing.is_empty() {
-        BufferedStdout::new(color).print(describe_missing_shards(
-            &sweep,
-            &missing,
-            &invocation,
-            &args.folders[0],
-        ))?;
-        return Ok(VerdictKind::Inconclusive.exit_code());
-    }
     results::ensure_writable(&args.out, &sweep.scenario.name)?;
     let source = ScenarioSource {
         path: PathBuf::from(&sweep.scenario.path),
@@ -78,6 +73,15 @@ pub(super) fn merge(
     let scenario = scenario.as_ref();
     let MergedShards { summary, first, elapsed, jobs } =
         merge_shards(scenario, &sweep, files.values())?;
+    let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
+    if !missing.is_empty() {
+        results::withdraw_pass(&args.out, &source.name);
+        let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
+        why.extend(describe_violations(&sweep, &summary, &invocation));
+        let code = VerdictKind::Inconclusive.exit_code();
+        reports.add(no_result::report(&sweep.scenario.path, &why.join("\n"), code))?;
+        return reports.finish();
+    }
     let determinism =
         first.and_then(|fingerprint| rerun_first_seed(scenario, &summary, fingerprint));
     let report = SweepReport {
@@ -87,7 +91,7 @@ pub(super) fn merge(
     };
     check_failures(scenario, &report, sweep.max_failures)?;
     drop(ends);
-    let results = results::write(&args.out, &report, scenario, sweep.max_failures)?;
+    let results = results::write(&args.out, &report, sweep.max_failures, args.prune)?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(&summary);
     reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds)?)?;
@@ -156,7 +160,24 @@ fn describe_missing_shards(
     let mut lines: Vec<String> = missing.iter().map(command).collect();
     let (shards, are) = if missing.len() == 1 { ("shard", "is") } else { ("shards", "are") };
     lines.insert(0, String::from("Run the missing shards with:"));
-    lines.push(format!("INCONCLUSIVE: {shards} {} of {} {are} missing", ranges(missing), sweep.of));
+    lines.insert(0, format!("{shards} {} of {} {are} missing", ranges(missing), sweep.of));
+    lines
+}
+
+/// Lists the unexpected violations in an incomplete set of shards, each with a command that replays it.
+fn describe_violations(
+    sweep: &SweepParameters,
+    summary: &SweepSummary,
+    sim: &CommandPrefix,
+) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (property, failures) in &summary.failures {
+        if let Some(failure) = summary.shown(property).filter(|_| !summary.is_lesson(property)) {
+            let runs = many(failures.count, "run");
+            let replay = sim.replay(&sweep.scenario.path, failure.seed, &sweep.scenario.overrides);
+            lines.push(format!("The other shards violate {property} in {runs}:\n  {replay}"));
+        }
+    }
     lines
 }
 

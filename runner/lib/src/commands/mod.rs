@@ -12,6 +12,7 @@ mod list;
 mod matrix;
 pub(crate) mod merge;
 pub(crate) mod new;
+mod outputs;
 mod planned;
 pub(crate) mod play;
 mod replay;
@@ -26,23 +27,20 @@ mod zoo;
 
 use std::io::Write as _;
 use std::num::NonZeroUsize;
-use std::path::Path;
 use std::{iter, thread};
 
-use anyhow::bail;
-
+use self::outputs::NamedFiles;
 use crate::assets::Assets;
-use crate::commands::args::{Cli, Command, FormatArg, OverrideArgs, ScenarioArgs};
+use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
-use sim_text::{files, paths};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
 
 /// Runs a command and returns its exit code.
 pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
-    let done = match &cli.command {
+    let command = || match &cli.command {
         Command::Run(args) => run::run(catalogue, args, cli.color),
         Command::Merge(args) => merge::merge(catalogue, args, cli.color),
         Command::Replay(args) => replay::replay(catalogue, args, cli.color),
@@ -60,7 +58,7 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
         Command::Completions(args) => shell::completions(args, cli.color),
         Command::Man(args) => shell::man(args),
     };
-    exit_code(done, cli.color)
+    exit_code(NamedFiles::of(&cli.command).guard(command), cli.color)
 }
 
 /// Converts a command's result into an exit code, printing any error.
@@ -151,23 +149,6 @@ fn print(text: &str, color: ColorMode) -> anyhow::Result<u8> {
 fn labelled(label: &str, text: &str) -> Vec<String> {
     let rows = [label].into_iter().chain(iter::repeat("")).zip(wrapped(text, WIDTH - 12));
     rows.map(|(label, line)| format!("{label:12}{line}")).collect()
-}
-
-/// Checks, before any work is done, that each requested output format has a separate destination and that the
-/// destination is writable.
-fn check_files<F>(exports: &[FormatArg<F>]) -> anyhow::Result<()> {
-    let files: Vec<&Path> = exports.iter().filter_map(|export| export.file.as_deref()).collect();
-    if exports.len() - files.len() > 1 {
-        bail!("only one format can go to standard output: write FORMAT=FILE for the others");
-    }
-    for (place, file) in files.iter().enumerate() {
-        let is_same = |other: &&Path| paths::absolute(other) == paths::absolute(file);
-        if files[..place].iter().any(is_same) {
-            bail!("two formats would be written to the same file, {}", paths::shown(file));
-        }
-        files::ensure_file_writable(file)?;
-    }
-    Ok(())
 }
 
 /// Prints an error. Scenario errors include their source positions.

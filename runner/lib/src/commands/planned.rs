@@ -7,7 +7,7 @@ use anyhow::{Context as _, bail};
 use sim_core::subject::Flaw;
 
 use super::run::seeds;
-use super::{apply_overrides, report_error};
+use super::{apply_overrides, report_error, results};
 use crate::commands::args::RunArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
@@ -69,7 +69,11 @@ pub(super) fn all(
         }
     }
     let count = sources.len();
-    let read = sources.into_iter().map(|source| plan(catalogue, args, source?));
+    let read = sources.into_iter().map(|source| {
+        let source = source?;
+        let name = source.name.clone();
+        plan(catalogue, args, source).inspect_err(|_| results::withdraw_pass(&args.out, &name))
+    });
     if count == 1 {
         return Ok(read.collect::<Result<_, _>>()?);
     }

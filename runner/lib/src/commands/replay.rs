@@ -10,7 +10,7 @@ use std::path::Path;
 use anyhow::{Context as _, anyhow, bail};
 use sim_core::{Duration, Time};
 
-use super::{apply_overrides, drawing, prepare};
+use super::{apply_overrides, drawing, prepare, results};
 use crate::commands::args::{ReplayArgs, ScenarioArgs};
 use sim_record::outcome::{RunOutcome, Verdict};
 use sim_record::recording::{EventLogEntry, Recording, ReplayDivergence, ReplayResult};
@@ -21,7 +21,7 @@ use sim_record::run::signals;
 use sim_record::text_trace_options::{StateFilter, TextTraceOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
-use sim_text::{PROGRAM, files, inputs};
+use sim_text::{PROGRAM, inputs};
 use sim_view::page::origin::RunOrigin;
 use sim_view::terminal::{BufferedStdout, ColorMode, columns, print_error};
 
@@ -143,6 +143,7 @@ pub(super) fn find_run(
         let seed = seed.map_or_else(|| default_seed(&*scenario), Ok)?;
         return Ok(ReplayTarget { scenario, source, seed, kept: None });
     }
+    results::ensure_not_archived(path)?;
     let kept = saved_failure::read(path)?;
     let changed = apply_overrides(kept.source.clone(), &given.changes)?;
     let seed = seed.unwrap_or(kept.seed);
@@ -223,7 +224,6 @@ fn write_timeline(
     file: &Path,
     out: &mut BufferedStdout,
 ) -> anyhow::Result<(RunOutcome, Option<String>)> {
-    files::ensure_file_writable(file)?;
     let recording = run.kept.as_ref().and_then(|kept| Some((kept, &kept.run.as_ref()?.1)));
     let mut excerpt = excerpt::excerpt(args, true);
     excerpt.has_highlights = true;

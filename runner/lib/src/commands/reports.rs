@@ -3,14 +3,16 @@
 use std::cell::RefCell;
 use std::fs;
 use std::io::Write as _;
+use std::path::Path;
 
 use anyhow::Context as _;
 
-use super::{EXIT_ERROR, check_files, print, report_error};
+use super::{EXIT_ERROR, print, report_error};
 use crate::commands::args::FormatArg;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_search::sweep::SummaryDetail;
 use sim_text::files::write_atomically;
+use sim_text::paths;
 use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
@@ -31,16 +33,14 @@ pub(super) struct ReportWriter<'a> {
 }
 
 impl<'a> ReportWriter<'a> {
-    /// Creates a report writer, after checking that every requested output file can be written.
     pub(super) fn new(
         formats: &'a [FormatArg<ReportFormat>],
         is_quiet: bool,
         color: ColorMode,
         scenarios: usize,
-    ) -> anyhow::Result<Self> {
-        check_files(formats)?;
+    ) -> Self {
         let (reports, deferred_errors) = (RefCell::default(), RefCell::default());
-        Ok(Self {
+        Self {
             formats,
             is_quiet,
             color,
@@ -48,7 +48,7 @@ impl<'a> ReportWriter<'a> {
             clock: Stopwatch::start(),
             reports,
             deferred_errors,
-        })
+        }
     }
 
     /// Prints the number of scenarios, if there are several and the output is human-readable.
@@ -106,22 +106,17 @@ impl<'a> ReportWriter<'a> {
         let printed = print(&self.printed().of_all(&suite), self.color);
         for FormatArg { format, file } in self.formats {
             let Some(file) = file else { continue };
-            let text = format.text(&suite);
-            let written = match format {
-                ReportFormat::Markdown => {
-                    let file = fs::File::options().append(true).create(true).open(file);
-                    file.and_then(|mut file| file.write_all(text.as_bytes())).map_err(Into::into)
-                }
-                _ => write_atomically(file, &text),
-            };
-            if let Err(error) = written.with_context(|| format!("cannot write {}", file.display()))
-            {
+            if let Err(error) = write_file(file, *format, &format.text(&suite)) {
                 self.defer_error(error);
             }
         }
         let deferred_errors = self.deferred_errors.borrow();
         deferred_errors.iter().for_each(|error| report_error(self.color, error));
-        printed?;
+        // Returning this error would replace the reports that were just written.
+        if let Err(error) = printed {
+            report_error(self.color, &error);
+            return Ok(EXIT_ERROR);
+        }
         let word = suite.ending().word;
         Ok(if !deferred_errors.is_empty() && word != VerdictKind::Interrupted {
             EXIT_ERROR
@@ -145,4 +140,15 @@ impl<'a> ReportWriter<'a> {
             date: self.clock.date(),
         }
     }
+}
+
+/// Writes a report file. Markdown is appended, because all commands in a CI step share one job summary.
+pub(super) fn write_file(file: &Path, format: ReportFormat, text: &str) -> anyhow::Result<()> {
+    if format != ReportFormat::Markdown {
+        return write_atomically(file, text);
+    }
+    fs::create_dir_all(paths::folder_of(file))
+        .and_then(|()| fs::File::options().append(true).create(true).open(file))
+        .and_then(|mut file| file.write_all(text.as_bytes()))
+        .with_context(|| format!("cannot write {}", file.display()))
 }

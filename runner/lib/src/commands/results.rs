@@ -2,43 +2,68 @@
 //! `docs/reference/file-formats.md`.
 //!
 //! All files are written atomically. Until a sweep finishes, its summary file says that it was interrupted, so that the
-//! file is still accurate if the process is killed. Failures from an earlier sweep of the same scenario are removed
-//! after the new failures are written.
+//! file is still accurate if the process is killed.
 
-use std::collections::BTreeSet;
-use std::ffi::OsString;
+mod failures;
+
 use std::fs;
-use std::io;
 use std::path::{Component, Path, PathBuf};
 
 use anyhow::Context as _;
 use serde::Serialize;
+use serde_json::Value;
 use sim_core::Duration;
 
+use self::failures::FailureStore;
+pub(crate) use self::failures::ensure_not_archived;
 use sim_record::file_parts::{BuildInfo, StoredViolation};
 use sim_record::recording::Recording;
 use sim_record::run::file_hashes::FileHashes;
-use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::saved_failure::{self, SavedFailureFile};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
-use sim_text::files::{ensure_folder_writable, remove_abandoned, write_atomically};
+use sim_text::files::{ensure_folder_writable, write_atomically};
 use sim_text::inputs;
-use sim_view::report::SweepReport;
+use sim_text::outputs::{self, FileKind};
 use sim_view::report::json::JsonSweepReport;
+use sim_view::report::{SavedResults, SweepReport, VerdictKind, grid, plot};
 
 /// Checks in advance that the results folder is writable.
 pub(crate) fn ensure_writable(out: &Path, name: &str) -> anyhow::Result<()> {
-    ensure_folder_writable(&folder_of(out, name))
+    let folder = folder_of(out, name);
+    ensure_folder_writable(&folder)?;
+    let mut reports =
+        [SUMMARY, MATRIX].into_iter().map(|name| folder.join(name)).filter(|file| file.is_file());
+    reports.try_for_each(|file| outputs::check(&file, FileKind::JsonReport, &[]))
+}
+
+/// Removes an earlier summary that says that the scenario passed, because the current command has no result to replace
+/// it with. Other summaries stay, since they list failing seeds.
+pub(crate) fn withdraw_pass(out: &Path, name: &str) {
+    for file in [SUMMARY, MATRIX].map(|file| folder_of(out, name).join(file)) {
+        if read_report(&file).is_some_and(|report| report["verdict"] == VerdictKind::Passed.name())
+        {
+            // The caller is about to report a more important problem.
+            let _ = fs::remove_file(file);
+        }
+    }
+}
+
+fn read_report(file: &Path) -> Option<Value> {
+    let is_report = file.is_file() && FileKind::JsonReport.matches(file).ok()?;
+    is_report.then(|| serde_json::from_slice(&fs::read(file).ok()?).ok())?
 }
 
 /// Returns the folder in which a scenario's failing runs are saved.
 pub(crate) fn failures_folder(out: &Path, name: &str) -> PathBuf {
-    folder_of(out, name).join(FAILURES)
+    folder_of(out, name).join(SavedResults::FAILURES)
 }
 
-const FAILURES: &str = "failures";
+const SUMMARY: &str = "summary.json";
+
+/// The name of the JSON report of a scenario that has a `matrix`.
+pub(crate) const MATRIX: &str = "matrix.json";
 
 /// Decides when to write interim results: after the first run, and then every few seconds.
 #[derive(Default)]
@@ -66,43 +91,39 @@ pub(crate) fn write_interim(out: &Path, report: &SweepReport<'_>) {
 }
 
 fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> {
-    write_json(&folder.join("summary.json"), &JsonSweepReport::new(report))
+    write_atomically(&folder.join(SUMMARY), &json(&JsonSweepReport::new(report))?)
 }
 
-/// Writes a sweep's summary and its failing runs, and returns the results folder and the number of saved failures. If
-/// no seed ran, returns `None` and leaves any earlier results untouched.
+/// Writes a sweep's summary and its failing runs. If no seed ran, writes nothing and returns `None`.
 pub(crate) fn write(
     out: &Path,
     report: &SweepReport<'_>,
-    scenario: &dyn PreparedScenario,
     max_failures: usize,
-) -> anyhow::Result<Option<(PathBuf, usize)>> {
+    prune: bool,
+) -> anyhow::Result<Option<SavedResults>> {
     if report.summary.ran == 0 {
         return Ok(None);
     }
     let _writes = signals::begin_writing_results();
     let folder = folder_of(out, report.name);
-    let failures = folder.join(FAILURES);
+    let mut failures = FailureStore::lock(&folder)?;
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
         write_summary(&folder, &report.unfinished())?;
     }
-    let mut kept = BTreeSet::new();
     for property in report.summary.failures.keys() {
         for failure in to_keep(property) {
-            let name = OsString::from(format!("{property}-{}.json", failure.seed));
             // Recording is slow, so failing seeds are rerun here instead of being recorded during the sweep.
-            let (run, read) = inputs::collect(|| scenario.record(report.text, failure.seed));
+            let (run, read) = inputs::collect(|| report.prepared.record(report.text, failure.seed));
             let file = saved_failure_file(report, property, failure, run, FileHashes::of(&read));
-            write_json(&failures.join(&name), &file)?;
-            kept.insert(name);
+            failures.save(&format!("{property}-{}.json", failure.seed), &json(&file)?)?;
         }
     }
-    remove_all_but(&failures, &kept)
-        .with_context(|| format!("cannot remove old failures from {}", failures.display()))?;
+    // Do not prune after Ctrl-C, which may mean that the user has changed their mind.
+    let saved = failures.finish(prune && report.ending.word != VerdictKind::Interrupted)?;
     write_summary(&folder, report)?;
-    Ok(Some((folder, kept.len())))
+    Ok(Some(saved))
 }
 
 /// Builds the contents of a saved failure.
@@ -141,6 +162,41 @@ pub(crate) fn write_matrix_files(
     Ok(folder)
 }
 
+/// Removes the charts that the previous run of a matrix wrote, and the summaries of its cells other than `cells`. Saved
+/// failures are kept unless `prune` is set.
+pub(crate) fn clear_previous_matrix(
+    out: &Path,
+    name: &str,
+    cells: &[String],
+    prune: bool,
+) -> anyhow::Result<()> {
+    let folder = folder_of(out, name);
+    let previous = read_report(&folder.join(MATRIX)).unwrap_or_default();
+    let remove = |file: PathBuf| match fs::remove_file(&file) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
+        removed => removed.with_context(|| format!("cannot remove {}", file.display())),
+    };
+    for (place, cell) in previous["cells"].as_array().into_iter().flatten().enumerate() {
+        let measured = cell["measured"].as_array().into_iter().flatten();
+        for chart in
+            measured.filter_map(|measure| measure["name"].as_str()).flat_map(plot::file_names)
+        {
+            remove(folder.join(sanitise_name(&chart)))?;
+        }
+        let labels: Vec<String> =
+            serde_json::from_value(cell["values"].clone()).unwrap_or_default();
+        let cell = grid::folder(name, place, &labels);
+        if !cells.contains(&cell) {
+            let folder = folder_of(out, &cell);
+            FailureStore::lock(&folder)?.finish(prune)?;
+            remove(folder.join(SUMMARY))?;
+            // This only succeeds if the folder is empty.
+            let _ = fs::remove_dir(folder);
+        }
+    }
+    Ok(())
+}
+
 /// Returns the folder in which a scenario's results are saved.
 fn folder_of(out: &Path, name: &str) -> PathBuf {
     out.join(sanitise_name(name))
@@ -153,40 +209,8 @@ fn sanitise_name(name: &str) -> PathBuf {
     if folder.as_os_str().is_empty() { PathBuf::from("scenario") } else { folder }
 }
 
-/// Writes an object as JSON.
-fn write_json(path: &Path, content: &impl Serialize) -> anyhow::Result<()> {
-    let text = serde_json::to_string_pretty(content)?;
-    write_atomically(path, &format!("{text}\n"))
-}
-
-/// Removes the saved failures that are not in `kept`, leaving all other files alone.
-fn remove_all_but(folder: &Path, kept: &BTreeSet<OsString>) -> io::Result<()> {
-    let entries = match remove_abandoned(folder).and_then(|()| fs::read_dir(folder)) {
-        Ok(entries) => entries,
-        Err(error)
-            if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) =>
-        {
-            return Ok(());
-        }
-        Err(error) => return Err(error),
-    };
-    let mut is_empty = true;
-    for entry in entries {
-        let entry = entry?;
-        let name = entry.file_name();
-        if !kept.contains(&name) && name.to_str().is_some_and(is_a_failure) {
-            fs::remove_file(entry.path())?;
-        } else {
-            is_empty = false;
-        }
-    }
-    if is_empty { fs::remove_dir(folder) } else { Ok(()) }
-}
-
-/// Whether a file name looks like a saved failure, such as `linearizable-48213.json`.
-fn is_a_failure(name: &str) -> bool {
-    let parts = name.strip_suffix(".json").and_then(|stem| stem.rsplit_once('-'));
-    parts.is_some_and(|(property, seed)| !property.is_empty() && seed.parse::<u64>().is_ok())
+fn json(content: &impl Serialize) -> serde_json::Result<String> {
+    Ok(serde_json::to_string_pretty(content)? + "\n")
 }
 
 #[cfg(test)]
@@ -198,18 +222,5 @@ mod tests {
         assert_eq!(sanitise_name("raft/swarm"), Path::new("raft/swarm"));
         assert_eq!(sanitise_name("/etc/../x"), Path::new("etc/x"));
         assert_eq!(sanitise_name("../.."), Path::new("scenario"));
-    }
-
-    #[test]
-    fn only_old_failures_are_removed() {
-        let folder = tempfile::tempdir().unwrap();
-        let names =
-            ["linearizable-1.json", "linearizable-2.json", "notes.json", ".sim-b.tmp", "x-3.txt"];
-        for name in names {
-            fs::write(folder.path().join(name), "").unwrap();
-        }
-        remove_all_but(folder.path(), &BTreeSet::from([OsString::from(names[1])])).unwrap();
-        let left = names.map(|name| folder.path().join(name).exists());
-        assert_eq!(left, [false, true, true, false, true]);
     }
 }

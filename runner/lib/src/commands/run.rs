@@ -56,13 +56,13 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
-    let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len())?;
+    let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len());
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), TimeBudget::new(args.budget));
     let invocation = CommandPrefix::of_this_process();
     for (place, planned) in scenarios.iter().enumerate() {
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
-        let budget = budget.share(rest.count());
+        let budget = budget.share_with_reserve(rest.count());
         let task = ScenarioJob {
             args,
             color,
@@ -239,7 +239,7 @@ impl SweepRunner<'_> {
         }
         let report = SweepReport::new(&self.path, source, self.scenario, summary);
         let mut report = SweepReport { ending, determinism, ..report };
-        let results = results::write(&args.out, &report, self.scenario, args.max_failures);
+        let results = results::write(&args.out, &report, args.max_failures, args.prune);
         let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
         // Add the note about stopped seeds only after the result files have been written. This keeps the files
         // identical to what running just the completed seeds without `--budget` would produce.

@@ -21,6 +21,7 @@ use sim_search::shrink::{
     SharedBestResult, ShrinkOptions, ShrinkResult, StopReason,
 };
 use sim_text::durations::spent;
+use sim_text::outputs::{self, FileKind};
 use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
 use sim_text::{files, paths};
@@ -37,13 +38,7 @@ pub(super) fn shrink(
         return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
     };
     let path = args.out.clone().unwrap_or_else(|| default_path(&run, args.scenario.path()));
-    if paths::absolute(&path) == paths::absolute(args.scenario.path()) {
-        bail!(
-            "{} is the input file: choose a different output file with --out",
-            paths::shown(&path)
-        );
-    }
-    files::ensure_file_writable(&path)?;
+    outputs::check(&path, FileKind::Scenario, &[&run.source.path])?;
     let control = run.control(catalogue, &args.control)?;
     let stop = signals::install_handlers();
     let jobs = threads(args.jobs);

@@ -8,6 +8,7 @@ use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
 use sim_record::variation::RandomDecision;
+use sim_text::outputs::{self, FileKind};
 use sim_text::{files, paths};
 
 /// Describes the values that the user can enter to override a random decision.
@@ -64,10 +65,7 @@ pub(super) fn write(session: &DebuggerSession<'_>, typed: &str) -> anyhow::Resul
         anyhow::bail!("no file name given, so nothing was saved");
     }
     let source = &session.edited.source;
-    if paths::absolute(path) == paths::absolute(&source.path) {
-        anyhow::bail!("{} is the original scenario: choose another file name", paths::shown(path));
-    }
-    files::ensure_file_writable(path)?;
+    outputs::check(path, FileKind::Scenario, &[&source.path])?;
     files::write_atomically(path, &source.text)?;
     Ok(format!("saved to {}", paths::shown(path)))
 }

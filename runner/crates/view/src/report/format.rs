@@ -5,6 +5,7 @@ use anstream::adapter::strip_str;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
 use super::{github, html, junit, markdown, suite};
+use sim_text::outputs::FileKind;
 
 /// A report format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -24,11 +25,24 @@ pub enum ReportFormat {
 }
 
 impl ReportFormat {
+    /// The kind of file that this format produces.
+    pub const fn file_kind(self) -> FileKind {
+        match self {
+            Self::Human | Self::Github => FileKind::TextReport,
+            Self::Json => FileKind::JsonReport,
+            Self::Junit => FileKind::Junit,
+            Self::Markdown => FileKind::Markdown,
+            Self::Html => FileKind::Html,
+        }
+    }
+
     /// Formats the output that is printed each time a scenario finishes.
     pub fn of_one(self, report: &ScenarioReport, among: &SuiteReport<'_>) -> String {
         match self {
             Self::Human => suite::of_one(report, among),
-            Self::Github => suite::of_one(report, among) + &github::annotations(report),
+            Self::Github => {
+                github::plain(&suite::of_one(report, among)) + &github::annotations(report)
+            }
             Self::Json => report.json.clone(),
             Self::Junit | Self::Markdown | Self::Html => String::new(),
         }
@@ -37,7 +51,8 @@ impl ReportFormat {
     /// Formats the output that is printed after all scenarios have finished.
     pub fn of_all(self, suite: &SuiteReport<'_>) -> String {
         match self {
-            Self::Human | Self::Github => suite::of_all(suite),
+            Self::Human => suite::of_all(suite),
+            Self::Github => github::plain(&suite::of_all(suite)),
             Self::Json => String::new(),
             Self::Junit => junit::text(suite),
             Self::Markdown => markdown::text(suite),

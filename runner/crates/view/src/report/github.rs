@@ -8,6 +8,8 @@
 
 use std::path::{Path, PathBuf};
 
+use anstream::adapter::strip_str;
+
 use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use sim_text::paths;
 
@@ -22,6 +24,21 @@ pub(super) fn annotations(report: &ScenarioReport) -> String {
         format!("::error {place}title={title}::{}\n", data(&broken.text))
     };
     report.broken.iter().map(annotation).collect()
+}
+
+/// Breaks up anything in a report, such as a quoted log line, that GitHub would run as a workflow command. A command
+/// starts with `::` after any indentation, or in the older syntax with `##[` anywhere in a line.
+pub(super) fn plain(text: &str) -> String {
+    let line = |line: &str| {
+        let visible = strip_str(line).to_string();
+        let is_command = visible.trim_start().starts_with("::") || visible.contains("##[");
+        if is_command {
+            visible.replacen("::", ": :", 1).replace("##[", "## [")
+        } else {
+            line.into()
+        }
+    };
+    text.split_inclusive(['\n', '\r']).map(line).collect()
 }
 
 /// Makes `path` relative to the repository root, or to the working directory when not running on GitHub.

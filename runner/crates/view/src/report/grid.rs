@@ -52,8 +52,8 @@ pub fn measures(rows: &[MatrixRow<'_>]) -> Vec<&'static str> {
 
 /// Returns the subfolder in which a matrix cell's results are stored. Its name is built from the cell's position and
 /// parameter values.
-pub fn folder(scenario: &str, place: usize, cell: &MatrixCell) -> String {
-    let label = cell.labels.join("-");
+pub fn folder(scenario: &str, place: usize, labels: &[String]) -> String {
+    let label = labels.join("-");
     let plain = label.replace(|c: char| !c.is_ascii_alphanumeric() && !"._%".contains(c), "-");
     format!("{scenario}/{:03}-{}", place + 1, plain.trim_matches('-'))
 }
@@ -163,14 +163,37 @@ pub fn csv(matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<String> {
     let mut table = csv::Writer::from_writer(Vec::new());
     let points = points(rows);
     let measures = measures(rows);
+    let mut write = |mut record: Vec<String>| {
+        record.iter_mut().take(matrix.axes.len()).for_each(escape_formula);
+        table.write_record(record)
+    };
     if measures.is_empty() {
-        table.write_record(names(matrix, ServiceMetrics::NAMES, &points))?;
-        rows.iter().try_for_each(|row| table.write_record(values(row, &points)))?;
+        write(
+            names(matrix, ServiceMetrics::NAMES, &points).into_iter().map(String::from).collect(),
+        )?;
+        rows.iter().try_for_each(|row| write(values(row, &points)))?;
     } else {
-        table.write_record(columns(matrix, &measures))?;
-        rows.iter().try_for_each(|row| table.write_record(numbers(row, &measures)))?;
+        write(columns(matrix, &measures))?;
+        rows.iter().try_for_each(|row| write(numbers(row, &measures)))?;
     }
     Ok(String::from_utf8(table.into_inner()?)?)
+}
+
+/// Puts an apostrophe before a label that a spreadsheet would evaluate as a formula.
+fn escape_formula(label: &mut String) {
+    if label.trim_start().starts_with(['=', '+', '-', '@']) && label.parse::<f64>().is_err() {
+        label.insert(0, '\'');
+    }
+}
+
+/// Combines the verdicts of the cells. Until all cells have run, the matrix counts as interrupted.
+pub fn verdict(matrix: &Matrix, rows: &[MatrixRow<'_>]) -> FinalVerdict {
+    let pending = FinalVerdict::new(VerdictKind::Interrupted, Vec::new());
+    let mut endings: Vec<&FinalVerdict> = rows.iter().map(|row| &row.ending).collect();
+    if rows.len() < matrix.cells.len() && endings.iter().all(|ending| ending.word != pending.word) {
+        endings.push(&pending);
+    }
+    FinalVerdict::together(&endings, matrix.cells.len(), "cell")
 }
 
 /// Returns the CSV column names: the matrix axes, the number of seeds, and the statistics of each measured quantity.
@@ -192,10 +215,14 @@ pub fn json(
     matrix: &Matrix,
     rows: &[MatrixRow<'_>],
 ) -> anyhow::Result<String> {
+    let ending = verdict(matrix, rows);
     let grid = MatrixReport {
         schema: SCHEMA,
         build: BuildInfo::this(),
         scenario: paths::shown(&source.path),
+        verdict: ending.word.name(),
+        why: &ending.why,
+        exit_code: ending.word.exit_code(),
         axes: &matrix.axes,
         cells: rows.iter().map(MatrixCellReport::of).collect(),
     };
@@ -208,6 +235,9 @@ struct MatrixReport<'a> {
     schema: u32,
     build: BuildInfo,
     scenario: String,
+    verdict: &'static str,
+    why: &'a [String],
+    exit_code: u8,
     axes: &'a [String],
     cells: Vec<MatrixCellReport<'a>>,
 }

@@ -17,7 +17,7 @@ use self::coverage::{coverage, untested};
 pub(super) use self::failures::example;
 use self::failures::{difference, failures};
 use self::properties::{measured, properties};
-use crate::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind};
+use crate::report::{ExecutionDetails, FinalVerdict, SavedResults, SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::SweepSummary;
@@ -137,13 +137,17 @@ fn sweep_details(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Ve
         fingerprint.push_str(&format!("; {seeds} ran twice with the same result"));
     }
     lines.push(format!("{:INDENT$}{fingerprint}", "fingerprint"));
-    if let Some((folder, kept)) = &session.results {
-        let summary = folder.join("summary.json");
-        let kept = match kept {
-            0 => String::new(),
-            _ => format!(", failures/ ({})", many(*kept as u64, "file")),
-        };
-        lines.push(format!("{:INDENT$}{}{kept}", "results", summary.display()));
+    if let Some(SavedResults { folder, failures, earlier_failures }) = &session.results {
+        let mut files = folder.join("summary.json").display().to_string();
+        if *failures > 0 {
+            files += &format!(", {}/ ({})", SavedResults::FAILURES, many(*failures as u64, "file"));
+        }
+        lines.push(format!("{:INDENT$}{files}", "results"));
+        if *earlier_failures > 0 {
+            let (name, count) =
+                (SavedResults::EARLIER_FAILURES, many(*earlier_failures as u64, "file"));
+            lines.push(format!("{:INDENT$}{name}/ ({count}, kept until you use --prune)", ""));
+        }
     }
     lines
 }

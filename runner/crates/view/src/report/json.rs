@@ -278,7 +278,7 @@ impl<'a> JsonSweepReport<'a> {
                 seeds_per_second: per_second(summary.ran, session.elapsed),
                 simulated_seconds_per_second: speed_up(summary.simulated_ns, session.elapsed),
                 jobs: session.jobs,
-                results: session.results.as_ref().map(|(folder, _)| folder.display().to_string()),
+                results: session.results.as_ref().map(|saved| saved.folder.display().to_string()),
                 replay: replay.collect(),
             }),
             ..self

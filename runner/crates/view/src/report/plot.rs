@@ -16,18 +16,24 @@ use sim_record::estimate::DisplayUnit;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
 
+/// Returns the file names of the charts of a measurement's values and of its distribution.
+pub fn file_names(measure: &str) -> [String; 2] {
+    [format!("{measure}.svg"), format!("{measure}_within.svg")]
+}
+
 /// Draws the charts for the measurement named `measure`. Returns the file name and contents of each chart.
 pub fn drawings(
     matrix: &Matrix,
     rows: &[MatrixRow<'_>],
     measure: &str,
 ) -> anyhow::Result<Vec<(String, String)>> {
-    let mut drawings = vec![(format!("{measure}.svg"), values(matrix, rows, measure)?)];
+    let [of_values, of_distribution] = file_names(measure);
+    let mut drawings = vec![(of_values, values(matrix, rows, measure)?)];
     let has_lengths =
         |row: &MatrixRow<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
     // Skip the distribution chart if it would have more lines than there are colours to distinguish them.
     if rows.len() <= COLOURS.len() && rows.iter().any(has_lengths) {
-        drawings.push((format!("{measure}_within.svg"), within(matrix, rows, measure)?));
+        drawings.push((of_distribution, within(matrix, rows, measure)?));
     }
     Ok(drawings)
 }

@@ -44,7 +44,8 @@ pub(crate) struct RunArgs {
 
     /// The wall-clock time limit for all scenarios together. Runs that are still in progress at the
     /// limit are interrupted, but the first seed of each scenario gets an extra 5s to finish.
-    /// Without --seeds, each scenario runs as many seeds as time allows
+    /// Without --seeds, each scenario runs as many seeds as time allows. A scenario that needs more
+    /// seeds to reach a verdict gets a larger share of the time
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     pub(crate) budget: Option<Duration>,
 
@@ -66,6 +67,10 @@ pub(crate) struct RunArgs {
     /// priority. Any remaining slots go to the failing runs with the lowest seed numbers
     #[arg(long, value_name = "K", default_value_t = 5)]
     pub(crate) max_failures: usize,
+
+    /// Delete the failures that earlier sweeps saved, instead of keeping them in earlier-failures/
+    #[arg(long, conflicts_with = "shard")]
+    pub(crate) prune: bool,
 
     /// Report coverage: which messages the nodes handled in each role (such as leader or follower),
     /// which role changes occurred, and which parts of the protocol were never reached. This makes

@@ -4,7 +4,6 @@ use anyhow::{Context as _, anyhow};
 
 use super::{ReplayTarget, excerpt};
 use crate::commands::args::ReplayArgs;
-use crate::commands::check_files;
 use sim_record::run::catalogue::Catalogue;
 use sim_text::files;
 use sim_text::words::{WIDTH, wrapped};
@@ -21,7 +20,6 @@ pub(super) fn all(
     color: ColorMode,
 ) -> anyhow::Result<bool> {
     let exports = &args.exports;
-    check_files(exports)?;
     let notations = || exports.iter().map(|export| export.format);
     let has_states = notations().any(|notation| notation == ExportFormat::Events);
     let events = notations().any(ExportFormat::has_events);

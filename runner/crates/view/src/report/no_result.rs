@@ -1,0 +1,54 @@
+//! The report of a command that could not run its sweep, for example because the scenario is invalid.
+
+use anstream::adapter::strip_str;
+use serde_json::json;
+use sim_core::Duration;
+
+use super::format::ReportFormat;
+use super::json::SCHEMA;
+use super::scenario_report::{ScenarioReport, UnmetExpectation};
+use super::suite::SuiteReport;
+use super::{FinalVerdict, VerdictKind, human};
+use sim_record::file_parts::BuildInfo;
+use sim_record::run::stopwatch::Stopwatch;
+
+/// Builds an inconclusive report about the input at `path`. The first line of `why` is the reason in the verdict, and
+/// any further lines are details.
+pub fn report(path: &str, why: &str, exit_code: u8) -> ScenarioReport {
+    let why = strip_str(why).to_string();
+    let (reason, details) = why.split_once('\n').unwrap_or((&why, ""));
+    let ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![reason.into()]);
+    let lines = details.lines().map(String::from).chain(human::verdict(&ending));
+    let text: String = lines.map(|line| line + "\n").collect();
+    let json = json!({
+        "schema": SCHEMA,
+        "build": BuildInfo::this(),
+        "verdict": ending.word.name(),
+        "why": ending.why,
+        "exit_code": exit_code,
+    });
+    ScenarioReport {
+        path: path.into(),
+        name: path.into(),
+        seeds: 0,
+        ran: String::from("no seeds"),
+        elapsed: Duration::ZERO,
+        summary: text.clone(),
+        brief: text,
+        json: format!("{json:#}\n"),
+        broken: vec![UnmetExpectation { line: 1, title: ending.word.name().into(), text: why }],
+        details: None,
+        ending,
+    }
+}
+
+/// Formats a file that contains only this report.
+pub fn text(report: ScenarioReport, format: ReportFormat) -> String {
+    format.text(&SuiteReport {
+        reports: &[report],
+        scenarios: 1,
+        is_quiet: false,
+        elapsed: Duration::ZERO,
+        date: Stopwatch::start().date(),
+    })
+}

@@ -1,0 +1,168 @@
+//! Tests that no command destroys a file, or leaves an old report that looks like its own result.
+
+use std::collections::BTreeSet;
+
+use super::sandbox::{CommandOutput, RAFT, Sandbox, files};
+
+/// A sweep in which every seed fails.
+const FAILING: &str = "run raft/lost_vote --set config.flaw=vote_not_durable -j1";
+const RESULTS: &str = "results/raft/lost_vote";
+
+fn sandbox() -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("a.yaml", &RAFT.replace("0..10", "0..2"));
+    sandbox
+}
+
+#[track_caller]
+fn sim(sandbox: &Sandbox, line: &str, code: i32) -> CommandOutput {
+    sandbox.sim(&line.split(' ').collect::<Vec<_>>()).assert_code(code)
+}
+
+/// Returns the contents of all saved failures.
+fn saved(sandbox: &Sandbox) -> BTreeSet<String> {
+    let all = files(&sandbox.at("results")).into_iter();
+    all.map(|(_, text)| text).filter(|text| text.contains("\"recording\"")).collect()
+}
+
+#[test]
+fn an_output_never_replaces_an_input_or_another_kind_of_file() {
+    let sandbox = sandbox();
+    sim(&sandbox, "replay a.yaml --export jepsen=a.edn --export elle=b.edn", 0);
+    sim(&sandbox, &format!("{FAILING} --seed 0"), 1);
+    sandbox.write("client.py", "import os\n");
+    let failure = format!("{RESULTS}/failures/one_vote_per_term-0.json");
+    let before = files(&sandbox.at(""));
+    for command in [
+        "check b.edn --html ",
+        "replay a.yaml --html ",
+        "replay a.yaml --export history=",
+        "explain a.yaml --seed 0 --html ",
+        "shrink a.yaml --seed 0 --out ",
+        "explore a.yaml --out ",
+        "run a.yaml --format json=",
+        "run a.yaml --format human=",
+        "run a.yaml --format markdown=",
+        "merge results --format junit=",
+    ] {
+        for file in ["scenarios/../a.yaml", "a.edn", "client.py", &failure] {
+            let error = sim(&sandbox, &format!("{command}{file}"), 2).err;
+            assert!(error.starts_with(&format!("error: {file} ")), "{command}: {error}");
+        }
+    }
+    assert!(files(&sandbox.at("")) == before);
+}
+
+#[test]
+fn every_format_replaces_its_own_earlier_output() {
+    let sandbox = sandbox();
+    for (command, option, formats) in [
+        ("run", "format", "human json junit github markdown html"),
+        ("replay", "export", "jepsen elle history mermaid perfetto shiviz events trace"),
+    ] {
+        let options: String =
+            formats.split(' ').map(|name| format!(" --{option}={name}=new/{name}.out")).collect();
+        for _ in 0..2 {
+            sim(&sandbox, &format!("{command} a.yaml{options}"), 0);
+        }
+    }
+}
+
+#[test]
+fn an_error_leaves_no_passing_report() {
+    let sandbox = sandbox();
+    let formats = "--format json=r.json --format junit=r.xml --format html=r.html";
+    sim(&sandbox, "run a.yaml --shard 1/2 --out part", 0);
+    for (command, code, has_summary) in [
+        ("run a.yaml --set nodse=3", 2, false),
+        ("merge part", 3, false),
+        ("run absent.yaml", 2, true),
+        ("run a.yaml --format human=a.yaml", 2, true),
+    ] {
+        sim(&sandbox, &format!("run a.yaml {formats}"), 0);
+        sim(&sandbox, &format!("{command} {formats}"), code);
+        assert_eq!(sandbox.json("r.json")["exit_code"], code, "{command}");
+        assert!(sandbox.read("r.xml").contains("errors=\"1\""), "{command}");
+        assert!(sandbox.read("r.html").contains(": inconclusive</title>"), "{command}");
+        assert_eq!(sandbox.at("results/a/summary.json").exists(), has_summary, "{command}");
+    }
+    sim(&sandbox, "replay a.yaml --export jepsen=a.edn", 0);
+    sim(&sandbox, "check a.edn --html r.html", 0);
+    sim(&sandbox, "check absent.edn --html r.html", 2);
+    assert!(sandbox.read("r.html").contains("absent.edn: inconclusive</title>"));
+}
+
+#[test]
+fn an_incomplete_merge_names_the_violations_so_far() {
+    let sandbox = sandbox();
+    sim(&sandbox, &format!("{FAILING} --seeds 2 --shard 2/2"), 0);
+    let output = sim(&sandbox, "merge results", 3);
+    assert!(output.out.contains("violate one_vote_per_term in 1 run"), "{}", output.out);
+    assert!(output.replay_line().contains("--seed 1 "), "{}", output.out);
+}
+
+#[test]
+fn saved_failures_are_only_deleted_on_request() {
+    let sandbox = sandbox();
+    // The same seeds fail in three different scenarios. Repeating the last one adds nothing.
+    for (about, count) in [("a", 2), ("b", 4), ("c", 6), ("c", 6)] {
+        sim(&sandbox, &format!("{FAILING} --seeds 2 --set about={about}"), 1);
+        assert_eq!(saved(&sandbox).len(), count);
+        assert_eq!(files(&sandbox.at(&format!("{RESULTS}/failures"))).len(), 2);
+    }
+    let before = saved(&sandbox);
+    let output = sim(&sandbox, "run raft/lost_vote --seeds 1", 0).out;
+    assert!(output.contains("earlier-failures/ (6 files"), "{output}");
+    assert!(saved(&sandbox) == before);
+    let error =
+        sim(&sandbox, &format!("replay {RESULTS}/failures/one_vote_per_term-0.json"), 2).err;
+    assert!(error.contains("earlier-failures"), "{error}");
+    sim(&sandbox, &format!("replay {RESULTS}/earlier-failures/one_vote_per_term-0.json"), 1);
+
+    let notes = format!("{RESULTS}/earlier-failures/notes-1.json");
+    sandbox.write(&notes, "{}");
+    sim(&sandbox, &format!("{FAILING} --seed 7 --prune"), 1);
+    assert_eq!(saved(&sandbox).len(), 1);
+    assert_eq!(sandbox.read(&notes), "{}");
+}
+
+#[test]
+fn simultaneous_sweeps_keep_each_others_failures() {
+    let sandbox = &sandbox();
+    std::thread::scope(|threads| {
+        for sweep in 0..4 {
+            threads.spawn(move || {
+                sim(sandbox, &format!("{FAILING} --seeds 5 --set about=s{sweep}"), 1)
+            });
+        }
+    });
+    assert_eq!(saved(sandbox).len(), 20);
+    let summary = sandbox.json(&format!("{RESULTS}/summary.json"));
+    for seed in 0..5 {
+        let failure = sandbox.json(&format!("{RESULTS}/failures/one_vote_per_term-{seed}.json"));
+        assert_eq!(failure["scenario"], summary["scenario"]);
+    }
+}
+
+#[test]
+fn a_matrix_has_a_verdict_and_leaves_no_outdated_cells_or_charts() {
+    let sandbox = sandbox();
+    for rest in ["matrix: { about: [a, b] }\nmeasure: [latency]", "matrix: { about: [+2s skew] }"] {
+        sandbox.write("grid.yaml", &format!("{RAFT}{rest}"));
+        sim(&sandbox, "run grid.yaml --seeds 2", 0);
+    }
+    assert_eq!(files(&sandbox.at("results")).len(), 3, "two tables and one summary");
+    let report = sandbox.json("results/grid/matrix.json");
+    assert!(report["verdict"] == "passed" && report["exit_code"] == 0, "{report}");
+    assert!(sandbox.read("results/grid/matrix.csv").contains("\n'+2s skew,"));
+}
+
+#[test]
+fn a_description_is_not_a_workflow_command() {
+    for about in ["::error::x", "a##[error]x"] {
+        let output =
+            sim(&sandbox(), &format!("run a.yaml --format github --set about='{about}'"), 0).out;
+        let is_command = |line: &str| line.trim().starts_with("::") || line.contains("##[");
+        assert!(output.contains("error") && !output.lines().any(is_command), "{output}");
+    }
+}
