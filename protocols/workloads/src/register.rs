@@ -3,7 +3,7 @@
 use std::fmt;
 
 use sim_core::RequestId;
-use sim_core::check::linearizable::{Model, judge};
+use sim_core::check::linearizable::{Model, RegisterAccess, judge};
 use sim_core::history::GenericOperation;
 use sim_core::subject::{OperationTable, Property};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -100,6 +100,19 @@ impl Model for StateMachine {
 
     fn overwrites(request: &Request) -> bool {
         !request.is_read()
+    }
+
+    fn register_access(
+        request: &Request,
+        reply: Option<&Reply>,
+    ) -> Option<RegisterAccess<Option<u64>>> {
+        match (*request, reply) {
+            (Request::Read, Some(&Reply::Value(value))) => Some(RegisterAccess::Read(value)),
+            (Request::Write(value), None | Some(Reply::Done)) => {
+                Some(RegisterAccess::Write(Some(value)))
+            }
+            _ => None,
+        }
     }
 }
 

@@ -20,6 +20,10 @@
 //!   violation, and `shrink` looks for a small subset that does. This often finds a violation long before all orders
 //!   have been tried.
 //!
+//! The search is still exponential in the number of concurrent writes. If a key needs more than a short search, and the
+//! model [describes it as a register](Model::register_access), the order is derived from the values instead (see
+//! `register`).
+//!
 //! A refused operation definitely had no effect, and is ignored. An operation with an unknown outcome (one that timed
 //! out, or was still pending at the end) may take effect at any time after its invocation, or never.
 //!
@@ -32,6 +36,7 @@ mod memo;
 mod partition;
 mod plan;
 mod problem;
+mod register;
 mod relevant;
 mod search;
 mod shrink;
@@ -43,14 +48,16 @@ mod twins;
 use std::fmt;
 use std::hash::Hash;
 
-use self::counterexample::explain;
+use self::counterexample::{Conflict, explain};
 pub use self::counterexample::{
     ConflictingState, Counterexample, Entry, FormattedOperation, LinearizedOperation, Misfit,
     Placed,
 };
 use self::partition::EventsByKey;
 use self::plan::{InclusionRequirement, SearchPlan};
-use self::search::{ContinueCallback, STALL_LIMIT, Search, SearchOutcome};
+pub use self::register::RegisterAccess;
+use self::register::{Decision, Limits, RegisterHistory};
+use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
@@ -119,6 +126,19 @@ pub trait Model {
         let _ = operation;
         false
     }
+
+    /// Describes an operation as an access to a register, which lets the checker decide histories with hundreds of
+    /// concurrent operations. `result` is `None` if the outcome is unknown.
+    ///
+    /// Return `None` for any other kind of operation, and for a result that the operation can never have. That only
+    /// slows down the search, but an access that disagrees with [`apply`](Self::apply) can make the verdict wrong.
+    fn register_access(
+        operation: &Self::Operation,
+        result: Option<&Self::Result>,
+    ) -> Option<RegisterAccess<Self::State>> {
+        let _ = (operation, result);
+        None
+    }
 }
 
 /// Checks histories for linearizability.
@@ -155,6 +175,27 @@ pub struct Checker<M: Model> {
     trials: SearchBuffers<M::State>,
     /// The indexes in `partition` of the keys that have no verdict yet.
     open: Vec<usize>,
+}
+
+/// The result of one attempt to linearize a key.
+enum Attempt {
+    Ordered,
+    Violated(Box<Counterexample>),
+    Undecided,
+}
+
+/// One pass over the keys that have no verdict yet.
+struct Round<'a, M: Model> {
+    operations: &'a [Operation<M::Operation, M::Result>],
+    /// The budget of each key in this round.
+    budget: u64,
+    should_continue: ContinueCallback<'a>,
+    /// Receives the order of each linearizable key.
+    on_order: &'a mut dyn FnMut(&[u32]),
+    /// The number of configurations that the current key has taken.
+    explored: u64,
+    /// Whether the search of a register has run out of budget.
+    has_open_register: bool,
 }
 
 impl<M: Model> Checker<M> {
@@ -200,7 +241,48 @@ impl<M: Model> Checker<M> {
         history: &History<M::Operation, M::Result>,
         should_continue: &dyn Fn() -> bool,
     ) -> Verdict {
-        let operations = history.operations();
+        self.check_keys(history.operations(), should_continue, &mut |_| {})
+    }
+
+    /// Returns the indexes of a history's operations in an order that is consistent with the model and real time, or
+    /// `None` if [`check_while`](Self::check_while) finds none. An operation without a result is only listed if it takes
+    /// effect in that order.
+    ///
+    /// ```
+    /// use sim_core::check::linearizable::Checker;
+    /// # use sim_core::{Simulation, example::{MaxRegister, asking}};
+    /// # let mut run = Simulation::new(asking(&[3, 7]));
+    /// # run.run();
+    ///
+    /// let order = Checker::<MaxRegister>::new(1_000).linearization(run.history(), &|| true);
+    /// assert_eq!(order, Some(vec![0, 1]));
+    /// ```
+    pub fn linearization(
+        &mut self,
+        history: &History<M::Operation, M::Result>,
+        should_continue: &dyn Fn() -> bool,
+    ) -> Option<Vec<usize>> {
+        // Each operation takes effect as soon as it and its predecessors on the same key have been invoked.
+        let mut instants = Vec::new();
+        let verdict = self.check_keys(history.operations(), should_continue, &mut |order| {
+            let mut instant = 0;
+            for &position in order {
+                instant = history.operations()[position as usize].invoked.order.max(instant);
+                instants.push((instant, position as usize));
+            }
+        });
+        instants.sort_by_key(|(instant, _)| *instant);
+        let order = instants.into_iter().map(|(_, position)| position);
+        (verdict == Verdict::Linearizable).then(|| order.collect())
+    }
+
+    /// Checks every key, and passes the order of each linearizable one to `on_order`.
+    fn check_keys(
+        &mut self,
+        operations: &[Operation<M::Operation, M::Result>],
+        should_continue: ContinueCallback<'_>,
+        on_order: &mut dyn FnMut(&[u32]),
+    ) -> Verdict {
         self.partition.split::<M>(operations);
         let mut open = std::mem::take(&mut self.open);
         open.clear();
@@ -209,15 +291,22 @@ impl<M: Model> Checker<M> {
         let mut budget = self.budget.min(STALL_LIMIT);
         let verdict = loop {
             let (mut hard, mut given_up) = (0, 0);
+            let mut round = Round {
+                operations,
+                budget,
+                should_continue,
+                on_order,
+                explored: 0,
+                has_open_register: false,
+            };
             for next in 0..open.len() {
                 let index = open[next];
-                match self.search(index, operations, budget, should_continue) {
-                    SearchOutcome::Ordered => explored += self.search.explored(),
-                    SearchOutcome::DeadEnd => {
-                        return Verdict::Violated(self.explain(index, operations, should_continue));
-                    }
-                    SearchOutcome::Exhausted | SearchOutcome::Stalled => {
-                        given_up += self.search.explored();
+                round.explored = 0;
+                match self.attempt(index, &mut round) {
+                    Attempt::Ordered => explored += round.explored,
+                    Attempt::Violated(found) => return Verdict::Violated(*found),
+                    Attempt::Undecided => {
+                        given_up += round.explored;
                         open[hard] = index;
                         hard += 1;
                     }
@@ -231,13 +320,72 @@ impl<M: Model> Checker<M> {
                 break Verdict::Unknown { explored: explored + given_up };
             }
             // If only one key is left, give it the full budget, since a long search can no longer hold up other keys.
+            // The two searches of a register keep taking turns, because either may be the faster one.
             budget = match open.len() {
-                1 => self.budget,
+                1 if !round.has_open_register => self.budget,
                 _ => self.budget.min(budget.saturating_mul(GROWTH)),
             };
         };
         self.open = open;
         verdict
+    }
+
+    /// Tries to decide the key with the given index.
+    fn attempt(&mut self, index: usize, round: &mut Round<'_, M>) -> Attempt {
+        // The general search decides a typical key in one pass without allocating, so it gets the first short try.
+        let mut methods = [Self::attempt_register, Self::attempt_general];
+        if round.budget <= STALL_LIMIT && self.partition.get(index).1.len() <= SHORT_KEY {
+            methods.reverse();
+        }
+        match methods[0](self, index, round) {
+            Attempt::Undecided => methods[1](self, index, round),
+            decided => decided,
+        }
+    }
+
+    fn attempt_general(&mut self, index: usize, round: &mut Round<'_, M>) -> Attempt {
+        let outcome = self.search(index, round.operations, round.budget, round.should_continue);
+        round.explored += self.search.explored();
+        match outcome {
+            SearchOutcome::Ordered => {
+                (round.on_order)(self.search.linearization());
+                Attempt::Ordered
+            }
+            SearchOutcome::DeadEnd => {
+                let DeadEnd { event, states, order } = self.search.stuck().clone();
+                let due = self.plan.returns()[event].operation;
+                self.explain(index, round, &Conflict { due, order, states }, None)
+            }
+            SearchOutcome::Exhausted | SearchOutcome::Stalled => Attempt::Undecided,
+        }
+    }
+
+    fn attempt_register(&mut self, index: usize, round: &mut Round<'_, M>) -> Attempt {
+        let (key, events) = self.partition.get(index);
+        let Some((register, states)) = RegisterHistory::of::<M>(key, events, round.operations)
+        else {
+            return Attempt::Undecided;
+        };
+        let limits = Limits { dead_ends: round.budget, should_continue: round.should_continue };
+        match register.decide(limits) {
+            Decision::Ordered(order) => {
+                (round.on_order)(&register.operations(&order));
+                Attempt::Ordered
+            }
+            Decision::Violated => {
+                // A small budget may prove the violation, and yet not suffice to order what precedes it.
+                let dead_ends = round.budget.max(self.budget.min(GROWTH * STALL_LIMIT));
+                let Conflict { due, order, states: values } =
+                    register.first_conflict(Limits { dead_ends, ..limits });
+                let states = values.into_iter().map(|value| states[value].clone()).collect();
+                self.explain(index, round, &Conflict { due, order, states }, Some(&register))
+            }
+            Decision::Undecided(dead_ends) => {
+                round.explored += dead_ends;
+                round.has_open_register = true;
+                Attempt::Undecided
+            }
+        }
     }
 
     /// Searches for a linearization of the key with the given index.
@@ -276,22 +424,26 @@ impl<M: Model> Checker<M> {
     fn explain(
         &mut self,
         index: usize,
-        operations: &[Operation<M::Operation, M::Result>],
-        should_continue: ContinueCallback<'_>,
-    ) -> Counterexample {
+        &Round { operations, should_continue, .. }: &Round<'_, M>,
+        conflict: &Conflict<M::State>,
+        register: Option<&RegisterHistory>,
+    ) -> Attempt {
         let (key, events) = self.partition.get(index);
-        let stuck = self.search.stuck().clone();
-        let due = self.plan.returns()[stuck.event].operation;
         let trial = SubhistoryChecker::<M>::new(
             key,
             events,
             operations,
-            due,
+            conflict.due,
             &mut self.trials,
             should_continue,
         );
-        let window = shrink::window(trial);
-        explain::<M>(key, operations, &window, due, &stuck)
+        let window = match register {
+            Some(register) => {
+                shrink::quick_window(trial).unwrap_or_else(|| register.window(conflict.due))
+            }
+            None => shrink::window(trial),
+        };
+        Attempt::Violated(Box::new(explain::<M>(key, operations, &window, conflict)))
     }
 }
 
@@ -335,6 +487,10 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
 /// The factor by which a key's search budget grows from one round to the next. Because the growth is geometric, the
 /// last two rounds account for nearly all of the cost.
 const GROWTH: u64 = 8;
+
+/// The maximum number of events on a register for which the general search is tried first. Preparing that search takes
+/// time proportional to the number of operations times their concurrency.
+const SHORT_KEY: usize = 1 << 13;
 
 impl<M: Model> fmt::Debug for Checker<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -7,6 +7,7 @@ mod cases;
 mod models;
 mod randomised;
 mod reference;
+mod registers;
 mod sizes;
 mod text;
 

@@ -3,10 +3,10 @@
 use super::*;
 
 /// The xorshift64* random number generator (Vigna 2016).
-struct XorShiftRng(u64);
+pub(crate) struct XorShiftRng(pub(crate) u64);
 
 impl XorShiftRng {
-    fn below(&mut self, bound: u64) -> u64 {
+    pub(crate) fn below(&mut self, bound: u64) -> u64 {
         self.0 ^= self.0 >> 12;
         self.0 ^= self.0 << 25;
         self.0 ^= self.0 >> 27;
@@ -20,16 +20,16 @@ impl XorShiftRng {
 
 /// The parameters of a random history.
 #[derive(Clone, Copy)]
-struct HistoryParameters {
-    operations: u64,
-    clients: u64,
-    keys: u64,
+pub(crate) struct HistoryParameters {
+    pub(crate) operations: u64,
+    pub(crate) clients: u64,
+    pub(crate) keys: u64,
     /// Whether every write uses a unique value.
-    unique: bool,
+    pub(crate) unique: bool,
     /// If this is `Some(n)`, each result has a 1 in `n` chance of being fabricated.
-    wrong_results: Option<u64>,
+    pub(crate) wrong_results: Option<u64>,
     /// Each operation has a 1 in `failures` chance of being refused or having an unknown outcome.
-    failures: u64,
+    pub(crate) failures: u64,
 }
 
 /// The state of a client in the generator.
@@ -41,6 +41,18 @@ enum ClientState {
 
 /// Generates a history of concurrent clients using a shared map with atomic operations.
 fn random<M>(random: &mut XorShiftRng, shape: HistoryParameters) -> History<Request, Reply>
+where
+    M: Model<Operation = Request, Result = Reply>,
+{
+    random_with::<M>(random, shape, |random, serial| random_request(random, shape, serial))
+}
+
+/// Like `random`, but calls `request` with a serial number to draw each request.
+pub(crate) fn random_with<M>(
+    random: &mut XorShiftRng,
+    shape: HistoryParameters,
+    request: impl Fn(&mut XorShiftRng, u64) -> Request,
+) -> History<Request, Reply>
 where
     M: Model<Operation = Request, Result = Reply>,
 {
@@ -69,7 +81,7 @@ where
             ClientState::Idle if invoked == shape.operations => continue,
             ClientState::Idle => {
                 invoked += 1;
-                let asked = random_request(random, shape, invoked);
+                let asked = request(random, invoked);
                 if let Request::Put(_, value) | Request::Cas(_, _, value) = asked {
                     written.push(value);
                 }

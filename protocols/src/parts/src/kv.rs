@@ -3,7 +3,7 @@
 //!
 //! Reads are commands too. Each protocol decides whether they may bypass the log.
 
-use sim_core::check::linearizable::Model;
+use sim_core::check::linearizable::{Model, RegisterAccess};
 
 use crate::machine::StateMachine;
 use crate::prelude::*;
@@ -166,6 +166,27 @@ impl Model for Kv {
 
     fn overwrites(operation: &Command) -> bool {
         matches!(operation, Command::Put { .. } | Command::Delete { .. })
+    }
+
+    fn register_access(
+        command: &Command,
+        output: Option<&Output>,
+    ) -> Option<RegisterAccess<Option<u64>>> {
+        Some(match (*command, output) {
+            (Command::Get { .. }, Some(&Output::Value(value))) => RegisterAccess::Read(Some(value)),
+            (Command::Get { .. }, Some(Output::Absent)) => RegisterAccess::Read(None),
+            (Command::Put { value, .. }, None | Some(Output::Done)) => {
+                RegisterAccess::Write(Some(value))
+            }
+            (Command::Delete { .. }, None | Some(Output::Done)) => RegisterAccess::Write(None),
+            (Command::CompareAndSet { expected, value, .. }, None | Some(Output::Done)) => {
+                RegisterAccess::Swap { expected: Some(expected), new: Some(value) }
+            }
+            (Command::CompareAndSet { expected, .. }, Some(Output::Differs)) => {
+                RegisterAccess::Mismatch(Some(expected))
+            }
+            _ => return None,
+        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! Requests and replies for a cluster with dynamic membership.
 
-use sim_core::check::linearizable::Model;
+use sim_core::check::linearizable::{Model, RegisterAccess};
 use sim_core::history::GenericOperation;
 use sim_core::subject::NodeByName;
 
@@ -205,6 +205,19 @@ impl Model for KvStoreModel {
 
     fn overwrites(request: &Self::Operation) -> bool {
         matches!(request, Request::Command(command) if <Kv as Model>::overwrites(command))
+    }
+
+    fn register_access(
+        request: &Self::Operation,
+        reply: Option<&Self::Result>,
+    ) -> Option<RegisterAccess<Option<u64>>> {
+        match (request, reply) {
+            (Request::Command(command), None) => Kv::register_access(command, None),
+            (Request::Command(command), Some(Reply::Applied(output))) => {
+                Kv::register_access(command, Some(output))
+            }
+            _ => None,
+        }
     }
 }
 

@@ -137,6 +137,9 @@ impl RecordedHistory {
             Ok(CallResult::Value(found)) => found,
             _ => Symbol::NIL,
         };
+        if states.is_empty() {
+            return format!("no order of the earlier operations on {object} allows it");
+        }
         if let [state] = states
             && state.chars().count() > LONG
         {

@@ -11,7 +11,7 @@ mod translate;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use sim_core::check::linearizable;
+use sim_core::check::linearizable::{self, RegisterAccess};
 
 pub(crate) use self::garbage::find as garbage;
 use self::members::ValueSet;
@@ -241,5 +241,33 @@ impl linearizable::Model for BuiltInModel {
 
     fn overwrites(operation: &Invocation) -> bool {
         matches!(operation.function, ObjectOperation::Write(_) | ObjectOperation::Put(_))
+    }
+
+    fn register_access(
+        operation: &Invocation,
+        response: Option<&Response>,
+    ) -> Option<RegisterAccess<ObjectState>> {
+        let state = |value: &Symbol| ObjectState::Value(*value);
+        Some(match (&operation.function, response) {
+            (ObjectOperation::Read, Some(Response::Value(value))) => {
+                RegisterAccess::Read(state(value))
+            }
+            (ObjectOperation::Read, Some(Response::Text(text))) => {
+                RegisterAccess::Read(ObjectState::Text(Rc::clone(text)))
+            }
+            (ObjectOperation::Write(value), None | Some(Response::Done)) => {
+                RegisterAccess::Write(state(value))
+            }
+            (ObjectOperation::Put(text), None | Some(Response::Done)) => {
+                RegisterAccess::Write(operation.state(Rc::clone(text)))
+            }
+            (ObjectOperation::Cas(expected, new), None | Some(Response::Done)) => {
+                RegisterAccess::Swap { expected: state(expected), new: state(new) }
+            }
+            (ObjectOperation::Cas(expected, _), Some(Response::Declined)) => {
+                RegisterAccess::Mismatch(state(expected))
+            }
+            _ => return None,
+        })
     }
 }

@@ -3,7 +3,6 @@
 use std::fmt;
 
 use super::Model;
-use super::search::DeadEnd;
 use crate::check::rows::{COLUMNS, ColumnWidths, OperationRow, fit};
 use crate::observe::history::{HistoryTimestamp, Operation, Outcome};
 use crate::values::id::RequestId;
@@ -42,6 +41,9 @@ pub struct Counterexample {
     /// If a minimal window would be too large to read, no completed operation is relaxed, and the window contains only
     /// [`stuck`](Self::stuck) and possibly some pending operations. This happens if the state depends on the whole
     /// history, as it does for a counter.
+    ///
+    /// If a register is too busy for such a window to be found, the window lists operations that would conflict even if
+    /// the outcomes of all others were unknown.
     pub window: Vec<FormattedOperation>,
     /// The operation that could not be linearized. No ordering of the operations that were invoked before it returned
     /// produces its recorded result. This operation is also listed in `window`.
@@ -133,18 +135,27 @@ pub struct ConflictingState {
 /// The former name of [`ConflictingState`], kept for backward compatibility.
 pub use self::ConflictingState as Misfit;
 
+/// The first point at which the history of a key is known not to be linearizable.
+pub(super) struct Conflict<S> {
+    /// The operation that returns at this point.
+    pub(super) due: u32,
+    /// A linearization of the events before this point.
+    pub(super) order: Vec<u32>,
+    /// Some states that are possible just before this point, starting with the one that `order` leaves.
+    pub(super) states: Vec<S>,
+}
+
 /// Builds the explanation of a violation.
 pub(super) fn explain<M: Model>(
     key: &M::Key,
     operations: &[Operation<M::Operation, M::Result>],
     window: &[u32],
-    due: u32,
-    stuck: &DeadEnd<M::State>,
+    stuck: &Conflict<M::State>,
 ) -> Counterexample {
     let get = |position: u32| &operations[position as usize];
     let conflict = |state: &M::State| ConflictingState {
         state: plain(state),
-        expected: format!("{:?}", M::apply(state, &get(due).asked).1),
+        expected: format!("{:?}", M::apply(state, &get(stuck.due).asked).1),
     };
     let mut state = M::initial(key);
     let mut reached = Vec::new();
@@ -159,7 +170,7 @@ pub(super) fn explain<M: Model>(
     Counterexample {
         key: format!("{key:?}"),
         window: window.iter().map(|&position| entry(get(position))).collect(),
-        stuck: entry(get(due)),
+        stuck: entry(get(stuck.due)),
         reached,
         length: stuck.order.len(),
         states: stuck.states.iter().map(conflict).collect(),

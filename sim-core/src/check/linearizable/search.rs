@@ -223,6 +223,11 @@ impl<S: Clone + Eq + Hash> Search<S> {
         self.steps
     }
 
+    /// Returns the order that the last search found. Only meaningful if it found one.
+    pub(super) fn linearization(&self) -> &[u32] {
+        &self.order
+    }
+
     /// Returns the furthest point that the last search reached. Only meaningful if it found no linearization.
     pub(super) fn stuck(&self) -> &DeadEnd<S> {
         &self.stuck

@@ -28,25 +28,34 @@ pub(super) fn is_proven<M: Model>(mut trial: SubhistoryChecker<'_, M>, effort: u
 /// includes the operation at which the search got stuck, because the operations that returned before it can be
 /// linearized.
 pub(super) fn window<M: Model>(mut trial: SubhistoryChecker<'_, M>) -> Vec<u32> {
-    trial.set_effort(MAX_SHRINK_STEPS);
+    let mut window = small_window(&mut trial, MAX_SHRINK_STEPS).unwrap_or_else(|| last(&mut trial));
+    window.sort_unstable();
+    window
+}
+
+/// Like [`window`], but gives up early. This is for a caller that has another way of finding a conflict.
+pub(super) fn quick_window<M: Model>(mut trial: SubhistoryChecker<'_, M>) -> Option<Vec<u32>> {
+    let mut window = small_window(&mut trial, MAX_SHRINK_STEPS / 10)?;
+    window.sort_unstable();
+    Some(window)
+}
+
+fn small_window<M: Model>(trial: &mut SubhistoryChecker<'_, M>, effort: u64) -> Option<Vec<u32>> {
+    trial.set_effort(effort);
     let returned = trial.returned().to_vec();
     // Also consider operations that were still pending when the search got stuck. The result that such an operation
     // returned later can prove that it had not yet taken effect.
     let candidates = [&returned[..], trial.open()].concat();
     let found = if candidates.len() <= SHORT {
-        tail(&mut trial, &returned).or_else(|| tail(&mut trial, &candidates))
+        tail(trial, &returned).or_else(|| tail(trial, &candidates))
     } else {
-        after_a_write(&mut trial, &returned)
-            .or_else(|| after_a_write(&mut trial, &candidates))
-            .or_else(|| tail(&mut trial, &returned))
-            .or_else(|| tail(&mut trial, &candidates))
+        after_a_write(trial, &returned)
+            .or_else(|| after_a_write(trial, &candidates))
+            .or_else(|| tail(trial, &returned))
+            .or_else(|| tail(trial, &candidates))
     };
-    let mut window = match found.map(|window| irreducible(&mut trial, &window)) {
-        Some(window) if window.len() <= MAX_READABLE_WINDOW || !trial.is_cut_short() => window,
-        _ => last(&mut trial),
-    };
-    window.sort_unstable();
-    window
+    let window = irreducible(trial, &found?);
+    (window.len() <= MAX_READABLE_WINDOW || !trial.is_cut_short()).then_some(window)
 }
 
 /// Shrinks a set of conflicting operations until removing any one of them would resolve the conflict.
