@@ -4,7 +4,7 @@
 //! modelled: messages in flight may arrive in any order or never, and a pending timer may fire at any point. Every
 //! outcome of each random choice is tried. To keep the state space finite, a [`StateSpaceBounds`] limits the number of
 //! timer firings, crashes (during or between steps) and duplicated messages. Clients execute their script in order and
-//! never time out.
+//! never time out. A protocol that relies on ordered links can be searched with another [`LinkOrder`].
 //!
 //! The [invariants](crate::check::Invariant) check every step on every path, so [their
 //! state](crate::check::ExplorableInvariant) is part of the global state. The same goes for the client history, if the
@@ -40,6 +40,7 @@
 mod budget;
 mod clients;
 mod counterexample;
+mod links;
 mod memo;
 mod node_state;
 mod search;
@@ -54,6 +55,7 @@ use std::ops::ControlFlow;
 
 pub use self::budget::{Budget, StateSpaceBounds};
 pub use self::counterexample::Counterexample;
+pub use self::links::LinkOrder;
 use self::search::Search;
 use self::stepper::StepExecutor;
 use self::symmetry::renamings;
@@ -178,6 +180,19 @@ impl Exploration {
         Self { search: Search::new(Box::new(StepExecutor::new(model, names)), ways), budget }
     }
 
+    /// Restricts the orders in which each link delivers its messages.
+    #[must_use]
+    pub const fn with_link_order(mut self, order: LinkOrder) -> Self {
+        self.search.link_order = order;
+        self
+    }
+
+    /// The orders in which each link delivers its messages.
+    #[must_use]
+    pub const fn link_order(&self) -> LinkOrder {
+        self.search.link_order
+    }
+
     /// Makes the search also run `checkers` on the client history. If `checks_script` is set, it also checks that each
     /// scripted request gets its expected result.
     #[cfg(feature = "serde")]
@@ -240,6 +255,10 @@ pub struct SearchReport {
     /// The name of each property that could not be checked, and the reason why. For example, a property of the client
     /// history has nothing to check if no request is ever answered.
     pub unchecked: Vec<(&'static str, String)>,
+    /// The timers that the bounds allow to fire, but that were not set in any state that the search expanded.
+    pub unfired_timers: Vec<String>,
+    /// Whether nodes only started and crashed: no request was made, no message arrived and no timer fired.
+    pub is_idle: bool,
 }
 
 impl fmt::Debug for Exploration {

@@ -77,3 +77,41 @@ fn a_scenario_that_cannot_be_searched_is_rejected() {
     let output = sandbox.sim(&["explore", "election.yaml", "--memory", "1"]).assert_code(3);
     assert!(output.last_line().starts_with("INCONCLUSIVE: "), "{}", output.out);
 }
+
+/// Applying writes on arrival is only correct if the link neither reorders nor loses them.
+const NEEDS_ORDER: &str = "\
+protocol: causal_memory
+nodes: [A, B]
+config: { flaw: shows_at_once }
+network: { latency: 1ms..100ms, ordered: true }
+script:
+  - { at: 0s, through: A, do: put x 1 }
+  - { at: 0s, through: A, do: put y 2 }
+explore: {}
+run: { for: 1s }
+expect: { always: [causes_first] }
+";
+
+#[test]
+fn a_search_honours_ordered_links_and_names_the_keys_that_it_ignores() {
+    let sandbox = Sandbox::new();
+    sandbox.write("tcp.yaml", NEEDS_ORDER);
+    let explore = |set| sandbox.sim(&["explore", "tcp.yaml", "--out", "found.yaml", "--set", set]);
+    let out = explore("network.duplicate=5%").assert_code(0).out;
+    assert!(out.contains("ignored     network.duplicate, network.latency and run"), "{out}");
+    assert!(out.contains("`explore.copies`"), "{out}");
+    explore("network.ordered=false").assert_code(1);
+    for loss in ["network.loss=1%", "explore.crashes=1"] {
+        explore(loss).assert_code(1);
+        assert!(sandbox.read("found.yaml").contains("ordered: true"));
+        sandbox.sim(&["run", "found.yaml"]).assert_code(1);
+    }
+}
+
+#[test]
+fn a_search_in_which_nothing_can_happen_says_so() {
+    let idle = ["--set", "expect.sometimes=~", "--set", "explore.timers={Heartbeat: 2}"];
+    let out = sandbox().sim(&[&EXPLORE[..], &idle].concat()).assert_code(0).out.replace('\n', " ");
+    assert!(out.contains("nothing could happen") && out.contains("Heartbeat never fired"), "{out}");
+    assert!(!sandbox().sim(&EXPLORE).out.contains("warning"));
+}

@@ -71,6 +71,12 @@ impl StateSpaceBounds {
         let named = self.timers.iter().position(|(name, times)| is_it(name) && *times > 0);
         named.map(|place| one(2 + place))
     }
+
+    /// Returns the timers that may fire, but whose cost is not among the bits of `costs`.
+    pub(super) fn unfired_timers(&self, costs: u64) -> Vec<String> {
+        let is_unfired = |name: &&String| self.timer(name).is_some_and(|cost| costs & cost == 0);
+        self.timers.iter().map(|(name, _)| name).filter(is_unfired).cloned().collect()
+    }
 }
 
 /// Subtracts `cost` from a packed budget. Returns `None` if any counter would go negative.

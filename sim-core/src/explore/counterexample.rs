@@ -3,6 +3,7 @@
 use std::hash::Hash;
 
 use super::Explorable;
+use super::links::LinkOrder;
 use super::node_state::{HandlerCall, Input, StepDecisions, StepResult};
 use super::search::Transition;
 use crate::contract::client::Client;
@@ -71,6 +72,7 @@ const BEAT: Duration = Counterexample::BEAT;
 /// Builds a counterexample from the steps of a path.
 #[derive(Default)]
 pub(super) struct CounterexampleBuilder {
+    link_order: LinkOrder,
     now: Time,
     /// Whether the path has taken any step other than starting a node.
     has_begun: bool,
@@ -86,6 +88,16 @@ pub(super) struct CounterexampleBuilder {
     overrides: Vec<ScheduledDecision>,
     crashes: Vec<Fault>,
     asked: Vec<(usize, Time)>,
+    /// The nodes that have crashed and not yet restarted.
+    down: Vec<(NodeId, Outage)>,
+}
+
+/// Where the crash of a node is recorded.
+enum Outage {
+    /// An index into `CounterexampleBuilder::crashes`.
+    BetweenSteps(usize),
+    /// An index into `CounterexampleBuilder::overrides`.
+    MidStep(usize),
 }
 
 /// Records when a message, request or reply in a counterexample was sent, and when it arrived, if it did.
@@ -131,6 +143,10 @@ fn next<K: Ord>(counts: &mut SmallMap<K, u64>, key: K) -> u64 {
 }
 
 impl CounterexampleBuilder {
+    pub(super) fn new(link_order: LinkOrder) -> Self {
+        Self { link_order, ..Self::default() }
+    }
+
     /// Appends one step to the path.
     pub(super) fn add<P: Explorable, C: Client<P> + Clone + Hash>(
         &mut self,
@@ -140,10 +156,7 @@ impl CounterexampleBuilder {
         environment: &StepDecisions,
         result: Option<&StepResult<P, C>>,
     ) {
-        self.has_begun |= !matches!(input, Input::Start);
-        if self.has_begun {
-            self.now += BEAT;
-        }
+        self.advance(matches!(input, Input::Start).then_some(node));
         self.cause(node, step, input);
         // There is no result if a handler panicked. In that case the run ends at this step, and there are no effects to
         // record.
@@ -163,6 +176,26 @@ impl CounterexampleBuilder {
         for envelope in &result.sent {
             let (from, to, what) = (envelope.from, envelope.receiver(), envelope.parcel());
             self.sent(PacketHeader { from, to, what }, content(envelope));
+        }
+    }
+
+    /// Advances to the time of the next step. Crashed nodes stay down for that step, except the one that it `starts`.
+    fn advance(&mut self, starts: Option<NodeId>) {
+        self.has_begun |= starts.is_none();
+        self.down.retain(|(node, _)| Some(*node) != starts);
+        if !self.has_begun {
+            return;
+        }
+        self.now += BEAT;
+        for (_, outage) in &self.down {
+            match *outage {
+                Outage::BetweenSteps(index) => self.crashes[index].until = Some(self.now + BEAT),
+                Outage::MidStep(index) => {
+                    if let ScheduledDecision::Crash { crash, .. } = &mut self.overrides[index] {
+                        crash.lasting = crash.lasting.map(|lasting| lasting + BEAT);
+                    }
+                }
+            }
         }
     }
 
@@ -186,6 +219,7 @@ impl CounterexampleBuilder {
         let nth = next(&mut self.steps, (node, step.clone()));
         if let Some(after) = cut {
             let crash = MidStepCrash { after, lasting: Some(BEAT) };
+            self.down.push((node, Outage::MidStep(self.overrides.len())));
             self.overrides.push(ScheduledDecision::Crash {
                 seat: MachineId(node.0),
                 step: step.clone(),
@@ -227,11 +261,18 @@ impl CounterexampleBuilder {
 
     fn crashed(&mut self, node: NodeId) {
         let kind = FaultKind::Crash { seats: vec![MachineId(node.0)], mid_step: false };
+        self.down.push((node, Outage::BetweenSteps(self.crashes.len())));
         self.crashes.push(Fault { at: self.now, until: Some(self.now + BEAT), kind });
     }
 
     fn arrived(&mut self, content: u64, step: Transition) {
-        let mut same = self.messages.iter_mut().filter(|it| it.content == content);
+        // On an ordered link, the messages ahead of the last one that arrived are lost.
+        let link = |message: &SentMessage| (message.sent.from, message.sent.to);
+        let own = self.messages.iter().find(|it| it.content == content).map(link);
+        let last =
+            self.messages.iter().rposition(|it| it.arrives.is_some() && Some(link(it)) == own);
+        let passed = last.filter(|_| self.link_order != LinkOrder::Any).unwrap_or(0);
+        let mut same = self.messages[passed..].iter_mut().filter(|it| it.content == content);
         if step.receives_duplicate() {
             let copied = same.find(|it| it.copy == Some(None));
             copied.expect("a delivered duplicate was created earlier").copy = Some(Some(self.now));

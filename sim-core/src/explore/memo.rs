@@ -66,6 +66,8 @@ pub(super) struct StepCache {
     pub(super) is_down: Vec<bool>,
     /// For each message, its receiver, and whether the network may duplicate it.
     pub(super) envelopes: Vec<(u32, bool)>,
+    /// For each message, a hash of its sender and receiver.
+    pub(super) links: Vec<u64>,
     pub(super) outcomes: Vec<StepOutcome>,
     /// Each value's contribution to the [hashes](super::symmetry::PermutationHashes) of a global state.
     pub(super) parts: HashContributions,

@@ -13,6 +13,7 @@ use std::ops::{ControlFlow, Range};
 
 use super::budget::{StateSpaceBounds, spend};
 use super::counterexample::CounterexampleBuilder;
+use super::links::LinkOrder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
 use super::stepper::DynStepExecutor;
 use super::symmetry::PermutationHashes;
@@ -113,6 +114,8 @@ struct ExpansionResult {
     checker_states: Vec<u32>,
     /// Scratch space for the hashes of the global state after the current step.
     hashes: PermutationHashes,
+    /// Scratch space for the global state after the current step, if links are ordered.
+    successor: Vec<u32>,
 }
 
 /// The read-only data that is shared between threads.
@@ -123,6 +126,7 @@ struct SharedSearchData<'a> {
     nodes: Range<usize>,
     namings: usize,
     never_started: u32,
+    link_order: LinkOrder,
 }
 
 /// Computes the successors of one state.
@@ -206,12 +210,17 @@ impl SharedSearchData<'_> {
             }
         }
         words[checker_states.end + usize::from(step.node)] = outcome.local;
+        let sent = self.memo.sent(outcome).iter().map(|envelope| envelope << 1);
+        let duplicate = step.is_copied.then_some(step.taken | DUPLICATE);
+        if self.link_order != LinkOrder::Any {
+            let in_flight = &state[self.nodes.end..];
+            return self.memo.write_queues(in_flight, step.taken, duplicate, sent, words);
+        }
         let from = words.len();
         let mut taken = (step.taken != NOTHING).then_some(step.taken);
         let stays = state[self.nodes.end..].iter().copied();
         words.extend(stays.filter(|&other| taken.take_if(|taken| *taken == other).is_none()));
-        words.extend(self.memo.sent(outcome).iter().map(|envelope| envelope << 1));
-        words.extend(step.is_copied.then_some(step.taken | DUPLICATE));
+        words.extend(sent.chain(duplicate));
         words[from..].sort_unstable();
     }
 }
@@ -225,13 +234,23 @@ impl StateExpander<'_> {
     ///
     /// If a node is down, the only step tried is starting that node. The search does not miss any behaviour because of
     /// this. Any other event could just as well happen after the node starts, and a message that the node would have
-    /// missed while it was down can simply stay in flight.
+    /// missed while it was down can simply stay in flight. On a lossless ordered link, that message would block
+    /// the later ones, so there a crashed node may stay down while messages arrive.
     fn expand(&mut self) {
         let nodes = &self.state[self.view.nodes.clone()];
-        if let Some(down) = nodes.iter().position(|&local| self.view.memo.is_down[local as usize]) {
+        let SharedSearchData { memo, link_order, never_started, .. } = *self.view;
+        if let Some(down) = nodes.iter().position(|&local| memo.is_down[local as usize])
+            && (link_order != LinkOrder::Fifo || nodes.last() == Some(&never_started))
+        {
             return self.moves(down, NOTHING);
         }
         (0..nodes.len()).for_each(|node| self.moves(node, NOTHING));
+        if link_order == LinkOrder::Fifo {
+            for queue in memo.queues(&self.state[self.view.nodes.end..]) {
+                self.moves(memo.envelopes[queue[0] as usize >> 1].0 as usize, queue[0]);
+            }
+            return;
+        }
         let mut last = NOTHING;
         for &taken in &self.state[self.view.nodes.end..] {
             if taken != last {
@@ -275,7 +294,8 @@ impl StateExpander<'_> {
             self.expansion.new_coverage.push(step.outcome);
         }
         let sent = memo.sent(outcome);
-        if outcome.local == local && sent.is_empty() && remembered == 0 {
+        let unblocks_link = self.view.link_order == LinkOrder::Fifo && step.taken != NOTHING;
+        if outcome.local == local && sent.is_empty() && remembered == 0 && !unblocks_link {
             // Skip a step that changes nothing, since it cannot make any new state reachable.
             return;
         }
@@ -359,7 +379,11 @@ impl StateExpander<'_> {
     fn reach(&mut self, hash: u64, left: u64, step: Transition) {
         self.expansion.transitions += 1;
         let is_named = !self.hashes.is_empty() && self.have_all_been_up(step);
-        let hash = if is_named { self.least_hash(left, step) } else { hash };
+        let hash = match self.view.link_order {
+            LinkOrder::Any if is_named => self.least_hash(left, step),
+            LinkOrder::Any => hash,
+            LinkOrder::Fifo | LinkOrder::LossyFifo => self.ordered_hash(step, is_named),
+        };
         if !self.view.visited[HashSetShard::of(hash)].contains(hash) {
             let stands_for = if is_named { self.expansion.hashes.count_different() } else { 1 };
             self.expansion.fresh.push(CandidateState {
@@ -369,6 +393,25 @@ impl StateExpander<'_> {
                 stands_for,
             });
         }
+    }
+
+    /// Returns the hash of the state after `step` if links are ordered. A delivery moves every message on its link, so
+    /// this hash cannot be computed incrementally.
+    #[inline(never)]
+    fn ordered_hash(&mut self, step: Transition, is_named: bool) -> u64 {
+        let (view, ExpansionResult { hashes, successor, .. }) = (self.view, &mut *self.expansion);
+        successor.clear();
+        view.write(self.state, step, successor);
+        if !is_named {
+            let terms = successor.iter().enumerate().map(|(index, &word)| hash_term(index, word));
+            return terms.fold(0, u64::wrapping_add);
+        }
+        let (fixed, in_flight) = successor.split_at(view.nodes.end);
+        *hashes = view.hashes(fixed);
+        for (position, &message) in view.memo.queues(in_flight).flat_map(|it| (0..).zip(it)) {
+            hashes.add_at(position, &view.memo.parts.in_flight[message as usize]);
+        }
+        hashes.least().wrapping_add(budget_hash_term(left(successor)))
     }
 
     /// Returns whether every node will have started at least once after `step`. Symmetry reduction is not valid before
@@ -414,6 +457,7 @@ impl StateExpander<'_> {
 /// A search in progress.
 pub(super) struct Search {
     pub(super) steps: Box<dyn DynStepExecutor>,
+    pub(super) link_order: LinkOrder,
     memo: StepCache,
     visited: Vec<HashSetShard>,
     /// For each state, its predecessor and the step that led to it.
@@ -434,7 +478,18 @@ impl Search {
         let (memo, log) = (StepCache::default(), Vec::new());
         let found = SearchResult { stand_for: 1, namings, ..SearchResult::default() };
         let (checker_states, nodes, never_started, candidates) = (0..0, 0..0, 0, 0);
-        Self { steps, memo, visited, log, checker_states, nodes, never_started, found, candidates }
+        Self {
+            steps,
+            link_order: LinkOrder::Any,
+            memo,
+            visited,
+            log,
+            checker_states,
+            nodes,
+            never_started,
+            found,
+            candidates,
+        }
     }
 
     pub(super) fn run(
@@ -453,7 +508,7 @@ impl Search {
             for round in frontier.chunks(CHUNKS) {
                 if let Some((last, violation)) = self.round(&frontier, round, workers, &mut next)? {
                     let route = self.route(last);
-                    let mut builder = CounterexampleBuilder::default();
+                    let mut builder = CounterexampleBuilder::new(self.link_order);
                     self.steps.replay(&route, &mut builder);
                     let (property, message) = self.steps.violation(violation);
                     let counterexample = builder.close(property, message);
@@ -497,7 +552,15 @@ impl Search {
         let (checker_states, nodes) = (self.checker_states.clone(), self.nodes.clone());
         let (memo, visited) = (&self.memo, &self.visited);
         let (namings, never_started) = (self.found.namings, self.never_started);
-        SharedSearchData { memo, visited, checker_states, nodes, namings, never_started }
+        SharedSearchData {
+            memo,
+            visited,
+            checker_states,
+            nodes,
+            namings,
+            never_started,
+            link_order: self.link_order,
+        }
     }
 
     /// Finds the successors of all states in a round. Returns the first violation, if any.
@@ -621,7 +684,7 @@ impl Search {
     fn end(mut self, ending: StopReason) -> SearchReport {
         self.found.states = self.log.len() as u64;
         self.found.ending = ending;
-        SearchReport { found: self.found, unchecked: self.steps.unchecked() }
+        self.steps.report(self.found)
     }
 }
 

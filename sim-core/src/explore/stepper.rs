@@ -10,7 +10,7 @@ use super::counterexample::CounterexampleBuilder;
 use super::memo::{CacheMiss, CheckResult, NO_ENVELOPE, StepCache, StepOutcome, number};
 use super::node_state::{Envelope, HandlerCall, Input, NodeState, StepDecisions, StepResult};
 use super::search::Transition;
-use super::{Explorable, ExplorationError, ExplorationModel};
+use super::{Explorable, ExplorationError, ExplorationModel, SearchReport, SearchResult};
 use crate::check::{ExplorableInvariant, Step, builtin};
 use crate::contract::choice::Choice;
 use crate::contract::client::{Client, ScriptedTask};
@@ -28,8 +28,8 @@ pub(super) trait DynStepExecutor {
     /// the client's operation and result types.
     fn check_clients(&mut self, checkers: Box<dyn Any>, checks_script: bool);
 
-    /// Returns the properties that the search has not been able to check, each with the reason.
-    fn unchecked(&self) -> Vec<(&'static str, String)>;
+    /// Adds what the search has not been able to check or exercise to its result.
+    fn report(&self, found: SearchResult) -> SearchReport;
 
     /// Creates the initial states. Returns two lists of state IDs: one for the invariants and one for the nodes.
     fn begin(&mut self, memo: &mut StepCache) -> (Vec<u32>, Vec<u32>);
@@ -111,6 +111,10 @@ pub(super) struct StepExecutor<P: Protocol, C: Client<P>> {
     violations: Vec<(&'static str, String)>,
     /// The invariant checkers in their initial state, before they have observed any step.
     fresh: Vec<(&'static str, Box<dyn ExplorableInvariant<P>>)>,
+    /// The bitwise union of the costs of all inputs so far.
+    costs: u64,
+    /// Whether there has been no request, message or timer among the inputs so far.
+    is_idle: bool,
 }
 
 /// The maximum number of alternatives that the search enumerates for one choice.
@@ -148,6 +152,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
             sources: Vec::new(),
             violations: Vec::new(),
             fresh: model.invariants,
+            costs: 0,
+            is_idle: true,
         }
     }
 
@@ -170,6 +176,7 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
             return known;
         }
         memo.envelopes.push((envelope.to.0, envelope.is_copied()));
+        memo.links.push(content(&(envelope.from, envelope.receiver())));
         for is_second in [false, true] {
             let part = terms(&self.names, &|names| names.hash(&(&envelope, is_second)));
             memo.parts.in_flight.push(part);
@@ -212,6 +219,8 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
         spends: u64,
         memo: &mut StepCache,
     ) -> Result<(), ExplorationError> {
+        self.costs |= spends;
+        self.is_idle &= matches!(input, Input::Start | Input::Crash | Input::Synced(_));
         let mut picks = Vec::new();
         loop {
             let environment = StepDecisions { picks, ..StepDecisions::default() };
@@ -392,8 +401,13 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> DynStepExecutor for StepExecuto
         self.client_checks.enable(*checkers, checks_script);
     }
 
-    fn unchecked(&self) -> Vec<(&'static str, String)> {
-        self.client_checks.unchecked()
+    fn report(&self, found: SearchResult) -> SearchReport {
+        SearchReport {
+            found,
+            unchecked: self.client_checks.unchecked(),
+            unfired_timers: self.budget.unfired_timers(self.costs),
+            is_idle: self.is_idle,
+        }
     }
 
     fn begin(&mut self, memo: &mut StepCache) -> (Vec<u32>, Vec<u32>) {

@@ -12,6 +12,7 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::values::hash::NodePermutation;
 use crate::values::id::NodeId;
+use crate::values::integer_map::mix;
 
 /// The maximum number of nodes to permute. Six nodes already have 720 permutations.
 const MAX_NODES: u32 = 6;
@@ -81,6 +82,13 @@ impl PermutationHashes {
     #[inline]
     pub(super) fn add(&mut self, part: &[u64]) {
         self.0.iter_mut().zip(part).for_each(|(hash, part)| *hash = hash.wrapping_add(*part));
+    }
+
+    /// Like [`add`](Self::add), for a message at the given position in the queue of an ordered link.
+    pub(super) fn add_at(&mut self, position: u64, part: &[u64]) {
+        for (hash, part) in self.0.iter_mut().zip(part) {
+            *hash = hash.wrapping_add(mix(part.wrapping_add(position)));
+        }
     }
 
     /// Subtracts the hashes of one component of the state. `part` has one hash per permutation.

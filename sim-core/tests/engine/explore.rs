@@ -1,6 +1,8 @@
 //! Tests for exhaustive search. The number of states found must match the number derived in each test's comments, and
 //! every counterexample must be reproducible in a normal simulation.
 
+mod links;
+
 use std::cell::RefCell;
 use std::ops::ControlFlow;
 use std::rc::Rc;
@@ -251,9 +253,19 @@ fn violation_replays_in_a_run(
     model.invariants.push((property, make_invariant()));
     let found = search(model);
     let StopReason::Violated(example) = &found.ending else { panic!("{found:?}") };
-    let Counterexample { decisions, crashes, asked, end, message, .. } = &**example;
     assert_eq!(example.property, property);
-    let ExplorationModel { cluster, script, .. } = make();
+    assert_replays(make(), example, make_invariant);
+    found
+}
+
+/// Asserts that a simulation of the counterexample has the same violation.
+fn assert_replays(
+    ExplorationModel { cluster, script, .. }: ExplorationModel<Node, SingleReplyClient<Node>>,
+    example: &Counterexample,
+    make_invariant: impl Fn() -> Box<dyn sim_core::check::ExplorableInvariant<Node>>,
+) {
+    let Counterexample { decisions, crashes, asked, end, message, .. } = example;
+    let property = example.property;
     let mut world = EnvironmentSettings::calm(cluster.size(), *end);
     world.network.link.latency = Counterexample::BEAT.into();
     world.faults.clone_from(crashes);
@@ -268,7 +280,6 @@ fn violation_replays_in_a_run(
     let violation = run.violation().unwrap_or_else(|| panic!("{example:?}"));
     assert_eq!((violation.property, &violation.message), (property, message));
     assert!(schedule.borrow().taken().iter().all(|taken| *taken), "{example:?}");
-    found
 }
 
 fn never(received: &[u32]) -> Box<dyn sim_core::check::ExplorableInvariant<Node>> {

@@ -34,7 +34,8 @@ pub fn counterexample_scenario(
         tree.set("nodes", Some(list(names.iter().map(scalar).collect())));
     }
     let beat = scalar(Counterexample::BEAT.to_string());
-    tree.set("network", Some(map([("latency", beat)])));
+    let ordered = tree.get("network").and_then(|it| Some(("ordered", it.get("ordered")?.clone())));
+    tree.set("network", Some(map([("latency", beat)].into_iter().chain(ordered))));
     tree.set("script", entries(script(&tree, found)));
     tree.set("faults", entries(found.crashes.iter().map(|entry| crash(entry, names)).collect()));
     let decisions = found.decisions.iter().map(|entry| decision(entry, names, messages));

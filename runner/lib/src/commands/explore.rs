@@ -1,6 +1,7 @@
 //! The `sim explore` command, which searches every possible run of a small scenario for property violations.
 
 mod findings;
+mod settings;
 
 use std::io::Write as _;
 use std::ops::ControlFlow;
@@ -11,8 +12,8 @@ use std::sync::atomic::Ordering;
 use anyhow::{anyhow, bail};
 use sim_core::Duration;
 use sim_core::explore::{
-    Counterexample, Exploration, SearchLimits, SearchProgress, SearchReport, SearchResult,
-    StopReason,
+    Counterexample, Exploration, LinkOrder, SearchLimits, SearchProgress, SearchReport,
+    SearchResult, StopReason,
 };
 
 use self::findings::ExplorationResults;
@@ -71,22 +72,28 @@ fn explore_one(
     let mut elapsed = Duration::ZERO;
     // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
     // check the remaining properties.
-    let found = loop {
+    if source.has(&["network", "duplicate"]) && !source.has(&["explore", "copies"]) {
+        findings.warn("`network.duplicate` does not apply to a search, so no message was duplicated (set `explore.copies`)");
+    }
+    let (found, order) = loop {
         let (exploration, depth) =
             scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
+        let order = exploration.link_order();
         let limits = SearchLimits { depth, memory: args.memory << 20 };
         let (explored, took) = search(exploration, &limits, jobs, args.quiet)?;
         elapsed = elapsed + took;
         if let StopReason::Violated(counterexample) = &explored.found.ending {
-            let example = CounterexampleWriter { catalogue, args, source, counterexample, jobs };
+            let example =
+                CounterexampleWriter { catalogue, args, source, counterexample, order, jobs };
             example.show(&*scenario, explored.found.depth, out)?;
         }
         if !findings.add(&explored) {
-            break explored.found;
+            break (explored.found, order);
         }
     };
     let (verdict, code) = findings.verdict(&found);
     let notes = no_violation_hints(catalogue, source, &*scenario, &found.ending);
+    out.print(settings::describe(source, order))?;
     out.print(statistics(&found, elapsed, jobs).into_iter().chain(notes).chain(verdict))?;
     Ok(code)
 }
@@ -162,6 +169,7 @@ struct CounterexampleWriter<'a> {
     args: &'a ExploreArgs,
     source: &'a ScenarioSource,
     counterexample: &'a Counterexample,
+    order: LinkOrder,
     jobs: usize,
 }
 
@@ -197,7 +205,8 @@ impl CounterexampleWriter<'_> {
             jobs: self.jobs,
             needs_faults: false,
             time: Duration::from_secs(20),
-            runs: u64::MAX,
+            // Removing an entry from the schedule could let a message overtake another on an ordered link.
+            runs: if self.order == LinkOrder::Any { u64::MAX } else { 0 },
             stop: signals::install_handlers(),
             progress: &Spinner::new(self.args.quiet, "initial run"),
             known: &SharedBestResult::default(),

@@ -37,5 +37,5 @@ pub(crate) fn exploration(
     let cluster = scenario.configs.cluster(world.nodes).with_regions(&world.network.regions.of);
     let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
-    Ok((exploration, bounds.depth.unwrap_or(u32::MAX)))
+    Ok((exploration.with_link_order(scenario.link_order()), bounds.depth.unwrap_or(u32::MAX)))
 }

@@ -27,6 +27,8 @@ pub(super) struct ExplorationResults {
     expected: Vec<&'static str>,
     /// The coverage points that any search reached.
     reached: BTreeSet<&'static str>,
+    /// The ways in which the search covered less than the scenario suggests.
+    warnings: Vec<String>,
 }
 
 impl ExplorationResults {
@@ -49,7 +51,19 @@ impl ExplorationResults {
                 checklist.record(item, CheckStatus::Exempt(ExemptionReason::OutsideSearch));
             }
         }
-        Self { scenario, checklist, open, expected: Vec::new(), reached: BTreeSet::new() }
+        Self {
+            scenario,
+            checklist,
+            open,
+            expected: Vec::new(),
+            reached: BTreeSet::new(),
+            warnings: Vec::new(),
+        }
+    }
+
+    /// Adds a warning to the verdict.
+    pub(super) fn warn(&mut self, warning: impl Into<String>) {
+        self.warnings.push(warning.into());
     }
 
     /// Returns the properties that remain to be checked by the next search.
@@ -62,6 +76,15 @@ impl ExplorationResults {
         let SearchResult { ending, points, .. } = &explored.found;
         self.reached.extend(points);
         let is_over = matches!(ending, StopReason::Complete | StopReason::TooDeep);
+        if is_over {
+            if explored.is_idle {
+                self.warn("nothing could happen, as no request was made, no message arrived and no timer fired (add a \
+                     `script`, or list a timer under `explore.timers`)");
+            }
+            for timer in &explored.unfired_timers {
+                self.warn(format!("the timer {timer} never fired, because no node set it"));
+            }
+        }
         if let StopReason::Violated(violation) = ending {
             if !self.scenario.is_lesson(violation.property) {
                 self.checklist
@@ -145,7 +168,13 @@ impl ExplorationResults {
                 (GOOD, word, [vec![why], pass.exceptions()].concat(), 0)
             }
         };
-        why.extend(self.scenario.warnings().iter().map(|warning| format!("warning: {warning}")));
+        why.extend(
+            self.scenario
+                .warnings()
+                .iter()
+                .chain(&self.warnings)
+                .map(|warning| format!("warning: {warning}")),
+        );
         let mut lines = wrapped(&format!("{word}: {}", why.join("; ")), WIDTH);
         lines[0] = lines[0].replacen(word, &format!("{style}{word}{style:#}"), 1);
         (lines, code)
