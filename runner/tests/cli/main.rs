@@ -5,6 +5,7 @@ mod sandbox;
 mod anywhere;
 mod budgets;
 mod checks;
+mod checks_in_depth;
 mod explains;
 mod explores;
 mod exports;

@@ -27,8 +27,8 @@ mod workloads;
 use clap::ValueEnum;
 
 use crate::{
-    Call, CheckRequest, Consistency, HistoryError, Model, RecordedHistory, ShouldContinue, Verdict,
-    ViolationExplanation,
+    Call, CheckRequest, Consistency, FormattedOperation, HistoryError, Model, RecordedHistory,
+    ShouldContinue, Verdict, ViolationExplanation,
 };
 
 /// A consistency model that [`RecordedHistory::check`] supports.
@@ -115,6 +115,10 @@ pub struct CheckSettings {
     pub budget: u64,
     /// Whether to list all of the history's anomalies if the check finds a violation.
     pub lists_anomalies: bool,
+    /// Whether to list a valid order of the operations if the history is linearizable.
+    pub lists_order: bool,
+    /// Whether a register that a read reports as `nil` was empty. By Jepsen's convention, the result is unknown instead.
+    pub nil_is_empty: bool,
 }
 
 impl From<CheckRequest> for CheckSettings {
@@ -127,6 +131,8 @@ impl From<CheckRequest> for CheckSettings {
             total: None,
             budget,
             lists_anomalies: false,
+            lists_order: false,
+            nil_is_empty: false,
         }
     }
 }
@@ -147,12 +153,15 @@ pub struct CheckReport {
     /// Whether the check was inconclusive because the file does not record the results of operations. Another file from
     /// the same test may contain those results.
     pub lacks_results: bool,
+    /// If the history is linearizable and [`CheckSettings::lists_order`] is set, the operations that took effect, in a
+    /// valid order.
+    pub order: Vec<FormattedOperation>,
 }
 
 impl CheckReport {
     fn new(verdict: Verdict) -> Self {
         let (assumptions, notes, anomalies) = (Vec::new(), Vec::new(), Vec::new());
-        Self { verdict, assumptions, notes, anomalies, lacks_results: false }
+        Self { verdict, assumptions, notes, anomalies, lacks_results: false, order: Vec::new() }
     }
 
     fn assuming(mut self, name: &'static str, text: impl Into<String>) -> Self {
@@ -220,13 +229,21 @@ impl RecordedHistory {
             let what = format!("--total does not apply to the model {}", model.name());
             return Err(HistoryError::whole(what, "omit it, or pass --model bank"));
         }
-        let (calls, nil) = replies::with_nil_resolved(self, model);
+        let has_order = settings.guarantee
+            == ConsistencyGuarantee::Consistency(Consistency::Linearizable)
+            && !matches!(model, Model::Specified(_));
+        if settings.lists_order && !has_order {
+            let what = "--order only applies to the linearizability of a register, key-value store, set, queue or lock";
+            return Err(HistoryError::whole(what, "omit it"));
+        }
+        let (calls, nil) = replies::with_nil_resolved(self, model, settings.nil_is_empty);
         let mut checked = self.with_calls(calls, |history| {
             let checked =
                 ties::check(history, &|history| history.check_model(settings, should_continue))?;
             Ok::<_, HistoryError>(replies::review(history, model, checked))
         })?;
         checked.assumptions.extend(nil);
+        checked.assumptions.extend(replies::failed_timeout(self, &checked.verdict));
         if self.metadata.skipped > 0 {
             let text = format!(
                 "the operations marked `sim_skip` ({} in total) have no effect on the others",

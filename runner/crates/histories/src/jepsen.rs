@@ -5,6 +5,7 @@ use super::notation::{NodeKind, Notation, SyntaxTree, excerpt};
 use super::operations::{OperationFields, decode_operation, is_missing_key, is_nemesis, word};
 use super::pairing::{Event, EventKind, HistoryBuilder, ProcessName};
 use super::stream::HistoryReader;
+use super::symbols::Symbol;
 use super::{CallAnnotation, Format, HistoryError, Outcome, ParseError, RecordedHistory};
 
 /// The parser state for one file.
@@ -107,7 +108,8 @@ impl JepsenParser {
         self.builder.has_missing_keys |=
             fields.error.is_some_and(|node| is_missing_key(&text[form.span(node)]));
         let mark = fields.mark.unwrap_or(CallAnnotation::None);
-        let event = Event { process, kind, line, index, time, mark, body };
+        let error = fields.error.map_or(Symbol::NIL, |it| self.builder.symbols.of(form, it, text));
+        let event = Event { process, kind, line, index, time, mark, error, body };
         let add = self.builder.add(event);
         add.map_err(|(what, help)| ParseError::at(form.span(0), what, help))
     }

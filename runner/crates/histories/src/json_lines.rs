@@ -197,7 +197,16 @@ impl JsonLinesParser {
         let mark =
             if reading.is_true("final") { CallAnnotation::Final } else { CallAnnotation::None };
         let lines = [line, 0];
-        self.calls.push(Call { process, lines, invoked: 0, ended: None, outcome, mark, body });
+        self.calls.push(Call {
+            process,
+            lines,
+            invoked: 0,
+            ended: None,
+            outcome,
+            mark,
+            error: Symbol::NIL,
+            body,
+        });
         self.moments.push([Some(invoked), ended]);
         Ok(())
     }

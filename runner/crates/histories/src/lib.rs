@@ -210,6 +210,8 @@ pub(crate) struct Call {
     pub(crate) ended: Option<u64>,
     pub(crate) outcome: Outcome,
     pub(crate) mark: CallAnnotation,
+    /// The error that the file gives for a call that did not succeed, or `nil`.
+    pub(crate) error: Symbol,
     pub(crate) body: CallBody,
 }
 

@@ -1,6 +1,6 @@
 //! Checks the built-in data types for linearizability.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::check::linearizable::{Checker, Counterexample, Verdict as CheckerVerdict};
 
@@ -9,7 +9,7 @@ use super::model::Model;
 use super::objects::{self, BuiltInModel};
 use super::order;
 use super::symbols::Symbol;
-use super::verdict::{ShouldContinue, Verdict, ViolationExplanation};
+use super::verdict::{FormattedOperation, ShouldContinue, Verdict, ViolationExplanation};
 use super::{Call, HistoryError, RecordedHistory, minimise};
 
 /// Checks whether a history is linearizable. `budget` limits the number of states that each search may explore. Updates
@@ -43,6 +43,25 @@ pub(crate) fn check(
             return Ok(Verdict::Violated(explanation(recorded, about, &found, should_continue)));
         }
     }
+}
+
+/// Returns the calls that took effect in a valid order, or `None` if the search finds none.
+pub(crate) fn order(
+    recorded: &RecordedHistory,
+    model: Model,
+    initial: &InitialValues,
+    budget: u64,
+    should_continue: ShouldContinue<'_>,
+) -> Result<Option<Vec<FormattedOperation>>, HistoryError> {
+    let history = objects::history(recorded, &recorded.calls, model, initial)?;
+    let order = Checker::<BuiltInModel>::new(budget).linearization(&history, should_continue);
+    Ok(order.map(|order| {
+        // A `drain` is one operation for each element, and is listed where it removes the last one.
+        let mut listed = BTreeSet::new();
+        let calls = order.iter().rev().map(|&it| history.operations()[it].id.number as usize);
+        let calls: Vec<usize> = calls.filter(|&call| listed.insert(call)).collect();
+        calls.into_iter().rev().flat_map(|call| recorded.format_operations(vec![call])).collect()
+    }))
 }
 
 /// Explains why the operations on `object` are not linearizable, using a minimal counterexample if one can be found.

@@ -95,12 +95,15 @@ fn event(
         OperationFields { function: function.as_bytes(), value: value_node, key: None };
     let body = decode_operation(builder, form, value.as_bytes(), &operation_fields, kind);
     let mut body = body.map_err(|error| (error.what, error.help))?;
+    let reason = match end {
+        Ok(ParseStatus::Complete(end)) => value[end..].trim(),
+        _ => "",
+    };
+    let error = if reason.is_empty() { Symbol::NIL } else { builder.symbols.word(reason) };
     let mut kind = kind;
     if let (CallBody::One { result, .. }, true) = (&mut body, is_old) {
-        let has_reason =
-            matches!(end, Ok(ParseStatus::Complete(end)) if !value[end..].trim().is_empty());
         match (kind, function) {
-            (EventKind::Returned(Outcome::Failed), "cas") if !has_reason => {
+            (EventKind::Returned(Outcome::Failed), "cas") if reason.is_empty() => {
                 (kind, *result) = (EventKind::Returned(Outcome::Ok), CallResult::Declined);
             }
             (EventKind::Returned(Outcome::Ok), "read") if form.kind(0) == NodeKind::Nil => {
@@ -110,5 +113,5 @@ fn event(
         }
     }
     let (index, time, mark) = (None, None, CallAnnotation::None);
-    Ok(Event { process: Some(name), kind, line, index, time, mark, body })
+    Ok(Event { process: Some(name), kind, line, index, time, mark, error, body })
 }

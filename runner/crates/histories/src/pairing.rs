@@ -22,6 +22,8 @@ pub(super) struct Event {
     pub(super) index: Option<u64>,
     pub(super) time: Option<u64>,
     pub(super) mark: CallAnnotation,
+    /// The error that a completion reports, or `nil`.
+    pub(super) error: Symbol,
     pub(super) body: CallBody,
 }
 
@@ -96,7 +98,7 @@ impl HistoryBuilder {
             Some(name) => self.process(name),
             None => self.unnamed(&event),
         };
-        let Event { kind, line, index, time, body, mark, .. } = event;
+        let Event { kind, line, index, time, body, mark, error, .. } = event;
         let ProcessState { name, is_number, open, .. } = self.processes[process as usize];
         if let Some(time) = time {
             let last = &mut self.processes[process as usize].last;
@@ -119,7 +121,16 @@ impl HistoryBuilder {
                 self.tuples.observe(&self.symbols, body);
                 self.processes[process as usize].open = Some(self.calls.len());
                 let (lines, outcome) = ([line, 0], Outcome::Unknown);
-                self.calls.push(Call { process, lines, invoked, ended: None, outcome, mark, body });
+                self.calls.push(Call {
+                    process,
+                    lines,
+                    invoked,
+                    ended: None,
+                    outcome,
+                    mark,
+                    error: Symbol::NIL,
+                    body,
+                });
                 Ok(())
             }
             (EventKind::Invoked, Some(open)) => {
@@ -156,6 +167,7 @@ impl HistoryBuilder {
                 call.lines[1] = line;
                 call.ended = Some(ended);
                 call.outcome = outcome;
+                call.error = error;
                 if mark != CallAnnotation::None {
                     call.mark = mark;
                 }
@@ -192,6 +204,7 @@ impl HistoryBuilder {
                     ended,
                     outcome,
                     mark,
+                    error,
                     body,
                 });
                 Ok(())

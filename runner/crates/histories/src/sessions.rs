@@ -77,7 +77,16 @@ impl SessionHistoryBuilder {
                 };
                 moment += 1;
                 let (lines, invoked, ended, mark) = ([line, 0], moment, None, CallAnnotation::None);
-                calls.push(Call { process, lines, invoked, ended, outcome, mark, body });
+                calls.push(Call {
+                    process,
+                    lines,
+                    invoked,
+                    ended,
+                    outcome,
+                    mark,
+                    error: Symbol::NIL,
+                    body,
+                });
                 true
             });
             // Each round takes the next transaction from every session. End these transactions only after all of them

@@ -40,6 +40,10 @@ pub struct CheckedHistory {
     /// If the check found a violation, this is the strongest of the commonly used consistency models that the history
     /// still satisfies.
     pub keeps: Option<ConsistencyGuarantee>,
+    /// The weaker models that were tried before `keeps`, and for which the search was inconclusive.
+    pub weaker_undecided: Vec<ConsistencyGuarantee>,
+    /// A valid order of the operations, if `--order` was passed.
+    pub order: Vec<FormattedOperation>,
     /// All anomalies, if `--anomalies` was passed.
     pub anomalies: Vec<ViolationExplanation>,
     /// The verdicts for all consistency models, if `--anomalies` was passed.
@@ -71,7 +75,7 @@ impl ModelsByVerdict {
 
 /// Formats the verdict for a terminal, including the evidence for any violation.
 pub fn text(checked: &CheckedHistory) -> String {
-    let CheckedHistory { file, history, model, verdict, notes, keeps, anomalies, .. } = checked;
+    let CheckedHistory { file, history, model, verdict, notes, anomalies, .. } = checked;
     let operations = many(history.operations() as u64, "operation");
     let processes = match history.processes() {
         1 => "1 process".to_owned(),
@@ -83,7 +87,14 @@ pub fn text(checked: &CheckedHistory) -> String {
     }
     let requirement = checked.requirement().map(|text| hanging(&format!("  {text}")));
     match verdict {
-        Verdict::Holds => lines.extend(headline(GOOD, "HOLDS", &checked.satisfied())),
+        Verdict::Holds => {
+            lines.extend(headline(GOOD, "HOLDS", &checked.satisfied()));
+            lines.extend((!checked.order.is_empty()).then(|| "A valid order:".to_owned()));
+            for FormattedOperation { process, line, words, .. } in &checked.order {
+                let text = format!("  {} {line}, process {process}: {words}", history.counted_by());
+                lines.extend(hanging(&readable(&text)));
+            }
+        }
         Verdict::Exhausted | Verdict::Unknown(_) => {
             lines.extend(headline(DOUBT, "UNKNOWN", &checked.undecided()));
             lines.extend(requirement.into_iter().flatten());
@@ -105,14 +116,7 @@ pub fn text(checked: &CheckedHistory) -> String {
             for reason in &found.because {
                 lines.extend(hanging(&format!("  - {}", readable(&capitalised(reason)))));
             }
-            if let Some(keeps) = keeps {
-                lines.push(String::new());
-                lines.extend(hanging(&weaker(*keeps)));
-            }
             lines.extend(all(anomalies, history.counted_by()));
-            for (heading, names) in checked.promises.lists() {
-                lines.extend(hanging(&format!("{heading}: {}", names.join(", "))));
-            }
         }
     }
     for (anomaly, count, first) in kinds(notes) {
@@ -121,6 +125,13 @@ pub fn text(checked: &CheckedHistory) -> String {
         lines.extend(hanging(&readable(&note)));
     }
     lines.iter().map(|line| format!("{line}\n")).collect()
+}
+
+/// Formats what is known about other consistency models. This follows the [`text`] of a violation.
+pub fn other_models(checked: &CheckedHistory) -> String {
+    let lists = checked.promises.lists().map(|(of, names)| format!("{of}: {}", names.join(", ")));
+    let lines: Vec<String> = weaker(checked).chain(lists).flat_map(|it| hanging(&it)).collect();
+    if lines.is_empty() { String::new() } else { format!("\n{}\n", lines.join("\n")) }
 }
 
 /// Groups anomalies by kind. For each kind, returns its name, the number of occurrences, and the explanation of the
@@ -247,7 +258,8 @@ pub fn json(checked: &CheckedHistory) -> Json {
         object["notes"] = kinds(notes).into_iter().map(note).collect();
     }
     match verdict {
-        Verdict::Holds => {}
+        Verdict::Holds if checked.order.is_empty() => {}
+        Verdict::Holds => object["order"] = checked.order.iter().map(operation).collect(),
         Verdict::Exhausted | Verdict::Unknown(_) => object["why"] = json!(checked.why),
         Verdict::Violated(found) => {
             evidence(&mut object, found);
@@ -262,15 +274,21 @@ pub fn json(checked: &CheckedHistory) -> Json {
                 object["holds"] = json!(checked.promises.kept);
             }
             object["keeps"] = json!(keeps.map(ConsistencyGuarantee::name));
+            object["weaker_undecided"] =
+                checked.weaker_undecided.iter().map(|it| it.name()).collect();
         }
     }
     object
 }
 
+fn operation(
+    FormattedOperation { process, line, returned, words, .. }: &FormattedOperation,
+) -> Json {
+    json!({ "process": process, "line": line, "returned": returned, "operation": words })
+}
+
 /// Adds fields to `object` that describe an anomaly and the operations that demonstrate it.
 fn evidence(object: &mut Json, found: &ViolationExplanation) {
-    let operation =
-        |FormattedOperation { process, line, returned, words, .. }: &FormattedOperation| json!({ "process": process, "line": line, "returned": returned, "operation": words });
     object["anomaly"] = json!(found.anomaly);
     object["object"] = json!(found.object);
     object["violating"] = found.operations.iter().map(operation).collect();

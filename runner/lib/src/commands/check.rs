@@ -6,6 +6,7 @@ mod history;
 mod jepsen_folder;
 pub(super) mod model;
 mod traced;
+mod weaker;
 
 use std::fs::File;
 use std::io::{self, Read, Write as _};
@@ -48,26 +49,33 @@ pub(super) fn check(
             let judged = traced::check(catalogue, protocol, sources);
             judged.map_err(|(file, error)| CheckError::new(&args.files[file], error))
         });
-        verdicts.add(judged.map(|judged| (judged.text(), judged.json(), judged.exit_code())))?;
+        if let Ok(judged) = &judged {
+            verdicts.begin(&judged.text())?;
+        }
+        verdicts.add(judged.map(|judged| (String::new(), judged.json(), judged.exit_code())))?;
     } else {
         for path in &args.files {
             let _ends = signals::exit_on_signal(format!("the check of {}", name(path)));
-            verdicts.add(history(catalogue, args, path))?;
+            let decided = history::check(catalogue, args, path);
+            if let Ok(decided) = &decided {
+                verdicts.begin(&check_report::text(&decided.report))?;
+            }
+            verdicts.add(decided.and_then(|decided| finish(decided, args, path)))?;
         }
     }
     Ok(verdicts.worst())
 }
 
-/// A verdict as text and as JSON, with its exit code.
+/// The text that follows a verdict, the whole report as JSON, and the exit code.
 type RenderedVerdict = (String, Json, u8);
 
-/// Checks one history, and writes the HTML report if requested.
-fn history(
-    catalogue: &Catalogue,
+/// Completes the report on one history, and writes it as HTML if requested.
+fn finish(
+    decided: history::DecidedHistory,
     args: &CheckArgs,
     path: &Path,
 ) -> Result<RenderedVerdict, CheckError> {
-    let judged = history::check(catalogue, args, path)?;
+    let judged = decided.with_weaker_models();
     if let Some(page) = &args.html {
         files::write_atomically(page, &check_report::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());
@@ -82,7 +90,7 @@ fn history(
         }
     };
     let code = Checklist::of_results([("the history", status)]).conclusion().exit_code();
-    Ok((check_report::text(&judged), check_report::json(&judged), code))
+    Ok((check_report::other_models(&judged), check_report::json(&judged), code))
 }
 
 /// Prints each verdict and collects the exit codes.
@@ -94,14 +102,23 @@ struct VerdictPrinter {
 }
 
 impl VerdictPrinter {
+    /// Prints a verdict at once, before the rest of its report is known. JSON has to wait, because it is a single line.
+    fn begin(&mut self, text: &str) -> io::Result<()> {
+        if self.as_json {
+            return Ok(());
+        }
+        let gap = if self.codes.is_empty() { "" } else { "\n" };
+        writeln!(self.out, "{gap}{}", text.trim_end())?;
+        self.out.flush()
+    }
+
     fn add(&mut self, result: Result<RenderedVerdict, CheckError>) -> anyhow::Result<()> {
         let code = match result {
             Ok((text, json, code)) => {
                 if self.as_json {
                     writeln!(self.out, "{json}")?;
                 } else {
-                    let gap = if self.codes.is_empty() { "" } else { "\n" };
-                    writeln!(self.out, "{gap}{}", text.trim_end())?;
+                    write!(self.out, "{text}")?;
                 }
                 code
             }

@@ -5,6 +5,7 @@
 //! state that it visits: the set of applied transactions and the values of the objects. A read-only transaction is
 //! applied as soon as its reads match the current values, because applying it early never rules out a valid order.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::budget::WorkBudget;
@@ -160,29 +161,51 @@ impl SerialOrderSearch {
                 continue;
             }
             let earliest = self.earliest(&state);
+            let applied = |step: &TransactionAccesses| {
+                let mut after = state.clone();
+                step.writes.iter().for_each(|&(object, value)| after.2[object] = Some(value));
+                after
+            };
+            let mut successors = Vec::new();
             for sequence in 0..self.sequences.len() {
                 if let Some(step) = self.next(&state, sequence, earliest) {
-                    let mut after = state.clone();
+                    let mut after = applied(step);
                     after.0[sequence] += 1;
-                    step.writes.iter().for_each(|&(object, value)| after.2[object] = Some(value));
-                    left.push(after);
+                    successors.push((step.returned, after));
                 }
             }
+            let mut tried: Vec<&[(usize, u32)]> = Vec::new();
             for (index, &(number, sequence, from)) in self.optional.iter().enumerate() {
                 let step = &self.steps[number];
                 let can_come =
                     !state.1[index] && state.0[sequence] >= from && step.invoked <= earliest;
+                // Optional transactions with the same writes are interchangeable.
                 if can_come
                     && step.writes.iter().any(|&(object, value)| state.2[object] != Some(value))
+                    && !tried.contains(&&step.writes[..])
+                    && let Some(needed_at) = self.needed_at(&state, step)
                 {
-                    let mut after = state.clone();
+                    tried.push(&step.writes);
+                    let mut after = applied(step);
                     after.1[index] = true;
-                    step.writes.iter().for_each(|&(object, value)| after.2[object] = Some(value));
-                    left.push(after);
+                    successors.push((needed_at, after));
                 }
             }
+            // A valid order is usually close to real time, so put the earliest transaction on top of the stack.
+            successors.sort_by_key(|(time, _)| Reverse(*time));
+            left.extend(successors.into_iter().map(|(_, after)| after));
         }
         Some(false)
+    }
+
+    /// Returns the earliest return time among the next transactions that read a value which `optional` writes. Returns
+    /// `None` if applying `optional` can wait: a single write can always be postponed until just before its first reader.
+    fn needed_at(&self, (next, ..): &SearchState, optional: &TransactionAccesses) -> Option<u64> {
+        let [(object, value)] = optional.writes[..] else { return Some(u64::MAX) };
+        let heads =
+            next.iter().zip(&self.sequences).filter_map(|(next, sequence)| sequence.get(*next));
+        let heads = heads.map(|head| &self.steps[*head]);
+        heads.filter(|head| head.reads.contains(&(object, Some(value)))).map(|it| it.returned).min()
     }
 
     /// Applies one read-only transaction. Returns `false` if none can be applied.

@@ -122,6 +122,12 @@ fn run(
                 budget,
                 should_continue,
             )?);
+            if settings.lists_order && checked.verdict == Verdict::Holds {
+                match linearizability::order(history, model, initial, budget, should_continue)? {
+                    Some(order) => checked.order = order,
+                    None => checked.verdict = Verdict::Exhausted,
+                }
+            }
             if lists_anomalies && checked.is_violated() {
                 checked.anomalies =
                     linearizability::anomalies(history, model, initial, budget, should_continue)?;

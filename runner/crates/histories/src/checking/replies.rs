@@ -6,8 +6,8 @@ use crate::calls::SingleObjectCall;
 use crate::symbols::{Symbol, SymbolTable};
 use crate::workloads::Workload;
 use crate::{
-    AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, Model, RecordedHistory,
-    Verdict, ViolationExplanation,
+    AccessKind, Call, CallAnnotation, CallBody, CallResult, Format, Model, Outcome,
+    RecordedHistory, Verdict, ViolationExplanation,
 };
 
 /// How to interpret a `nil` result. Each variant holds a description of the interpretation, which is reported to the
@@ -20,11 +20,15 @@ enum NilInterpretation {
 }
 
 /// Returns what a `nil` result means for the given function, or `None` if the function has no result.
-fn nil(model: Model, function: &str) -> Option<NilInterpretation> {
+fn nil(model: Model, function: &str, is_empty: bool) -> Option<NilInterpretation> {
     let workload = model.workload_info().map(|info| info.workload);
     Some(match (model, function) {
+        (Model::CasRegister, "read" | "get") if is_empty => NilInterpretation::Result(
+            "a read that returns nil means that the register was empty (from --nil-is-empty)",
+        ),
         (Model::CasRegister, "read" | "get") => NilInterpretation::Unchecked(
-            "a read that returns nil is not checked, because Jepsen uses nil for an unknown result",
+            "a read that returns nil is not checked, because Jepsen uses nil for an unknown result (change this \
+             with --nil-is-empty)",
         ),
         (Model::KeyValue, "read" | "get") => {
             NilInterpretation::Result("a read that returns nil means that the string was empty")
@@ -62,6 +66,7 @@ fn nil(model: Model, function: &str) -> Option<NilInterpretation> {
 pub(super) fn with_nil_resolved(
     history: &RecordedHistory,
     model: Model,
+    is_empty: bool,
 ) -> (Option<Vec<Call>>, Option<Assumption>) {
     let (mut calls, mut assumption): (Option<Vec<Call>>, _) = (None, None);
     // In Jepsen's formats, `nil` can mean either an empty result or a missing one. The other formats distinguish the
@@ -77,7 +82,7 @@ pub(super) fn with_nil_resolved(
             CallResult::Unknown => is_ambiguous,
             result => result == CallResult::Value(Symbol::NIL),
         };
-        let (result, text) = match is_nil.then(|| nil(model, single.function)).flatten() {
+        let (result, text) = match is_nil.then(|| nil(model, single.function, is_empty)).flatten() {
             Some(NilInterpretation::Result(text)) => (CallResult::Value(Symbol::NIL), text),
             Some(NilInterpretation::Unchecked(text))
                 if single.result == CallResult::Unknown || single.function == "dequeue" =>
@@ -94,6 +99,27 @@ pub(super) fn with_nil_resolved(
         }
     }
     (calls, assumption)
+}
+
+/// Points out an operation in a counterexample that timed out but was recorded as a definite failure. That is a common
+/// mistake in a test's client, and makes a correct system appear to expose aborted writes.
+pub(super) fn failed_timeout(history: &RecordedHistory, verdict: &Verdict) -> Option<Assumption> {
+    let Verdict::Violated(found) = verdict else { return None };
+    let is_timeout = |call: &&Call| {
+        let error = history.symbols.show(call.error).to_lowercase().replace([' ', '-', '_'], "");
+        error.contains("timeout") || error.contains("timedout")
+    };
+    let call = (history.calls.iter())
+        .filter(|call| call.outcome == Outcome::Failed)
+        .filter(|call| found.operations.iter().any(|it| it.line == call.lines[0]))
+        .find(is_timeout)?;
+    let text = format!(
+        "the operation that failed at {} had no effect, although its error is {}. An operation that timed out may have \
+         taken effect, so record it as :info instead of :fail",
+        history.location(call.last_line()),
+        history.symbols.brief(call.error)
+    );
+    Some(Assumption::new("failed_timeout", text))
 }
 
 /// Revises the checker's verdict if any results are missing or do not match their requests. The checker itself assumes

@@ -10,7 +10,7 @@ use sim_text::words::many;
 
 /// Renders the complete HTML document.
 pub fn page(checked: &CheckedHistory) -> String {
-    let CheckedHistory { file, history, model, verdict, keeps, .. } = checked;
+    let CheckedHistory { file, history, model, verdict, .. } = checked;
     let (class, word, evidence) = match verdict {
         Verdict::Holds => ("holds", checked.claim(true), String::new()),
         Verdict::Exhausted | Verdict::Unknown(_) => {
@@ -20,8 +20,8 @@ pub fn page(checked: &CheckedHistory) -> String {
         Verdict::Violated(found) => {
             let place = history.counted_by();
             let mut page = evidence(found, place);
-            if let Some(keeps) = keeps {
-                page.push_str(&format!("<p>{}</p>", weaker(*keeps)));
+            for sentence in weaker(checked) {
+                page.push_str(&format!("<p>{sentence}</p>"));
             }
             for (heading, names) in checked.promises.lists() {
                 page.push_str(&format!("<p>{heading}: {}</p>", names.join(", ")));

@@ -58,10 +58,18 @@ fn in_prose(guarantee: ConsistencyGuarantee) -> String {
     }
 }
 
-/// Returns a sentence telling the user that the history does satisfy `guarantee`, which should be the strongest model
-/// that it satisfies.
-pub(super) fn weaker(guarantee: ConsistencyGuarantee) -> String {
-    format!("The history does satisfy a weaker consistency model: {}.", guarantee.name())
+/// Returns sentences that name the strongest model that the history does satisfy, and the models left undecided.
+pub(super) fn weaker(checked: &CheckedHistory) -> impl Iterator<Item = String> {
+    let holds = (checked.keeps)
+        .map(|it| format!("The history does satisfy a weaker consistency model: {}.", it.name()));
+    let names: Vec<String> = checked.weaker_undecided.iter().map(|it| it.name()).collect();
+    let undecided = names.first().map(|first| {
+        let names = names.join(", ");
+        format!(
+            "Undecided weaker models: {names}. To check one in full, pass --consistency {first}."
+        )
+    });
+    holds.into_iter().chain(undecided)
 }
 
 /// Returns the heading for the explanation of a violation. `place` is either `line` or `index`, depending on how the

@@ -38,6 +38,10 @@ pub(crate) struct CheckArgs {
     #[arg(long, conflicts_with_all = ["initial", "trace"])]
     pub(crate) infer_initial: bool,
 
+    /// Check a register read that returns nil as a read of an empty register, so that a lost key is found
+    #[arg(long, conflicts_with = "trace")]
+    pub(crate) nil_is_empty: bool,
+
     /// The amount that a bank's balances must add up to [default: 100, as in Jepsen]
     #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true, conflicts_with = "trace")]
     pub(crate) total: Option<i64>,
@@ -64,6 +68,10 @@ pub(crate) struct CheckArgs {
     /// After a violation, list all anomalies and show which consistency models the history satisfies
     #[arg(long, conflicts_with = "trace")]
     pub(crate) anomalies: bool,
+
+    /// If the history is linearizable, list its operations in a valid order
+    #[arg(long, conflicts_with = "trace")]
+    pub(crate) order: bool,
 
     /// Also write the verdict as an HTML report
     #[arg(long, value_name = "FILE")]

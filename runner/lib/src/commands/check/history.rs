@@ -1,56 +1,74 @@
 //! Reads and checks one history within the time and memory limits.
 
+use std::cell::OnceCell;
 use std::path::Path;
 
 use sim_core::Duration;
-use sim_core::check::consistency::Anomaly;
 use sim_histories::{
-    Assumption, CheckRequest, CheckSettings, ConsistencyGuarantee, HistoryError, Model,
-    RecordedHistory, ShouldContinue, Verdict,
+    Assumption, CheckRequest, CheckSettings, HistoryError, Model, RecordedHistory, Verdict,
 };
 
 use super::consistency::ConsistencyArg;
-use super::{CheckError, jepsen_folder, model, open};
+use super::{CheckError, jepsen_folder, model, open, weaker};
 use crate::commands::args::CheckArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
+/// A history that has its verdict, but has not been checked against other consistency models yet.
+pub(super) struct DecidedHistory {
+    pub(super) report: CheckedHistory,
+    settings: CheckSettings,
+    limits: ResourceLimits,
+    /// Whether the verdict is unknown because the file omits the results of some operations.
+    lacks_results: bool,
+}
+
+impl DecidedHistory {
+    /// Completes the report of a violation with the consistency models that do hold.
+    pub(super) fn with_weaker_models(self) -> CheckedHistory {
+        let Self { mut report, settings, limits, .. } = self;
+        let limits = if settings.lists_anomalies { limits } else { limits.for_follow_up() };
+        weaker::search(&mut report, &settings, &|| limits.should_continue());
+        report
+    }
+}
+
 /// Checks the history at `path`, which is either a file or a Jepsen test folder.
 pub(super) fn check(
     catalogue: &Catalogue,
     args: &CheckArgs,
     path: &Path,
-) -> Result<CheckedHistory, CheckError> {
+) -> Result<DecidedHistory, CheckError> {
     let file = jepsen_folder::history(path).map_err(|error| CheckError::new(path, error))?;
-    let (first, lacks_results) = check_file(catalogue, args, &file)?;
-    if lacks_results && path.is_dir() {
+    let first = check_file(catalogue, args, &file)?;
+    if first.lacks_results && path.is_dir() {
         for other in jepsen_folder::alternatives(&file) {
             // Only use the alternative file if it has as many operations as the first file, so that a truncated log is
             // not mistaken for the whole history.
-            if let Ok((mut judged, false)) = check_file(catalogue, args, &other)
-                && judged.history.operations() == first.history.operations()
+            if let Ok(mut checked) = check_file(catalogue, args, &other)
+                && !checked.lacks_results
+                && checked.report.history.operations() == first.report.history.operations()
             {
                 let text = format!(
                     "this file has the same history as {}, which omits some results",
-                    first.file
+                    first.report.file
                 );
-                judged.assumptions.push(Assumption::new("file", text));
-                return Ok(judged);
+                checked.report.assumptions.push(Assumption::new("file", text));
+                return Ok(checked);
             }
         }
     }
     Ok(first)
 }
 
-/// Checks one history file. The returned flag is true if the verdict is unknown because the file omits the results of
-/// some operations.
+/// Checks one history file.
 fn check_file(
     catalogue: &Catalogue,
     args: &CheckArgs,
     path: &Path,
-) -> Result<(CheckedHistory, bool), CheckError> {
+) -> Result<DecidedHistory, CheckError> {
     let (file, source) = open(path)?;
     let error = |error: HistoryError| CheckError::new(path, error);
     let mut history = sim_histories::read(source, args.format).map_err(error)?;
@@ -60,30 +78,18 @@ fn check_file(
     settings.total = args.total;
     settings.budget = u64::MAX;
     settings.lists_anomalies = args.anomalies;
+    settings.lists_order = args.order;
+    settings.nil_is_empty = args.nil_is_empty;
     let limits = ResourceLimits::new(args);
     let should_continue = || limits.should_continue();
     let mut checked = history.check(&settings, &should_continue).map_err(error)?;
     checked.assumptions.extend(requested);
-    let (mut keeps, mut promises) = (None, ModelsByVerdict::default());
-    if let Verdict::Violated(found) = &checked.verdict {
-        if args.anomalies {
-            promises = all(&mut history, &settings, &should_continue);
-        }
-        // Look for a weaker guarantee that does hold. Skip this if a read returned a value that was never written,
-        // because no guarantee allows that.
-        if found.anomaly != Anomaly::GarbageRead.to_string() {
-            keeps = settings.guarantee.weaker().into_iter().find(|weaker| {
-                let limits = limits.for_follow_up();
-                verdict(&mut history, &settings, *weaker, &|| limits.should_continue())
-                    == Some(Verdict::Holds)
-            });
-        }
-    }
     let why = match &checked.verdict {
         Verdict::Unknown(why) => why.clone(),
-        _ => limits.describe_exceeded(),
+        Verdict::Exhausted => limits.describe_exceeded(),
+        Verdict::Holds | Verdict::Violated(_) => String::new(),
     };
-    let judged = CheckedHistory {
+    let report = CheckedHistory {
         file,
         history,
         model: settings.model,
@@ -92,11 +98,13 @@ fn check_file(
         why,
         assumptions: checked.assumptions,
         notes: checked.notes,
-        keeps,
+        order: checked.order,
+        keeps: None,
+        weaker_undecided: Vec::new(),
         anomalies: checked.anomalies,
-        promises,
+        promises: ModelsByVerdict::default(),
     };
-    Ok((judged, checked.lacks_results))
+    Ok(DecidedHistory { report, settings, limits, lacks_results: checked.lacks_results })
 }
 
 /// Selects the data model and the consistency guarantee to check. If they are taken from the history file rather than
@@ -125,69 +133,42 @@ fn select_settings(
     Ok((ConsistencyArg::settings(args.consistency, history, model)?, None))
 }
 
-/// Checks the history against `guarantee` instead of the one in `settings`. Returns `None` if that guarantee does not
-/// apply to the history.
-fn verdict(
-    history: &mut RecordedHistory,
-    settings: &CheckSettings,
-    guarantee: ConsistencyGuarantee,
-    should_continue: ShouldContinue<'_>,
-) -> Option<Verdict> {
-    let mut settings = settings.clone();
-    (settings.guarantee, settings.lists_anomalies) = (guarantee, false);
-    history.check(&settings, should_continue).ok().map(|checked| checked.verdict)
-}
-
-/// Checks the history against every applicable guarantee, and groups the guarantees by their verdicts.
-fn all(
-    history: &mut RecordedHistory,
-    settings: &CheckSettings,
-    should_continue: ShouldContinue<'_>,
-) -> ModelsByVerdict {
-    let mut promises = ModelsByVerdict::default();
-    // Do not check any of these guarantees for a workload such as Jepsen's `bank`, which can only be checked against
-    // its own specific guarantee.
-    for guarantee in ConsistencyGuarantee::all().filter(|_| settings.model.promise().is_none()) {
-        let list = match verdict(history, settings, guarantee, should_continue) {
-            Some(Verdict::Holds) => &mut promises.kept,
-            Some(Verdict::Violated(_)) => &mut promises.ruled_out,
-            Some(Verdict::Exhausted | Verdict::Unknown(_)) => &mut promises.unknown,
-            None => continue,
-        };
-        list.push(guarantee.name());
-    }
-    promises
-}
-
 /// The time and memory limits for checking a history.
 struct ResourceLimits {
     watch: Stopwatch,
     budget: Duration,
+    /// The value of `--memory`, in bytes.
+    allowed: usize,
     /// The memory limit in bytes. This can be higher than `--memory`, so that the search still has some room when the
-    /// parsed history takes up most of the allowed memory.
-    memory: usize,
+    /// parsed history takes up most of the allowed memory. It is set when first needed, because measuring the memory
+    /// takes longer than checking a small history.
+    memory: OnceCell<usize>,
 }
 
 impl ResourceLimits {
     fn new(args: &CheckArgs) -> Self {
         let megabytes = usize::try_from(args.memory).unwrap_or(usize::MAX);
         let allowed = megabytes.saturating_mul(1 << 20);
-        let memory = allowed.max(used().saturating_add(allowed / 10));
-        Self { watch: Stopwatch::start(), budget: args.budget, memory }
+        Self { watch: Stopwatch::start(), budget: args.budget, allowed, memory: OnceCell::new() }
     }
 
-    /// Returns tighter limits for an optional follow-up check. The follow-up is allowed as much time as has been spent
-    /// so far, or one second if that is longer.
-    fn for_follow_up(&self) -> Self {
+    fn memory(&self) -> usize {
+        *self.memory.get_or_init(|| self.allowed.max(used().saturating_add(self.allowed / 10)))
+    }
+
+    /// Returns tighter limits for the weaker models. Together, they are allowed five times as long as the verdict took,
+    /// or one second if that is longer.
+    fn for_follow_up(self) -> Self {
         let spent = self.watch.elapsed();
-        let until = spent.saturating_add(spent.max(Duration::from_secs(1)));
-        Self { budget: until.min(self.budget), ..*self }
+        let allowed = Duration::from_nanos(spent.as_nanos().saturating_mul(5));
+        let until = spent.saturating_add(allowed.max(Duration::from_secs(1)));
+        Self { budget: until.min(self.budget), ..self }
     }
 
     /// Describes which limit was reached.
     fn describe_exceeded(&self) -> String {
         if self.watch.elapsed() < self.budget {
-            let megabytes = self.memory >> 20;
+            let megabytes = self.memory() >> 20;
             format!(
                 "the search reached its memory limit of {megabytes} MB; raise it, for example with --memory {}",
                 4 * megabytes
@@ -198,6 +179,6 @@ impl ResourceLimits {
     }
 
     fn should_continue(&self) -> bool {
-        self.watch.elapsed() < self.budget && used() < self.memory
+        self.watch.elapsed() < self.budget && used() < self.memory()
     }
 }

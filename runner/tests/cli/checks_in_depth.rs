@@ -1,0 +1,69 @@
+//! Tests the limits of checking a history, and what `sim check` reports besides its verdict.
+
+use serde_json::{Value, json};
+
+use super::sandbox::Sandbox;
+
+/// Checks calls that run one after another. Each is written as `PROCESS FUNCTION VALUE > TYPE`, where more fields may
+/// follow the type.
+fn check(calls: &str, arguments: &[&str]) -> Value {
+    let mut text = String::new();
+    for call in calls.split_terminator("; ") {
+        let (call, end) = call.split_once(" > ").unwrap_or((call, "ok"));
+        let (process, call) = call.split_once(' ').unwrap();
+        let (function, value) = call.split_once(' ').unwrap();
+        let argument = if function == "read" { "nil" } else { value };
+        for (kind, value) in [("invoke", argument), (end, value)] {
+            text +=
+                &format!("{{:process {process} :f :{function} :value {value} :type :{kind}}}\n");
+        }
+    }
+    let sandbox = Sandbox::new();
+    sandbox.write("history.edn", &text);
+    let output = sandbox.sim(&[&["check", "history.edn", "--json"], arguments].concat());
+    serde_json::from_str(&output.out).expect("the output is JSON")
+}
+
+#[test]
+fn a_lost_key_is_found_if_nil_means_empty() {
+    let lost = "0 write 1; 0 read 1; 0 read nil";
+    assert_eq!(check(lost, &[])["verdict"], "holds");
+    assert_eq!(check(lost, &["--nil-is-empty"])["verdict"], "violated");
+    assert_eq!(check("0 read nil; 0 write 1; 0 read 1", &["--nil-is-empty"])["verdict"], "holds");
+}
+
+#[test]
+fn the_order_of_a_linearizable_history_can_be_listed() {
+    let report = check("0 write 1 > info; 1 write 2; 1 write 3 > fail; 1 read 1", &["--order"]);
+    let lines = report["order"].as_array().unwrap().iter().map(|it| it["line"].clone());
+    assert_eq!(lines.collect::<Value>(), json!([3, 1, 7]));
+}
+
+#[test]
+fn a_timeout_that_was_recorded_as_a_failure_is_pointed_out() {
+    for (error, is_mentioned) in [(":timeout", true), (":conflict", false)] {
+        let report = check(&format!("0 write 1; 0 write 2 > fail :error {error}; 1 read 2"), &[]);
+        assert_eq!(report["verdict"], "violated");
+        assert_eq!(report["assumptions"].to_string().contains("failed_timeout"), is_mentioned);
+    }
+}
+
+#[test]
+fn a_weaker_model_that_needs_a_long_search_is_undecided() {
+    // The last read is stale within its own process, but the search must first interleave all the other writes.
+    let writes: String = (0..60).map(|n| format!("{} write {}; ", n % 20, 1 + n % 3)).collect();
+    let report = check(&format!("{writes}0 read 3; 0 write 7; 0 write 8; 0 read 7"), &[]);
+    assert_eq!(report["verdict"], "violated");
+    assert_eq!(report["weaker_undecided"][0], "sequential");
+}
+
+#[test]
+fn a_busy_register_is_decided() {
+    let sandbox = Sandbox::new();
+    let scenario = "protocol: quorum_store\nnodes: 5\nnetwork: { latency: 1ms..60ms }\n\
+                    clients: { count: 5, rate: 200/s, keys: 1 }\nrun: { for: 5s, seeds: 0..3 }\n\
+                    expect: { always: [linearizable] }\n";
+    sandbox.write("busy.yaml", scenario);
+    sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 3, write: 3}"]).assert_code(0);
+    sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 1, write: 1}"]).assert_code(1);
+}
