@@ -313,7 +313,7 @@ impl Guest {
 
     /// Looks up the open file for a descriptor argument.
     fn handle(&self, descriptor: u64) -> SyscallResult<FileHandle> {
-        Ok(self.process.descriptors.get(descriptor as u32)?)
+        Ok(self.thread().call.files.get(&self.process.descriptors, descriptor as u32)?)
     }
 }
 

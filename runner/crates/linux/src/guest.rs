@@ -16,6 +16,7 @@ use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::time::GuestClock;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
+use crate::notices::Notices;
 use crate::process::{INIT, Process, Zombie};
 use crate::scheduler::Scheduler;
 use crate::shared_memory::SharedMemory;
@@ -89,6 +90,7 @@ pub struct Guest {
     pub(crate) sockets: SocketTable,
     pub(crate) shared_memory: SharedMemory,
     pub(crate) event_files: BTreeMap<FileHandle, SignalOrTimerFd>,
+    pub(crate) notices: Notices,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -137,6 +139,7 @@ impl Guest {
             sockets: SocketTable::new(network.with_fast_recovery()),
             shared_memory: SharedMemory::default(),
             event_files: BTreeMap::new(),
+            notices: Notices::default(),
             other_processes: BTreeMap::new(),
             zombies: BTreeMap::new(),
             threads: BTreeMap::new(),

@@ -19,6 +19,7 @@
 //! | `tracee` | the real process; the only module with `unsafe` code |
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
+//! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
 //! | `calls` | the system calls |
 //! | `cpu`, `vdso` | the trapped instructions, and the clock that needs no system call |
@@ -31,10 +32,12 @@ mod abi;
 mod address_space;
 mod calls;
 mod cpu;
+mod deadlock;
 mod executable;
 mod guest;
 mod image;
 mod loader;
+mod notices;
 mod process;
 mod scheduler;
 mod shared_memory;
@@ -47,4 +50,5 @@ mod vdso;
 pub use self::executable::Executable;
 pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
 pub use self::image::HostFileSystemView;
+pub use self::notices::Notice;
 pub use self::termination::Termination;

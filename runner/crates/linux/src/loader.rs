@@ -212,7 +212,7 @@ impl Guest {
         thread.registers.rsp = self.build_stack(texts, &auxiliary)?;
         thread.registers.rip =
             interpreter.map_or(entry, |it| interpreter_base.wrapping_add(it.entry));
-        self.threads.retain(|_, thread| thread.pid != pid);
+        self.remove_threads(pid);
         self.threads.insert(pid, thread);
         self.current = pid;
         self.tracee.loaded.set(Some(pid));

@@ -12,6 +12,7 @@ use crate::address_space::AddressSpace;
 use crate::calls::signals::{ProcessSignals, signal_info};
 use crate::calls::timers::ProcessTimers;
 use crate::guest::{Guest, JobExit, JobId, USER};
+use crate::notices::Notice;
 use crate::termination::Termination;
 use crate::thread::{Tid, WaitCondition};
 use crate::tracee::Tracee;
@@ -169,6 +170,10 @@ impl Guest {
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
         let Process { pid, job, .. } = self.process;
+        if job.0 != pid && end.is_crash() {
+            let executable = self.process.executable.clone();
+            self.notices.push(Notice::ChildCrashed { job, executable, end: end.clone() });
+        }
         self.remove_process(pid, status);
         Ok((job.0 == pid).then(|| {
             self.kill_job(job);
@@ -186,7 +191,7 @@ impl Guest {
     fn remove_process(&mut self, pid: Tid, status: i32) {
         self.switch_to(INIT);
         let mut process = self.other_processes.remove(&pid).expect("the process is alive");
-        self.threads.retain(|_, thread| thread.pid != pid);
+        self.remove_threads(pid);
         process.descriptors.close_all(&mut self.machine);
         self.machine.fs().release(process.directory);
         self.shared_memory.may_be_unmapped = true;
@@ -208,6 +213,14 @@ impl Guest {
         }
         self.wake_threads(process.parent, WaitCondition::Child);
         self.wake_threads(process.parent, WaitCondition::Vfork(pid));
+    }
+
+    /// Removes the threads of a process, and abandons their blocked calls.
+    pub(crate) fn remove_threads(&mut self, pid: Tid) {
+        for thread in self.threads.values_mut().filter(|thread| thread.pid == pid) {
+            std::mem::take(&mut thread.call).files.release(&mut self.machine);
+        }
+        self.threads.retain(|_, thread| thread.pid != pid);
     }
 
     fn wake_threads(&mut self, pid: Tid, wait: WaitCondition) {

@@ -14,7 +14,7 @@ use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::guest::{Guest, JobExit};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
-use crate::thread::{SyscallState, Thread, Tid, WaitCondition};
+use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::StopReason;
 
 pub(crate) const CALL_TIME: u64 = MICROSECOND;
@@ -196,7 +196,7 @@ impl Guest {
     }
 
     /// Returns the time at which a thread becomes runnable, or `None` if it is blocked indefinitely.
-    fn ready_at(&self, tid: Tid, thread: &Thread) -> Option<u64> {
+    pub(crate) fn ready_at(&self, tid: Tid, thread: &Thread) -> Option<u64> {
         let is_interrupted = || self.due_signals_of(tid, thread) != 0;
         let is_over = match thread.call.wait {
             None | Some(WaitCondition::Woken) => true,
@@ -296,7 +296,7 @@ impl Guest {
         if self.options.trace_calls {
             self.trace_call(&reply);
         }
-        let thread = self.thread_mut();
+        let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
         thread.registers.rax = match reply {
             Ok(value) => value,
             Err(SyscallError::Errno(errno)) => i64::from(-errno).cast_unsigned(),
@@ -307,6 +307,7 @@ impl Guest {
             }
             Err(SyscallError::Wait(wait)) => {
                 (thread.call.wait, thread.backoff) = (Some(wait), BusyWaitBackoff::default());
+                thread.call.files.retain(&mut self.machine);
                 return Ok(false);
             }
             Err(SyscallError::ThreadExit) => {
@@ -322,7 +323,7 @@ impl Guest {
             }
             Err(SyscallError::Termination(end)) => return Err(end),
         };
-        thread.call = SyscallState::default();
+        std::mem::take(&mut thread.call).files.release(&mut self.machine);
         self.restore_mask_unless_interrupted();
         Ok(true)
     }

@@ -20,6 +20,14 @@ pub enum Termination {
     Unsupported(String),
 }
 
+impl Termination {
+    /// Returns whether the process died of a fault or a failed assertion, rather than being told to end.
+    pub(crate) const fn is_crash(&self) -> bool {
+        use libc::{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP};
+        matches!(self, Self::Killed(SIGABRT | SIGBUS | SIGFPE | SIGILL | SIGSEGV | SIGTRAP))
+    }
+}
+
 /// Formats a phrase such as "it exited with code 1".
 impl fmt::Display for Termination {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

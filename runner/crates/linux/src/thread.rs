@@ -1,6 +1,8 @@
 //! The threads of guest programs. Each is represented by a set of saved registers, and has no host thread of its own.
 
-use sim_os::SyncTicket;
+use std::cell::RefCell;
+
+use sim_os::{DescriptorTable, FileHandle, Machine, SyncTicket};
 
 use crate::address_space::MemoryLocation;
 use crate::calls::signals::ThreadSignals;
@@ -60,6 +62,43 @@ pub(crate) struct SyscallState {
     pub(crate) child: Option<Tid>,
     /// The call's path arguments, if tracing is enabled.
     pub(crate) paths: Vec<String>,
+    pub(crate) files: CallFiles,
+}
+
+/// The open files that a system call has looked up. A blocked call keeps them, even if another thread closes or reuses
+/// their descriptors; see the notes in close(2).
+#[derive(Default)]
+pub(crate) struct CallFiles {
+    by_descriptor: RefCell<Vec<(u32, FileHandle)>>,
+    /// The call owns a reference to this many of the first files.
+    retained: usize,
+}
+
+impl CallFiles {
+    /// Returns the file that `descriptor` referred to when the call first used it.
+    pub(crate) fn get(
+        &self,
+        table: &DescriptorTable,
+        descriptor: u32,
+    ) -> sim_os::Result<FileHandle> {
+        let mut files = self.by_descriptor.borrow_mut();
+        match files.iter().find(|(known, _)| *known == descriptor) {
+            Some((_, handle)) => Ok(*handle),
+            None => table.get(descriptor).inspect(|handle| files.push((descriptor, *handle))),
+        }
+    }
+
+    /// Keeps the files open while other threads run.
+    pub(crate) fn retain(&mut self, machine: &mut Machine) {
+        let files = self.by_descriptor.get_mut();
+        files[self.retained..].iter().for_each(|(_, handle)| machine.retain(*handle));
+        self.retained = files.len();
+    }
+
+    pub(crate) fn release(self, machine: &mut Machine) {
+        let files = self.by_descriptor.into_inner();
+        files[..self.retained].iter().for_each(|(_, handle)| machine.release(*handle));
+    }
 }
 
 /// The event that a blocked thread is waiting for. The wait may also end because of a timeout or a signal.

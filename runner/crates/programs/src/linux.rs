@@ -5,12 +5,16 @@ use std::path::Path;
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
 use sim_core::files::FileOperation;
-use sim_linux::{Command, Guest};
+use sim_linux::{Command, Guest, JobId};
 use sim_os::{Effect, SyncTicket};
 
 use crate::config::{FsyncSemantics, ProgramOptions};
 use crate::log::LogExcerpt;
 use crate::running::{RunningProgram, Termination};
+
+/// Describes a deadlock. Without a pending request none is reported, because a program may park its threads on purpose.
+pub(crate) const DEADLOCKED: &str = "it deadlocked: a request is pending, but every thread waits \
+                                     for a lock or for another thread, without a timeout";
 
 /// A program that is ready to be started.
 pub(crate) struct Executable(sim_linux::Executable);
@@ -45,19 +49,22 @@ impl Executable {
         };
         let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
         let mut guest = Guest::boot(image, machine, disk, random)?;
-        guest.spawn(&Command {
+        let job = guest.spawn(&Command {
             executable: self.0.clone(),
             arguments: arguments.into(),
             environment: options.environment().collect(),
             is_server: false,
         })?;
-        Ok(Box::new(LinuxProcess { guest, log: LogExcerpt::default() }))
+        Ok(Box::new(LinuxProcess { guest, job, owes_output: false, log: LogExcerpt::default() }))
     }
 }
 
 #[derive(Debug)]
 struct LinuxProcess {
     guest: Guest,
+    job: JobId,
+    /// Whether the program has received a message since it last sent one.
+    owes_output: bool,
     log: LogExcerpt,
 }
 
@@ -68,6 +75,7 @@ impl RunningProgram for LinuxProcess {
 
     fn push_input(&mut self, line: &str) {
         self.guest.machine().push_input(line);
+        self.owes_output = true;
     }
 
     fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
@@ -75,7 +83,11 @@ impl RunningProgram for LinuxProcess {
     }
 
     fn run(&mut self) -> Option<Termination> {
-        self.guest.run().map_or_else(Some, |exit| Some(exit?.end)).map(Termination::from)
+        let end = self.guest.run().map_or_else(Some, |exit| Some(exit?.end));
+        let is_stuck = self.guest.is_deadlocked(self.job)
+            && (self.owes_output || self.guest.has_unread_input(self.job));
+        end.map(Termination::from)
+            .or_else(|| is_stuck.then(|| Termination::Failed(DEADLOCKED.into())))
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {
@@ -85,7 +97,10 @@ impl RunningProgram for LinuxProcess {
                 Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
                 // The program sent a message, so any error that it logged earlier was not fatal. Merely taking another
                 // step would not prove this, because a failing program takes several steps to exit.
-                Effect::Output(_) => self.log.clear_error(),
+                Effect::Output(_) => {
+                    self.log.clear_error();
+                    self.owes_output = false;
+                }
                 Effect::Disk(_) | Effect::Barrier(_) => {}
             }
         }

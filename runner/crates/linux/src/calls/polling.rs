@@ -44,7 +44,8 @@ impl Guest {
         let mut ready = 0;
         for entry in entries.chunks_mut(8) {
             let (descriptor, wanted) = (field(entry, 0, 4), Readiness(field(entry, 4, 2) as u32));
-            let events = match self.handle(descriptor) {
+            // Unlike other calls, `poll` and `select` look up their descriptors again after each wake-up.
+            let events = match self.process.descriptors.get(descriptor as u32) {
                 _ if int(descriptor) < 0 => 0,
                 Ok(handle) => self.machine.readiness(handle).reported(wanted).0 as u16,
                 Err(_) => libc::POLLNVAL.cast_unsigned(),
@@ -73,7 +74,11 @@ impl Guest {
             let set = self.tracee.read(address, count.div_ceil(64) * 8)?;
             let mut result = vec![0_u8; set.len()];
             for descriptor in (0..count).filter(|it| set[it / 8] >> (it % 8) & 1 == 1) {
-                if self.machine.readiness(self.handle(descriptor as u64)?).intersects(wanted) {
+                if self
+                    .machine
+                    .readiness(self.process.descriptors.get(descriptor as u32)?)
+                    .intersects(wanted)
+                {
                     result[descriptor / 8] |= 1 << (descriptor % 8);
                     ready += 1;
                 }

@@ -49,3 +49,5 @@ programs!(
 fn an_executable_at_a_fixed_address() {
     conforms("process", &["-no-pie"]);
 }
+
+programs!(blocked);

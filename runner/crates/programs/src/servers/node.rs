@@ -176,6 +176,8 @@ impl Server {
             HostOutput::Role(role) => self.role = role,
             HostOutput::ServerLog(line) => tracing::info!(target: "server", "{line}"),
             HostOutput::ClientLog(line) => tracing::info!(target: "client", "{line}"),
+            HostOutput::ChildCrashed(_) if self.has_disk_error => {}
+            HostOutput::ChildCrashed(report) => self.unexpected_exit = Some(report),
             HostOutput::Exited(report) => {
                 cx.reached(EXITED);
                 self.role = ROLES[0];

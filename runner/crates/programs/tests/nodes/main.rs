@@ -7,6 +7,7 @@ mod messages;
 mod published;
 mod runtimes;
 mod servers;
+mod stuck;
 mod workloads;
 
 use std::fmt::Write as _;

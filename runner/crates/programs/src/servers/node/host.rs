@@ -6,13 +6,14 @@ use std::sync::Arc;
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::FileOperation;
 use sim_core::{Duration, NodeId, RequestId, Time};
-use sim_linux::{Command, Guest, JobExit, JobId, Termination};
+use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
 use sim_os::{Effect, SyncTicket};
 
 use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
 use crate::handshake::{self, Handshake};
+use crate::linux::DEADLOCKED;
 use crate::log::{LogExcerpt, clipped};
 use crate::node::Request;
 use crate::servers::READY;
@@ -51,6 +52,8 @@ pub(super) enum HostOutput {
     Role(&'static str),
     /// The server exited unexpectedly. Contains a description.
     Exited(String),
+    /// One of the server's child processes crashed. Contains a description.
+    ChildCrashed(String),
 }
 
 /// The stage that the server has reached in its life cycle.
@@ -126,9 +129,11 @@ impl Host {
         self.events.extend(
             self.guest.take_packets().into_iter().map(|(to, packet)| HostOutput::Send(to, packet)),
         );
+        self.guest.take_notices().iter().for_each(|notice| self.on_notice(notice));
         if let Some(exit) = exit {
             self.on_exit(now, exit)?;
         }
+        self.restart_if_deadlocked(now);
         self.serve_waiting_requests(now)?;
         Ok(std::mem::take(&mut self.events))
     }
@@ -229,6 +234,31 @@ impl Host {
             }
         }
         Ok(())
+    }
+
+    /// Treats a deadlocked server like one that has exited, as the watchdog of a service manager would.
+    fn restart_if_deadlocked(&mut self, now: Time) {
+        if let ServerPhase::Starting(job) | ServerPhase::Ready(Some(job)) = self.phase
+            && self.guest.is_deadlocked(job)
+            && self.guest.has_unread_input(job)
+        {
+            self.guest.kill_job(job);
+            let (host, log) = (self.plan.host(), &self.server_log);
+            self.events.push(HostOutput::Exited(format!(
+                "the server on {host} failed: {DEADLOCKED}{log}"
+            )));
+            self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
+        }
+    }
+
+    fn on_notice(&mut self, notice: &Notice) {
+        if let Notice::ChildCrashed { job, .. } = notice
+            && self.client != Some(*job)
+        {
+            let report =
+                format!("in the server on {}, {notice}{}", self.plan.host(), self.server_log);
+            self.events.push(HostOutput::ChildCrashed(report));
+        }
     }
 
     fn on_server_log(&mut self, line: &str) {

@@ -1,0 +1,52 @@
+//! Detects jobs that can never run again.
+
+use sim_os::{FileKind, Readiness};
+
+use crate::address_space::MemoryBacking;
+use crate::guest::{Guest, JobId};
+use crate::process::Process;
+use crate::thread::WaitCondition;
+
+impl Guest {
+    /// Returns whether each thread of a job waits forever, either on a futex that only its own process can wake, or for
+    /// a child process, which is then stuck too.
+    #[must_use]
+    pub fn is_deadlocked(&self, job: JobId) -> bool {
+        self.find_process(job.0).is_some() && self.members(job).all(|it| self.is_stuck(it))
+    }
+
+    /// Returns whether data or a connection is waiting for a job, on standard input or on a socket.
+    #[must_use]
+    pub fn has_unread_input(&self, job: JobId) -> bool {
+        self.members(job).any(|process| self.has_input(process))
+    }
+
+    fn members(&self, job: JobId) -> impl Iterator<Item = &Process> {
+        self.processes().filter(move |process| process.job == job)
+    }
+
+    fn is_stuck(&self, process: &Process) -> bool {
+        let mut threads = self.threads.iter().filter(|(_, thread)| thread.pid == process.pid);
+        process.timers.next().is_none()
+            && threads.all(|(tid, thread)| {
+                let waits_within_job = match thread.call.wait {
+                    Some(WaitCondition::Futex { location, .. }) => {
+                        matches!(location.backing, MemoryBacking::Private(_))
+                    }
+                    Some(WaitCondition::Child) => true,
+                    _ => false,
+                };
+                waits_within_job && self.ready_at(*tid, thread).is_none()
+            })
+    }
+
+    fn has_input(&self, process: &Process) -> bool {
+        process.descriptors.open().any(|descriptor| {
+            let handle = process.descriptors.get(descriptor).expect("the descriptor is open");
+            matches!(
+                (descriptor, self.machine.metadata(handle).kind),
+                (0, FileKind::Pipe) | (_, FileKind::Socket)
+            ) && self.machine.readiness(handle).intersects(Readiness::READ)
+        })
+    }
+}

@@ -1,0 +1,62 @@
+//! Tests that deadlocks and crashed child processes are reported, and that similar correct behaviour is not.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::process::Command;
+use std::sync::LazyLock;
+
+use sim_runner_lib::scenario::ScenarioSource;
+use sim_runner_lib::summary::SweepSummary;
+
+use crate::{sweep_source, violation};
+
+static PROGRAM: LazyLock<&str> = LazyLock::new(|| {
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/stuck.c");
+    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/stuck");
+    let status = Command::new("cc").args([source, "-pthread", "-o", program]).status();
+    assert!(status.expect("`cc` is installed").success());
+    program
+});
+
+fn sweep(protocol: &str, config: &str, property: &str) -> SweepSummary {
+    let text = format!(
+        "protocol: {protocol}\nnodes: [n0]\nconfig: {{ {config} }}\n\
+         script: [{{ at: 1100ms, through: n0, do: generate }}, {{ at: 1200ms, through: n0, do: generate }}]\n\
+         run: {{ for: 6s, seeds: 0..1 }}\nexpect: {{ always: [{property}] }}"
+    );
+    sweep_source(&ScenarioSource::new("test.yaml", text))
+        .unwrap_or_else(|errors| panic!("{errors}"))
+}
+
+fn program(mode: &str) -> SweepSummary {
+    sweep("maelstrom", &format!("program: '{}', args: [{mode}]", *PROGRAM), "no_panic")
+}
+
+fn server(mode: &str) -> SweepSummary {
+    sweep("linux", &format!("command: \"'{0}' {mode} serve\", client: '{0}'", *PROGRAM), "stays_up")
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_wait_is_a_deadlock_only_if_nothing_can_end_it() {
+    for sweep in [program, server] {
+        for mode in ["waits", "child-waits"] {
+            let found = violation(&sweep(mode));
+            assert!(found.contains("it deadlocked"), "{mode}: {found}");
+        }
+        for mode in ["timeout", "alarm"] {
+            assert_eq!(format!("{:?}", sweep(mode).verdict()), "Held", "{mode}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_crashed_child_of_a_server_violates_stays_up() {
+    let found = violation(&server("child-faults"));
+    assert!(
+        found.starts_with("stays_up") && found.contains("crashed: it was killed by SIGSEGV"),
+        "{found}"
+    );
+    assert_eq!(format!("{:?}", server("child-is-terminated").verdict()), "Held");
+}
