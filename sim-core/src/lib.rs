@@ -77,7 +77,8 @@
 //!    A fault whose probability is zero draws nothing.
 //! 7. Events are totally ordered by (time, arrival), and no collection with an unspecified order is ever iterated.
 //!    Simultaneous events run in arrival order, unless the scenario asks for a random order derived from the seed. That
-//!    order is drawn sequentially as events arrive, so it is exempt from rule 6.
+//!    order is drawn sequentially as events arrive, so it is exempt from rule 6. Likewise, the inputs that were queued
+//!    during a pause are handled in arrival order, unless [the seed orders them](Simulation::resume_in_seeded_order).
 //! 8. Simulated quantities are integers: nanoseconds, parts per million. Distributions give the
 //!    same draws on every platform. Overflow checks are on in every profile.
 //! 9. The network may delay, drop, duplicate and reorder messages, and may read a message's *kind*, but never alters a

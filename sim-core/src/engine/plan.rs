@@ -100,6 +100,9 @@ pub struct RunPlan {
     pub decider: Option<SharedDecider>,
     /// The points at which the run switches to a different seed.
     pub reseeds: Vec<SeedChange>,
+    /// Whether the seed orders the inputs that are waiting at the end of a pause. See
+    /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
+    pub seeded_resume: bool,
 }
 
 /// The former name of [`RunPlan`], kept for backward compatibility.
@@ -198,6 +201,7 @@ impl RunPlan {
             reply_within: None,
             decider: None,
             reseeds: Vec::new(),
+            seeded_resume: false,
         }
     }
 }

@@ -17,6 +17,7 @@ mod postpone;
 mod properties;
 mod request_log;
 mod reseed;
+mod resume;
 mod setup;
 mod state;
 mod step;

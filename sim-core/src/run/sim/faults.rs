@@ -235,6 +235,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         node.paused_by.clear();
         if paused {
             node.status = ProcessStatus::Up;
+            if self.state.seeded_resume {
+                self.shuffle_sources(seat);
+            }
             self.resume_step(seat);
         }
         paused

@@ -56,6 +56,8 @@ pub(super) struct RunState {
     pub(super) adversaries: usize,
     pub(super) traps: TriggeredFaultStates,
     pub(super) armed: ArmedTraps,
+    /// Whether the seed orders the inputs that are waiting at the end of a pause.
+    pub(super) seeded_resume: bool,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes so far that were not listed in the fault schedule.
@@ -107,6 +109,7 @@ impl RunState {
             inputs_observed: false,
             adversaries: 0,
             armed: ArmedTraps::default(),
+            seeded_resume: false,
             observed: false,
             swap: None,
             unplanned_crashes: 0,

@@ -66,3 +66,34 @@ fn rule_7_at_one_instant_faults_come_before_events_planned_later() {
     assert_eq!(run.counters().to_the_down, 6);
     assert!(log.starting("s0 <- ").is_empty());
 }
+
+#[test]
+fn rule_7_the_seed_may_order_timers_and_connections_after_a_pause() {
+    fn handler(me: &mut TestNode, cx: &mut Context<TestNode>, input: Input) {
+        match input {
+            Input::Start => (1..=3).for_each(|timer| cx.set_timer(timer, ms(1 + u64::from(timer)))),
+            Input::Timer(timer) => me.memory.push(timer.into()),
+            _ => {}
+        }
+        all_at_once(me, cx, input);
+    }
+    let pause = sim_core::fault::FaultKind::Pause { seats: vec![MachineId(0)] };
+    let world = with_fault(world(3, ms(5), 10), 1, 8, pause);
+    let order = |seed, seeded| {
+        let mut run = sim_core::Simulation::new(test_setup(seed, &world, handler));
+        if seeded {
+            run.resume_in_seeded_order();
+        }
+        run.run();
+        run.process(MachineId(0)).unwrap().memory.clone()
+    };
+    let sources = [[1, 2, 3], [11, 12, 13], [21, 22, 23]];
+    assert!((0..5).all(|seed| order(seed, false) == sources.concat()));
+    let orders: std::collections::BTreeSet<_> = (0..60).map(|seed| order(seed, true)).collect();
+    assert_eq!(orders.len(), 6, "every order of three sources: {orders:?}");
+    for order in orders {
+        let mut groups: Vec<_> = order.chunks(3).collect();
+        groups.sort_unstable();
+        assert_eq!(groups, sources, "each source stays in order");
+    }
+}
