@@ -9,6 +9,7 @@
 //! Write(7) [drawn 0-1-7-3-5-9f3a07c2e1d2b3a4]
 //! ```
 
+use std::collections::BTreeSet;
 use std::fmt::{self, Debug};
 
 use crate::subject::{ArgumentLimits, OperationTable};
@@ -83,6 +84,33 @@ impl fmt::Display for RequestGeneratorArgs {
         } = self;
         write!(f, "{kind}-{}-{number}-{keys}-{nodes}-{:x}", client.0, random.word())
     }
+}
+
+/// Implements [`ValueStore::distinct_requests`](super::ValueStore::distinct_requests) by sampling. `print` generates a
+/// request and prints it, and `reprint` parses a request and prints it.
+pub(super) fn distinct_requests(
+    kind: usize,
+    scope: ArgumentLimits,
+    print: &dyn Fn(RequestId, RngKey) -> String,
+    reprint: &dyn Fn(&str) -> Option<String>,
+) -> Vec<String> {
+    // If keys are drawn uniformly, a given key is missed with a probability of less than e⁻²⁰.
+    const SAMPLES_PER_KEY: u64 = 20;
+    let [id, other] = [1, 2].map(|number| RequestId { client: ClientId(number - 1), number });
+    let mut seen = BTreeSet::new();
+    let line = |sample| {
+        let random = RngKey::new(0).about(sample);
+        let text = print(id, random);
+        if !seen.insert(text.clone()) || text != print(other, random) {
+            return None;
+        }
+        if reprint(&text).as_ref() == Some(&text) {
+            return Some(text);
+        }
+        Some(RequestGeneratorArgs { kind, id, scope, random }.line(&format_args!("{text}")))
+    };
+    let samples = 0..SAMPLES_PER_KEY * u64::from(scope.keys);
+    samples.filter_map(line).take(scope.keys as usize).collect()
 }
 
 #[cfg(test)]

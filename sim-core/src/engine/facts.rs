@@ -1,9 +1,9 @@
 //! Static metadata about a protocol.
 
-use std::any::Any;
+use std::any::{Any, TypeId};
 
 use super::TraceCodec;
-use crate::contract::protocol::Protocol;
+use crate::contract::protocol::{Never, Protocol};
 use crate::subject::{
     CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, StateSummaryWriter, Subject,
 };
@@ -31,6 +31,8 @@ pub struct ProtocolMetadata {
     pub embedded_messages: Vec<String>,
     /// The names of the timers, or an empty slice if the protocol does not declare them.
     pub timers: &'static [&'static str],
+    /// Whether the protocol can write to its disk, which is the case unless its [`Protocol::Record`] is [`Never`].
+    pub has_disk: bool,
     /// The roles that a process can have.
     pub roles: &'static [&'static str],
     /// The operations that clients can request.
@@ -191,6 +193,7 @@ impl ProtocolMetadata {
             messages: S::MESSAGES,
             embedded_messages,
             timers: S::TIMERS,
+            has_disk: TypeId::of::<<S::Protocol as Protocol>::Record>() != TypeId::of::<Never>(),
             roles: S::ROLES,
             operations: S::OPERATIONS.names,
             usual_operations: S::OPERATIONS.usual(),

@@ -3,7 +3,7 @@
 use erased_serde::Deserializer;
 use serde::de::DeserializeOwned;
 
-use super::drawn::RequestGeneratorArgs;
+use super::drawn::{RequestGeneratorArgs, distinct_requests};
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
@@ -12,10 +12,11 @@ use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::EnvironmentSettings;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
 use crate::subject::{
-    CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, NodeByName, ResultOf, Subject,
-    TaskOf,
+    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, NodeByName,
+    ResultOf, Subject, TaskOf,
 };
 use crate::values::id::NodeId;
+use crate::values::rng::RngKey;
 
 /// Parses and stores a scenario's protocol-specific values (configs, tasks and results), so that type-erased code can
 /// refer to them by ID.
@@ -55,6 +56,13 @@ pub trait ValueStore {
     ///
     /// Returns an error if `text` is not a valid task. The error message describes the expected syntax.
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String>;
+    /// Returns up to one script line for each key, with different requests of the kind `operation`, which is an index
+    /// into the protocol's operations. Requests that depend on their ID, such as writes of a unique value, are left out,
+    /// so any client may send these lines any number of times.
+    fn distinct_requests(&self, operation: usize, limits: ArgumentLimits) -> Vec<String> {
+        let _ = (operation, limits);
+        Vec::new()
+    }
     /// Parses and stores the expected result of an operation.
     ///
     /// # Errors
@@ -217,6 +225,13 @@ where
         let task = RequestGeneratorArgs::repeat(text, &S::OPERATIONS)
             .unwrap_or_else(|| (S::OPERATIONS.parse)(text, node))?;
         Ok(keep(&mut self.tasks, task, TaskId))
+    }
+
+    fn distinct_requests(&self, operation: usize, limits: ArgumentLimits) -> Vec<String> {
+        let print = |id, random: RngKey| {
+            format!("{:?}", (S::OPERATIONS.draw)(operation, limits, id, &mut random.draw()))
+        };
+        distinct_requests(operation, limits, &print, &|text| self.reprint(text, &|_| None))
     }
 
     fn result(&mut self, text: &str) -> Result<ResultId, String> {

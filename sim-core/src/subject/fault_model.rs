@@ -89,6 +89,9 @@ pub enum FaultClass {
     SilentClients,
     /// Nodes are Byzantine, up to the limit given by [`Subject::liars`](super::Subject::liars).
     Byzantine,
+    /// Wall clocks jump forwards and backwards, as when they are set by hand or by NTP. Monotonic clocks and timers are
+    /// not affected.
+    ClockJumps,
 }
 
 /// Specifies which nodes may crash and never restart. The remaining nodes must still make progress.
@@ -113,9 +116,14 @@ pub enum PermanentCrashTolerance {
 impl FaultModel {
     /// The crash-recovery model: the network is asynchronous, clocks are unreliable, and nodes may crash and restart,
     /// keeping the data that they had synced to disk. It includes every [`FaultClass`] except
-    /// [`DiskCorruption`](FaultClass::DiskCorruption) and [`Byzantine`](FaultClass::Byzantine).
+    /// [`DiskCorruption`](FaultClass::DiskCorruption), [`Byzantine`](FaultClass::Byzantine) and
+    /// [`ClockJumps`](FaultClass::ClockJumps).
     pub const CRASH_RECOVERY: Self = Self {
-        hazards: !bits(&[FaultClass::DiskCorruption, FaultClass::Byzantine]),
+        hazards: !bits(&[
+            FaultClass::DiskCorruption,
+            FaultClass::Byzantine,
+            FaultClass::ClockJumps,
+        ]),
         sizes: &[],
         deaths: PermanentCrashTolerance::None,
         config: &[],
