@@ -232,6 +232,15 @@ impl<'a> ExerciseSession<'a> {
             )?;
             return Ok(AttemptResult::Incomplete);
         }
+        for (name, original) in self.exercise.scenarios() {
+            if !self.source(name)?.text.lines().eq(original.lines()) {
+                let file = shown(&self.at(&course::file_of(name)));
+                self.print_wrapped(&format!(
+                    "warning: {file} differs from the exercise's scenario, so this result may not \
+                     hold when the solution is graded; delete the file to restore it"
+                ))?;
+            }
+        }
         writeln!(self.out, "{GOOD}DONE{GOOD:#}: {} passes all scenarios", shown(&solution))?;
         self.out.flush()?;
         Ok(AttemptResult::Done)
