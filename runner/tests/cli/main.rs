@@ -18,6 +18,7 @@ mod lists;
 mod measures;
 mod migrations;
 mod names;
+mod native;
 mod outputs;
 mod own;
 mod pages;
@@ -29,6 +30,7 @@ mod round_trips;
 mod scenarios;
 mod schedules;
 mod servers;
+mod settings;
 mod shards;
 mod shrinks;
 #[cfg(unix)]

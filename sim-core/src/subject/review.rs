@@ -103,6 +103,33 @@ pub enum ConfigDiagnosticKind {
         /// A hash of the setting's value, used to detect whether an upgrade changes it.
         hash: u64,
     },
+    /// The setting probably does not do what its author intended. The scenario still runs, with a warning.
+    Suspicious {
+        /// The key under `config`.
+        key: &'static str,
+        /// A suggested fix.
+        fix: String,
+    },
+    /// Lists the variables that the node's templates use. The runner reports any variable that no node uses.
+    UsedVariables {
+        /// The key under `config` that maps variables to their values.
+        key: &'static str,
+        /// The names of the variables.
+        names: Vec<String>,
+    },
+    /// Lists what the node recognises by patterns in a log. A sweep reports the patterns that had no effect.
+    LogPatterns {
+        /// The roles that have a pattern.
+        roles: Vec<&'static str>,
+        /// The coverage points that have a pattern.
+        points: Vec<&'static str>,
+    },
+    /// The node runs a program directly on the host's processor. A sweep names the program, and repeats some runs to
+    /// check that they are deterministic.
+    NativeProgram {
+        /// The path of the program on the host.
+        path: String,
+    },
 }
 
 /// The former name of [`ConfigDiagnosticKind`], kept for backward compatibility.

@@ -147,6 +147,12 @@ impl Executable {
         })
     }
 
+    /// The path of the file that is executed. For an installed program, this is also its path on the host.
+    #[must_use]
+    pub fn path(&self) -> &str {
+        &self.command[0]
+    }
+
     /// Returns an `Executable` for `/bin/sh` that has the same files and `PATH` as this program. The shell runs its
     /// first argument as a script and stops at the first error.
     #[must_use]

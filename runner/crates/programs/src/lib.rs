@@ -51,10 +51,14 @@ mod store;
 mod wasi;
 mod wide;
 
+use sim_core::NodeId;
 use sim_core::RequestId;
 use sim_core::engine::{self, Engine};
 use sim_core::history::DataFlow;
-use sim_core::subject::{self, CoveragePoint, FaultModel, OperationsOf, Property, Subject};
+use sim_core::subject::{
+    self, ConfigDiagnosticKind, ConfigDiagnostics, CoveragePoint, FaultModel, OperationsOf,
+    Property, Subject,
+};
 
 pub use self::answer::OperationResult;
 pub use self::client::WorkloadClient;
@@ -109,6 +113,16 @@ impl Subject for MaelstromSubject {
         result: Option<&OperationResult>,
     ) -> DataFlow {
         data_flow::of(operation, result)
+    }
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        let cluster = review.cluster();
+        for node in (0..cluster.size()).map(NodeId) {
+            if let Some(path) = cluster.config(node).program.as_ref().and_then(Program::native_path)
+            {
+                review.remark(node, ConfigDiagnosticKind::NativeProgram { path: path.into() }, "");
+            }
+        }
     }
 
     fn highlight(node: &Node, highlights: &mut dyn subject::StateSummaryWriter) {

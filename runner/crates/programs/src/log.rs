@@ -4,8 +4,11 @@
 //! may print warnings while it shuts down. This module therefore recognises each language's error messages as they are
 //! logged.
 
+use std::borrow::Cow;
 use std::collections::VecDeque;
 use std::fmt;
+
+use anstream::adapter::strip_str;
 
 /// The number of log lines to include in a failure message.
 const QUOTED: usize = 3;
@@ -36,6 +39,11 @@ const UNSUPPORTED: [(&str, &str); 4] = [
     ),
 ];
 const NO_THREADS: &str = "WASI has no threads; run it as a Linux program instead";
+
+/// Removes a terminal's escape sequences from a line.
+pub(crate) fn without_colours(line: &str) -> Cow<'_, str> {
+    if line.contains('\x1b') { strip_str(line).to_string().into() } else { line.into() }
+}
 
 /// The parts of a program's log that are kept for failure messages.
 #[derive(Clone, Debug)]
@@ -74,7 +82,7 @@ impl LogExcerpt {
     }
 
     pub(crate) fn add(&mut self, line: &str) {
-        let line = clipped(line);
+        let line = clipped(&without_colours(line));
         // Skip Java stack frames. Only the last few lines are kept, so a long stack trace would displace the exception
         // message.
         if line.is_empty() || line.starts_with("\tat ") {

@@ -94,6 +94,11 @@ impl Program {
         Ok(Self { loaded, options: ProgramOptions::default() })
     }
 
+    /// Returns the program's path if it is a Linux program.
+    pub(crate) fn native_path(&self) -> Option<&str> {
+        matches!(self.loaded.code, ProgramCode::Linux(_)).then_some(&self.loaded.path)
+    }
+
     /// Validates the options, and attaches them to the program.
     pub(crate) fn with_options(self, options: ProgramOptions) -> Result<Self, String> {
         let is_invalid = |(name, value): &(&String, &String)| {

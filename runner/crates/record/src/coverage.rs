@@ -47,6 +47,13 @@ impl Coverage {
         add(&mut self.turns, &other.turns);
     }
 
+    /// Whether any node had this role before or after a step.
+    #[doc(hidden)]
+    pub fn has_role(&self, role: &str) -> bool {
+        self.handled.keys().any(|(before, _)| *before == role)
+            || self.turns.keys().any(|(_, after, _)| *after == role)
+    }
+
     /// Returns the roles, messages, timers and coverage points that no run exercised, grouped by category. `reached`
     /// gives the number of times that each coverage point was hit.
     #[must_use]
@@ -55,10 +62,8 @@ impl Coverage {
         words: &ProtocolVocabulary,
         reached: &BTreeMap<&'static str, HitCounts>,
     ) -> Vec<(&'static str, Vec<&'static str>)> {
-        let roles: BTreeSet<&str> = self.handled.keys().map(|(role, _)| *role).collect();
-        let turned: BTreeSet<&str> = self.turns.keys().map(|(_, into, _)| *into).collect();
         let what: BTreeSet<&str> = self.handled.keys().map(|(_, what)| what.as_str()).collect();
-        let is_role = |word: &&str| roles.contains(word) || turned.contains(word);
+        let is_role = |word: &&str| self.has_role(word);
         let is_handled = |word: &&str| what.contains(word);
         let is_reached = |word: &&str| reached.contains_key(word);
         [

@@ -293,6 +293,12 @@ impl SweepSummary {
         &self.conditions.warnings
     }
 
+    /// Adds warnings about settings that turned out to have no effect in any run.
+    #[doc(hidden)]
+    pub fn add_setting_warnings(&mut self, warnings: Vec<String>) {
+        self.conditions.warnings.extend(warnings);
+    }
+
     /// The quantities that have an expected range, with their estimates.
     pub(crate) fn expected(&self) -> impl Iterator<Item = (&ExpectedRange, &Estimate)> {
         let estimate = |name| self.estimates.iter().find(|estimate| estimate.measure.name == name);

@@ -130,7 +130,7 @@ pub(super) fn scenario(
         None => Vec::new(),
     };
     let configs = configs.as_ref();
-    if let Some(configs) = configs {
+    let config_usage = configs.map(|configs| {
         let (regions, upgrades) = (&network.regions.of, &plan.upgrades);
         let clusters = review::PossibleClusterConfigs {
             topology: &topology,
@@ -139,8 +139,8 @@ pub(super) fn scenario(
             drawn: &turned,
             upgrades,
         };
-        review::review(&mut diagnostics, tree, terms, &clusters);
-    }
+        review::review(&mut diagnostics, tree, terms, &clusters)
+    });
 
     // 5. Compile the settings for randomly generated faults.
     let sizes = topology.sizes.iter().copied().filter(|&nodes| nodes > 0);
@@ -182,6 +182,7 @@ pub(super) fn scenario(
         seeded_ties: run::seeded_ties(&mut diagnostics, &document),
         limits: run::limits(&mut diagnostics, &document),
     };
+    clients::check_rate(&mut diagnostics, &document, &world);
     let (script, asks) =
         clients::script(&mut diagnostics, (&topology, vocabulary), &document, end, terms);
     let schedule = schedule::schedule(&mut diagnostics, &topology, vocabulary, &document);
@@ -268,6 +269,7 @@ pub(super) fn scenario(
     let compiled = CompiledScenario {
         outline,
         configs,
+        config_usage: config_usage.unwrap_or_default(),
         turned,
         script,
         asks,

@@ -12,6 +12,7 @@ mod added_entries;
 mod built_in;
 mod common_mistakes;
 mod compile;
+mod config_usage;
 mod config_variations;
 mod corrected;
 mod counterexample;
@@ -65,6 +66,7 @@ use sim_yaml::{Node, Value};
 pub use self::added_entries::{AddedScenarioEntry, LISTS};
 pub use self::built_in::BuiltInScenarios;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};
+pub use self::config_usage::ConfigUsage;
 pub use self::config_variations::{ConfigVariations, Knobs};
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
@@ -108,6 +110,8 @@ pub struct CompiledScenario {
     pub outline: ScenarioSettings,
     /// The ID of each node's protocol configuration.
     pub configs: NodeConfigs<ConfigId>,
+    /// What the nodes take from their configs.
+    pub config_usage: ConfigUsage,
     /// The node configs for each combination of the settings that vary by seed. Empty if all seeds use the same
     /// settings.
     pub(crate) turned: Vec<NodeConfigs<ConfigId>>,
@@ -508,10 +512,14 @@ pub fn compile(
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
     let ParsedScenario { source, tree } = parsed;
-    let (mut compiled, found) =
+    let (mut compiled, mut found) =
         compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
             source.errors(common_mistakes::reword_errors(&source.text, tree, problems))
         })?;
+    let unused = compiled.config_usage.check_variables(tree, &source.overrides);
+    let unused = unused.map_err(|problem| source.errors(vec![problem]))?;
+    compiled.warnings.extend(unused.iter().map(|warning| warning.with_line_number(&source.text)));
+    found.extend(unused);
     compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
     warnings::print(source, found);
     Ok(compiled)

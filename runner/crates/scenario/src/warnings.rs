@@ -8,10 +8,11 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use sim_yaml::Node;
+use sim_yaml::{Node, Value};
 
 use super::ScenarioSource;
 use super::error::ScenarioDiagnostic;
+use super::splice::follow;
 
 /// The files that have been read but not yet compiled.
 static READ: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
@@ -52,7 +53,18 @@ pub(super) fn of_overrides(overrides: &[String], tree: &Node) -> Vec<String> {
         {
             warnings
                 .push(format!("`{given}` has no effect, because `swarm.config` draws that value"));
+        } else if is_set_by_every_node(tree, &own) {
+            warnings.push(format!("`{given}` has no effect, because every node has its own value"));
         }
     }
     warnings
+}
+
+/// Whether `path` is a key under `config` that every node replaces. A node's map is merged, so it replaces nothing.
+fn is_set_by_every_node(tree: &Node, path: &str) -> bool {
+    let keys: Vec<&str> = path.split('.').collect();
+    let replaces =
+        |node| follow(node, &keys).is_some_and(|own| !matches!(own.value, Value::Map(_)));
+    let nodes = tree.get("nodes").map_or(&[][..], Node::items);
+    keys[0] == "config" && !nodes.is_empty() && nodes.iter().all(replaces)
 }

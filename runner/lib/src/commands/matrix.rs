@@ -8,6 +8,7 @@ use sim_core::Duration;
 
 use super::planned::PlannedScenario;
 use super::run::{ScenarioJob, account_for_unfinished, describe_overdue, plan, stopped};
+use super::{log_patterns, repetition};
 use crate::commands::args::RunArgs;
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::prepared::PreparedScenario;
@@ -23,7 +24,9 @@ use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
-use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human, plot};
+use sim_view::report::{
+    DeterminismResult, ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human, plot,
+};
 
 /// Returns an error if the command line has options that cannot be used with a `matrix` scenario.
 pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
@@ -82,42 +85,47 @@ pub(super) fn run(
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = &folders[place];
-        let ended =
-            |summary: &SweepSummary, unfinished: &UnfinishedSeeds, overdue: &[SeedProgress]| {
-                let interrupted =
-                    stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
-                let mut ending = FinalVerdict::of(summary, None, interrupted);
-                ending.why.extend(describe_overdue(overdue));
-                account_for_unfinished(&mut ending, summary, unfinished);
-                let mut report = SweepReport {
-                    name: folder,
-                    ending,
-                    ..SweepReport::new(&path, source, scenario, summary)
-                };
-                let results = results::write(&args.out, &report, args.max_failures, args.prune)?;
-                report.ending.why.extend(stopped(unfinished));
-                let word = report.ending.word;
-                let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
-                let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
-                let cell_reports = (word != VerdictKind::Passed)
-                    .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
-                let broken = scenario_report::broken(&report, &session, written);
-                let seeds =
-                    |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
-                let requested = summary.expectations.sometimes.iter();
-                let reached = requested.map(|point| (*point, seeds(point))).collect();
-                let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
-                let figures = summary.estimates.iter().map(EstimateReport::of).collect();
-                anyhow::Ok((
-                    MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
-                    cell_reports,
-                    broken,
-                ))
+        let ended = |summary: &SweepSummary,
+                     unfinished: &UnfinishedSeeds,
+                     overdue: &[SeedProgress],
+                     determinism: Option<DeterminismResult>| {
+            let interrupted =
+                stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
+            let mut ending = FinalVerdict::of(summary, determinism.as_ref(), interrupted);
+            ending.why.extend(describe_overdue(overdue));
+            account_for_unfinished(&mut ending, summary, unfinished);
+            let mut report = SweepReport {
+                name: folder,
+                ending,
+                determinism,
+                ..SweepReport::new(&path, source, scenario, summary)
             };
+            let results = results::write(&args.out, &report, args.max_failures, args.prune)?;
+            report.ending.why.extend(stopped(unfinished));
+            let word = report.ending.word;
+            let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
+            let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
+            let cell_reports = (word != VerdictKind::Passed)
+                .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
+            let broken = scenario_report::broken(&report, &session, written);
+            let seeds =
+                |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
+            let requested = summary.expectations.sometimes.iter();
+            let reached = requested.map(|point| (*point, seeds(point))).collect();
+            let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
+            let figures = summary.estimates.iter().map(EstimateReport::of).collect();
+            anyhow::Ok((
+                MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
+                cell_reports,
+                broken,
+            ))
+        };
         let mut so_far = SaveThrottle::default();
-        let (summary, unfinished) =
+        let mut first_fingerprint = None;
+        let (mut summary, unfinished) =
             within(budget, scenario, &plan, SummaryDetail::Totals, |summary, event| match event {
-                SweepEvent::Counted(_) => {
+                SweepEvent::Counted(outcome) => {
+                    first_fingerprint.get_or_insert(outcome.fingerprint);
                     progress.is_at(|| about(&labels, summary, &[]));
                     if so_far.is_due() {
                         let report = SweepReport::new(&path, source, scenario, summary);
@@ -127,12 +135,17 @@ pub(super) fn run(
                 SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
                 SweepEvent::Overdue(seeds) => {
                     progress.over();
-                    let ended = ended(summary, &UnfinishedSeeds::default(), seeds)
+                    let ended = ended(summary, &UnfinishedSeeds::default(), seeds, None)
                         .map(|cell| grid.add(cell));
                     task.report_and_exit(ended.and_then(|()| grid.report()));
                 }
             });
-        grid.add(ended(&summary, &unfinished, &[])?);
+        log_patterns::review(&mut summary, scenario, args.coverage);
+        let determinism = first_fingerprint
+            .filter(|_| scenario.runs_natively())
+            .and_then(|fingerprint| repetition::of_first_seed(scenario, &summary, fingerprint))
+            .or_else(|| repetition::of_failures(scenario, &summary, args.max_failures));
+        grid.add(ended(&summary, &unfinished, &[], determinism)?);
         grid.stopped.extend(unfinished.stopped().map(|seeds| format!("{seeds} ({labels})")));
         if tables.is_due() {
             grid.place()?;

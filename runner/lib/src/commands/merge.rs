@@ -11,7 +11,7 @@ use sim_core::Duration;
 
 use super::args::{FormatArg, FormatArgParser};
 use super::reports::ReportWriter;
-use super::run::MIN_SEEDS_FOR_REPEAT;
+use super::{log_patterns, repetition};
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
@@ -24,8 +24,8 @@ use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
 use sim_view::report::{
-    DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
-    VerdictKind, human, no_result,
+    ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport, VerdictKind, human,
+    no_result,
 };
 use sim_view::terminal::ColorMode;
 
@@ -71,7 +71,7 @@ pub(super) fn merge(
     };
     let scenario = catalogue.prepare(&source)?;
     let scenario = scenario.as_ref();
-    let MergedShards { summary, first, elapsed, jobs } =
+    let MergedShards { mut summary, first, elapsed, jobs } =
         merge_shards(scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
@@ -82,8 +82,10 @@ pub(super) fn merge(
         reports.add(no_result::report(&sweep.scenario.path, &why.join("\n"), code))?;
         return reports.finish();
     }
-    let determinism =
-        first.and_then(|fingerprint| rerun_first_seed(scenario, &summary, fingerprint));
+    log_patterns::review(&mut summary, scenario, sweep.coverage);
+    let determinism = first
+        .filter(|_| repetition::is_due(scenario, &summary))
+        .and_then(|fingerprint| repetition::of_first_seed(scenario, &summary, fingerprint));
     let report = SweepReport {
         ending: FinalVerdict::of(&summary, determinism.as_ref(), false),
         determinism,
@@ -225,21 +227,6 @@ fn merge_shards<'a>(
     Ok(merged)
 }
 
-/// Checks determinism by rerunning the first seed, as `sim run` does. Returns `None` if the rerun matches the original
-/// run, or if the check is skipped because the sweep has too few seeds.
-fn rerun_first_seed(
-    scenario: &dyn PreparedScenario,
-    summary: &SweepSummary,
-    fingerprint: u64,
-) -> Option<DeterminismResult> {
-    if summary.ran < MIN_SEEDS_FOR_REPEAT {
-        return None;
-    }
-    let difference =
-        NondeterministicSeed::on_repetition(scenario, summary.seeds.start, fingerprint)?;
-    Some(DeterminismResult { seeds: 1, difference: Some(difference) })
-}
-
 /// Checks that this build reproduces each failure that is about to be saved. A failure is saved by rerunning its seed,
 /// so if this build behaves differently from the build that ran the shards, it could record the wrong run.
 fn check_failures(
@@ -252,9 +239,13 @@ fn check_failures(
     for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {
         let seed = failure.seed;
         if worker.run(seed).fingerprint != failure.fingerprint {
+            let hint = scenario
+                .runs_natively()
+                .then(|| format!(". {}", NondeterministicSeed::PROCESSOR_HINT));
             bail!(
                 "seed {seed} gives a different run here than in its shard: merge with the same \
-                 build that ran the shards"
+                 build that ran the shards{}",
+                hint.unwrap_or_default()
             );
         }
     }

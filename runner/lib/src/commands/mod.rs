@@ -9,12 +9,14 @@ mod explore;
 mod failing;
 pub(crate) mod learn;
 mod list;
+mod log_patterns;
 mod matrix;
 pub(crate) mod merge;
 pub(crate) mod new;
 mod outputs;
 mod planned;
 pub(crate) mod play;
+mod repetition;
 mod replay;
 mod reports;
 mod results;
@@ -33,6 +35,7 @@ use self::outputs::NamedFiles;
 use crate::assets::Assets;
 use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
+use sim_record::run::memory;
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
@@ -57,6 +60,11 @@ pub(crate) fn execute(catalogue: &Catalogue, assets: &Assets, cli: &Cli) -> u8 {
         Command::Schema => schema(catalogue, cli.color),
         Command::Completions(args) => shell::completions(args, cli.color),
         Command::Man(args) => shell::man(args),
+    };
+    let command = || match cli.command {
+        // These searches have their own `--memory` limit, at which they report what they have found.
+        Command::Check(_) | Command::Explore(_) => command(),
+        _ => memory::exit_before_exhaustion(INCONCLUSIVE, command),
     };
     exit_code(NamedFiles::of(&cli.command).guard(command), cli.color)
 }

@@ -23,6 +23,7 @@ use sim_scenario::ScenarioSource;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 use sim_text::{PROGRAM, inputs};
 use sim_view::page::origin::RunOrigin;
+use sim_view::report::NondeterministicSeed;
 use sim_view::terminal::{BufferedStdout, ColorMode, columns, print_error};
 
 pub(super) fn replay(
@@ -53,8 +54,10 @@ pub(super) fn replay(
     });
     let (outcome, difference) = replayed?;
     let changes = run.kept.as_ref().and_then(|kept| kept.image.changes(&read));
+    let is_unexplained = difference.is_some() && changes.is_none() && run.scenario.runs_natively();
+    let hint = is_unexplained.then(|| NondeterministicSeed::PROCESSOR_HINT.to_owned());
     let unapplied = unapplied(&run, &outcome);
-    for text in difference.iter().chain(&changes).chain(&unapplied) {
+    for text in difference.iter().chain(&changes).chain(&hint).chain(&unapplied) {
         let lines = wrapped(text, options.width).join("\n");
         if prints_trace {
             writeln!(out, "\n{lines}")?;

@@ -9,7 +9,7 @@ use sim_core::subject::Flaw;
 
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
-use super::{exit_code, matrix, shard, threads};
+use super::{exit_code, log_patterns, matrix, repetition, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
@@ -112,13 +112,18 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
     let sweeper =
         SweepRunner { task, scenario, plan, path, seeds_to_rerun: requested.unwrap_or(1) };
 
-    let (summary, unfinished, fingerprints, elapsed) = sweeper.first_pass();
+    let (mut summary, unfinished, fingerprints, elapsed) = sweeper.first_pass();
+    log_patterns::review(&mut summary, scenario, args.coverage);
     let swept = SweepResult { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
 
-    let is_compared = requested.is_some() || summary.ran >= MIN_SEEDS_FOR_REPEAT;
+    let is_compared = requested.is_some() || repetition::is_due(scenario, &summary);
     let determinism = is_compared.then(|| sweeper.check_determinism(&fingerprints, &swept));
     // If the user did not ask for the determinism check, only report its result when it found a difference.
     let determinism = determinism.filter(|found| requested.is_some() || found.difference.is_some());
+    let determinism = match determinism {
+        Some(DeterminismResult { difference: Some(_), .. }) => determinism,
+        _ => repetition::of_failures(scenario, &summary, args.max_failures).or(determinism),
+    };
 
     task.reports.add(sweeper.conclude(&swept, determinism)?)
 }
@@ -267,10 +272,6 @@ fn undetected_flaw_hint(
     })
 }
 
-/// A sweep of at least this many seeds always runs its first seed twice to check determinism. At this size, the cost of
-/// one extra run is negligible.
-pub(super) const MIN_SEEDS_FOR_REPEAT: u64 = 100;
-
 /// The result of a sweep, which may have ended before all its seeds had run.
 struct SweepResult<'a> {
     summary: &'a SweepSummary,
@@ -328,7 +329,10 @@ pub(super) fn plan<'a>(
         jobs: threads(args.jobs),
         fail_fast: args.fail_fast,
         remembered: args.max_failures.max(MAX_LISTED_SEEDS),
-        notes: WorkerOptions { signatures: true, coverage: args.coverage },
+        notes: WorkerOptions {
+            signatures: true,
+            coverage: args.coverage || log_patterns::need_coverage(scenario),
+        },
         stop,
     }
 }

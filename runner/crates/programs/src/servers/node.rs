@@ -3,6 +3,8 @@
 mod host;
 mod installation;
 mod plan;
+mod templates;
+mod usage;
 
 use std::fmt;
 use std::sync::Arc;
@@ -60,8 +62,15 @@ pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
             );
         }
     }
-    if let Err(ConfigError { node, key, what, fix }) = installation.and_then(|it| it.check()) {
-        review.remark(node, ConfigDiagnosticKind::Unusable { key, fix }, &what);
+    match installation.and_then(|it| it.check().map(|()| it)) {
+        Ok(installation) => {
+            for node in (0..review.cluster().size()).map(NodeId) {
+                usage::report(review, node, &installation.plan(node));
+            }
+        }
+        Err(ConfigError { node, key, what, fix }) => {
+            review.remark(node, ConfigDiagnosticKind::Unusable { key, fix }, &what);
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
+use sim_scenario::ConfigUsage;
 
 use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
@@ -38,6 +39,16 @@ pub trait PreparedScenario: Send + Sync {
     #[doc(hidden)]
     fn unvaried(&self) -> &[String] {
         &[]
+    }
+    /// What the nodes take from their configs.
+    #[doc(hidden)]
+    fn config_usage(&self) -> ConfigUsage {
+        ConfigUsage::default()
+    }
+    /// Whether any node runs a program directly on the host's processor.
+    #[doc(hidden)]
+    fn runs_natively(&self) -> bool {
+        !self.config_usage().native_programs.is_empty()
     }
     /// The range of seeds that the scenario runs by default.
     fn seeds(&self) -> Range<u64>;

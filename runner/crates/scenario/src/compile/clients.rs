@@ -7,7 +7,7 @@ use sim_core::engine::{ResultId, TaskId, ValueStore};
 use sim_core::id::{ClientId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
-use sim_core::world::{ClientSettings, RequestPacing};
+use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLimits};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
 use super::topology::{MAX_CLIENTS, Topology};
@@ -184,6 +184,31 @@ fn pace(
             }
             every.map(|every| RequestPacing::Open { every })
         }
+    }
+}
+
+/// Rejects a rate at which the requests of the first second alone would exceed the limit on events. Such a run would
+/// fill the memory with pending requests before it reached that limit.
+pub(super) fn check_rate(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    world: &EnvironmentSettings,
+) {
+    let ClientSettings { count, pace: RequestPacing::Open { every }, from, until, .. } =
+        world.clients
+    else {
+        return;
+    };
+    let Some(rate) = section(&document.clients).and_then(|spec| span(&spec.rate)) else { return };
+    let window = until.min(world.end).max(from).since(from).min(Duration::from_secs(1));
+    let requests = window.as_nanos() / every.as_nanos().max(1) * u64::from(count);
+    if requests > world.limits.events.max(RunLimits::default().events) {
+        let what = "at this rate, a run exceeds `limits.events` within a second";
+        diagnostics.error(
+            &rate,
+            what,
+            write("1_000/s").because("each request takes several events"),
+        );
     }
 }
 

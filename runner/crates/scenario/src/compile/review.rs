@@ -14,8 +14,8 @@ use super::config::list;
 use super::diagnostics::Diagnostics;
 use super::faults::PlannedUpgrade;
 use super::topology::Topology;
-use crate::NodeConfigs;
 use crate::suggestion::{remove, set, set_at, write};
+use crate::{ConfigUsage, NodeConfigs};
 
 /// All cluster configurations that can occur in a scenario's runs.
 pub(super) struct PossibleClusterConfigs<'a> {
@@ -32,7 +32,8 @@ pub(super) fn review(
     tree: &Node,
     terms: &dyn ValueStore,
     all: &PossibleClusterConfigs<'_>,
-) {
+) -> ConfigUsage {
+    let mut usage = ConfigUsage::default();
     let mut reporter = ConfigDiagnosticReporter {
         diagnostics,
         tree,
@@ -45,6 +46,7 @@ pub(super) fn review(
         for configs in variants {
             let remarks = terms.review(&configs.cluster(size).with_regions(all.regions));
             for remark in &remarks {
+                usage.add(remark);
                 reporter.report(remark, &remarks, size, [of_swarm, tree.get("config")]);
             }
         }
@@ -59,8 +61,12 @@ pub(super) fn review(
             let cluster = Cluster::new((0..size).map(NodeId).map(of).collect());
             let written = list(tree, "faults")[upgrade.entry].get("config");
             for remark in terms.review(&cluster.with_regions(all.regions)) {
+                usage.add(&remark);
                 if let Some(config) = written.filter(|_| remark.node == upgrade.node) {
                     reporter.check_set_once(config, &remark, &original);
+                    if let ConfigDiagnosticKind::Suspicious { key, fix } = &remark.finding {
+                        reporter.suspicious(config.get(key), &remark.reason, fix);
+                    }
                 }
                 if let ConfigDiagnosticKind::Replaced { key, used } = &remark.finding
                     && remark.node == upgrade.node
@@ -71,6 +77,7 @@ pub(super) fn review(
             }
         }
     }
+    usage
 }
 
 /// Converts the problems that the protocol found in its config into diagnostics. Each value in the scenario file is
@@ -126,7 +133,13 @@ impl<'a> ConfigDiagnosticReporter<'a, '_> {
                     self.diagnostics.warn(&value.span, what, help.because(reason));
                 }
             }
-            ConfigDiagnosticKind::SetOnce { .. } => {}
+            ConfigDiagnosticKind::Suspicious { key, fix } => {
+                self.suspicious(own(key).or_else(|| inherited(key)), reason, fix);
+            }
+            ConfigDiagnosticKind::SetOnce { .. }
+            | ConfigDiagnosticKind::UsedVariables { .. }
+            | ConfigDiagnosticKind::LogPatterns { .. }
+            | ConfigDiagnosticKind::NativeProgram { .. } => {}
             ConfigDiagnosticKind::NoRegion => {
                 if let (Some(entry), Some((_, region, _))) =
                     (entry.filter(|value| self.is_new(value)), self.topology.regions.first())
@@ -152,6 +165,12 @@ impl<'a> ConfigDiagnosticReporter<'a, '_> {
             }
             // A later version of `sim-core` may add new kinds of findings. Report them with a generic warning.
             _ => self.diagnostics.warn(&self.tree.span, reason, "check the values under `config`"),
+        }
+    }
+
+    fn suspicious(&mut self, value: Option<&Node>, what: &str, fix: &str) {
+        if let Some(value) = value.filter(|value| self.is_new(value)) {
+            self.diagnostics.warn(&value.span, what, fix);
         }
     }
 

@@ -74,6 +74,9 @@ fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<Strin
     for one in report.overrides {
         lines.push(format!("  with {one}"));
     }
+    for program in report.prepared.config_usage().native_programs {
+        lines.push(format!("  runs {}", visible(&program)));
+    }
     if let Some(roles) = report.prepared.roles() {
         let roles = wrapped(&format!("initial roles: {roles}"), WIDTH - 2);
         lines.extend(roles.iter().map(|line| format!("  {line}")));

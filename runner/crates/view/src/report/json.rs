@@ -214,6 +214,8 @@ struct ExecutionStats {
     seeds_per_second: u64,
     simulated_seconds_per_second: u64,
     jobs: usize,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    programs: Vec<String>,
     results: Option<String>,
     replay: BTreeMap<&'static str, String>,
 }
@@ -278,6 +280,7 @@ impl<'a> JsonSweepReport<'a> {
                 seeds_per_second: per_second(summary.ran, session.elapsed),
                 simulated_seconds_per_second: speed_up(summary.simulated_ns, session.elapsed),
                 jobs: session.jobs,
+                programs: report.prepared.config_usage().native_programs.into_iter().collect(),
                 results: session.results.as_ref().map(|saved| saved.folder.display().to_string()),
                 replay: replay.collect(),
             }),

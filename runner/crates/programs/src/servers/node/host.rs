@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
+use regex_lite::Regex;
 use sim_core::files::FileOperation;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
@@ -14,7 +15,7 @@ use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
 use crate::handshake::{self, Handshake};
 use crate::linux::DEADLOCKED;
-use crate::log::{LogExcerpt, clipped};
+use crate::log::{LogExcerpt, clipped, without_colours};
 use crate::node::Request;
 use crate::servers::READY;
 
@@ -263,14 +264,18 @@ impl Host {
 
     fn on_server_log(&mut self, line: &str) {
         self.server_log.add(line);
-        self.events.push(HostOutput::ServerLog(line.into()));
+        let plain = without_colours(line);
+        self.events.push(HostOutput::ServerLog(plain.to_string()));
+        // A pattern may be written with or without the colour codes.
+        let matches =
+            |pattern: &Regex| pattern.is_match(&plain) || plain != line && pattern.is_match(line);
         if let ServerPhase::Starting(job) = self.phase
-            && self.plan.ready.as_ref().is_some_and(|it| it.is_match(line))
+            && self.plan.ready.as_ref().is_some_and(matches)
         {
             self.become_ready(Some(job));
         }
         let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
-            patterns.iter().filter(|(_, pattern)| pattern.is_match(line)).map(|(name, _)| *name)
+            patterns.iter().filter(|(_, pattern)| matches(pattern)).map(|(name, _)| *name)
         });
         self.events.extend(roles.map(HostOutput::Role).chain(points.map(HostOutput::Reached)));
     }

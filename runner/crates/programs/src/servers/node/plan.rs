@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use minijinja::value::merge_maps;
-use minijinja::{Environment, UndefinedBehavior, Value, context};
+use minijinja::{Value, context};
 use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::files::FileOperation;
@@ -13,6 +13,7 @@ use sim_linux::{Command, Executable, GuestOptions, HostFileSystemView};
 use sim_os::net::address;
 
 use super::ConfigError;
+use super::templates::Templates;
 use crate::config::FsyncSemantics;
 use crate::servers::{Config, EXITED, READY, RealServerSubject};
 
@@ -31,6 +32,8 @@ pub(super) struct LaunchPlan {
     pub(super) ready: Option<Regex>,
     pub(super) roles: Vec<(&'static str, Regex)>,
     pub(super) points: Vec<(&'static str, Regex)>,
+    /// The entries of `vars` that the node's templates mention.
+    pub(super) used_variables: Vec<String>,
 }
 
 impl LaunchPlan {
@@ -82,7 +85,19 @@ impl LaunchPlan {
             strict_fsync: config.fsync == FsyncSemantics::Posix,
             trace_calls: config.strace,
         };
-        Ok(Self { image, machine, files, setup, server, client, ready, roles, points })
+        let used_variables = planner.templates.used_variables();
+        Ok(Self {
+            image,
+            machine,
+            files,
+            setup,
+            server,
+            client,
+            ready,
+            roles,
+            points,
+            used_variables,
+        })
     }
 
     pub(super) fn host(&self) -> &str {
@@ -98,8 +113,7 @@ impl LaunchPlan {
 struct LaunchPlanBuilder<'a> {
     node: NodeId,
     config: &'a Config,
-    templates: Environment<'static>,
-    variables: Value,
+    templates: Templates<'a>,
 }
 
 impl<'a> LaunchPlanBuilder<'a> {
@@ -108,11 +122,8 @@ impl<'a> LaunchPlanBuilder<'a> {
             |(index, name)| context! { name, index, address => address(NodeId(index)).to_string() };
         let nodes: Vec<Value> = (0..).zip(hosts).map(describe).collect();
         let own = nodes[node.index()].clone();
-        let variables = merge_maps([context! { nodes }, own, Value::from_serialize(&config.vars)]);
-        let mut templates = Environment::new();
-        templates.set_undefined_behavior(UndefinedBehavior::Strict);
-        templates.set_keep_trailing_newline(true);
-        let planner = Self { node, config, templates, variables };
+        let templates = Templates::new(merge_maps([context! { nodes }, own]), &config.vars);
+        let planner = Self { node, config, templates };
 
         if let Some(taken) = VARIABLES.iter().find(|name| config.vars.contains_key(**name)) {
             return Err(planner.error(
@@ -157,16 +168,12 @@ impl<'a> LaunchPlanBuilder<'a> {
     }
 
     fn render(&self, key: &'static str, template: &str) -> Result<String, ConfigError> {
-        let text =
-            self.templates.render_named_str(key, template, &self.variables).map_err(|error| {
-                let names: Vec<&str> = VARIABLES
-                    .into_iter()
-                    .chain(self.config.vars.keys().map(String::as_str))
-                    .collect();
-                let fix =
-                    format!("it is a Jinja template, whose variables are {}", names.join(", "));
-                self.error(key, format!("this text cannot be filled in: {error}"), fix)
-            })?;
+        let text = self.templates.render(key, template).map_err(|error| {
+            let names: Vec<&str> =
+                VARIABLES.into_iter().chain(self.config.vars.keys().map(String::as_str)).collect();
+            let fix = format!("it is a Jinja template, whose variables are {}", names.join(", "));
+            self.error(key, format!("this text cannot be filled in: {error}"), fix)
+        })?;
         if text.contains('\0') {
             return Err(self.error(key, "this text contains a NUL character", "remove it"));
         }
@@ -240,7 +247,7 @@ impl<'a> LaunchPlanBuilder<'a> {
             return Err(self.error(
                 "command",
                 "this command is empty, or has a quote that is not closed",
-                "write it as in a shell",
+                "write it as in a shell, and use {{ NAME | quote }} for a value with quotes",
             ));
         };
         let executable = Executable::installed(name, &self.directories()?).ok_or_else(|| {

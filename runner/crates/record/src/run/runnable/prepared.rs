@@ -30,8 +30,8 @@ use crate::summary::{Expectations, SweepSummary};
 use crate::text_trace::{TextTrace, build_header};
 use crate::text_trace_options::TextTraceOptions;
 use crate::variation::{DecisionRecorder, RandomDecision, RunVariation};
-use sim_scenario::schedule_entry;
 use sim_scenario::vocabulary::ProtocolVocabulary;
+use sim_scenario::{ConfigUsage, schedule_entry};
 
 impl PreparedScenario for RunnableScenario {
     fn about(&self) -> &str {
@@ -67,6 +67,10 @@ impl PreparedScenario for RunnableScenario {
 
     fn unvaried(&self) -> &[String] {
         &self.scenario.unvaried
+    }
+
+    fn config_usage(&self) -> ConfigUsage {
+        self.scenario.config_usage.clone()
     }
 
     fn seeds(&self) -> Range<u64> {

@@ -157,6 +157,10 @@ pub(super) fn difference(report: &SweepReport<'_>) -> Vec<String> {
             "  two more runs were identical, so the result depends on earlier runs",
         )),
     }
+    if report.prepared.runs_natively() {
+        let hint = wrapped(NondeterministicSeed::PROCESSOR_HINT, WIDTH - 2);
+        lines.extend(hint.iter().map(|line| format!("  {line}")));
+    }
     lines
 }
 

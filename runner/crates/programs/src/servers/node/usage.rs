@@ -1,0 +1,59 @@
+//! Tells the runner what a server takes from its config, and which settings are probably mistakes.
+
+use regex_lite::Regex;
+use sim_core::NodeId;
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
+
+use super::LaunchPlan;
+use crate::servers::Config;
+
+pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, plan: &LaunchPlan) {
+    let config = review.cluster().config(node);
+    let names =
+        |patterns: &[(&'static str, Regex)]| patterns.iter().map(|(name, _)| *name).collect();
+    let server = plan.server.as_ref().map(|server| server.executable.path());
+    let program = server.or(config.client.as_deref()).unwrap_or_default();
+    for fact in [
+        ConfigDiagnosticKind::UsedVariables { key: "vars", names: plan.used_variables.clone() },
+        ConfigDiagnosticKind::LogPatterns {
+            roles: names(&plan.roles),
+            points: names(&plan.points),
+        },
+        ConfigDiagnosticKind::NativeProgram { path: program.into() },
+    ] {
+        review.remark(node, fact, "");
+    }
+
+    let mut warn = |key, what: String, fix| {
+        review.remark(node, ConfigDiagnosticKind::Suspicious { key, fix }, &what);
+    };
+    let exists = |pattern: &str| {
+        glob::glob(pattern).is_ok_and(|found| found.flatten().any(|path| path.is_dir()))
+    };
+    if let Some(server) = server
+        && let Some(missing) = config.path.iter().find(|pattern| !exists(pattern))
+    {
+        let what = format!("`path` lists {missing}, but there is no such directory");
+        warn("path", what, format!("correct or remove it; the program that runs is {server}"));
+    }
+    if let Some(word) = shell_syntax(config, plan) {
+        let what =
+            format!("`{word}` is passed to the server literally, because no shell runs `command`");
+        warn("command", what, "run the command with `sh -c`, or quote this argument".into());
+    }
+}
+
+/// Finds an unquoted argument of the server that a shell would have interpreted.
+fn shell_syntax<'a>(config: &'a Config, plan: &LaunchPlan) -> Option<&'a str> {
+    const OPERATORS: [&str; 8] = [">", ">>", "<", "|", "||", "&", "&&", ";"];
+    // A word that merely starts with `>` may be intended: Redis writes passwords that way.
+    const PREFIXES: [&str; 4] = ["2>", "&>", ">/", "~/"];
+    let is_syntax = |word: &&str| {
+        OPERATORS.contains(word)
+            || PREFIXES.iter().any(|prefix| word.starts_with(prefix))
+            || word.trim_end_matches('$').contains('$')
+    };
+    let arguments = &plan.server.as_ref()?.arguments;
+    let mut words = config.command.as_ref()?.split_whitespace().filter(is_syntax);
+    words.find(|word| arguments.iter().any(|argument| argument == word))
+}
