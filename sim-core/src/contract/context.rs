@@ -10,6 +10,7 @@ mod lift;
 use std::any::Any;
 use std::fmt;
 use std::panic::Location;
+use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use rand_core::SeedableRng;
@@ -17,6 +18,7 @@ use rand_core::SeedableRng;
 pub use self::effect::{Destination, Effect};
 pub use self::lift::{EffectAdapter, Lift};
 use crate::contract::choice::{Choice, ChoiceGenerator};
+use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::{Protocol, Tag};
 use crate::contract::signed::Signed;
 use crate::values::chance::{DelayDistribution, Probability};
@@ -57,6 +59,8 @@ pub struct Context<P: Protocol> {
     /// The contexts that [`within`](Self::within) has created for embedded protocols. They are cached so that their
     /// buffers can be reused.
     inner: Vec<Box<dyn Any>>,
+    /// The mount point of the process that started last, if its disk holds files.
+    pub(crate) mount_point: Option<Arc<MountPoint>>,
 }
 
 /// A location in the source code.
@@ -436,7 +440,15 @@ impl<P: Protocol> Context<P> {
             halts: false,
             disk_error: false,
             inner: Vec::new(),
+            mount_point: None,
         }
+    }
+
+    /// Returns the place where this process can attach a file system. Only valid in [`Protocol::on_start`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn mount_point(&self) -> Option<Arc<MountPoint>> {
+        self.mount_point.clone()
     }
 
     /// Returns the random choices that have been made during the current step.

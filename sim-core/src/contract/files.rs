@@ -12,6 +12,8 @@
 //! applied (torn). In the directory, any subset of the unsynced changes may survive.
 
 mod contents;
+#[doc(hidden)]
+pub mod model;
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -284,6 +284,7 @@ impl<A: Program> Protocol for Process<A> {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
+        self.shared.mount_point.replace(cx.mount_point());
         let node = Node::new(Rc::clone(&self.shared));
         self.step(cx, |shared| drop(shared.commands.spawn(A::run(node))));
     }

@@ -79,6 +79,13 @@ pub trait Protocol: Sized + fmt::Debug + 'static {
         let _ = cx;
     }
 
+    /// Returns the messages that the machine's operating system sends when this process is killed, in order to close its
+    /// connections.
+    #[doc(hidden)]
+    fn on_kill(&mut self) -> Vec<(NodeId, Self::Message)> {
+        Vec::new()
+    }
+
     /// Handles a message. `from` is always the real sender, because the network cannot forge it (rule 9 in the crate
     /// docs).
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Self::Message);

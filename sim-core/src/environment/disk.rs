@@ -1,16 +1,20 @@
 //! A simulated disk, which buffers writes until they are synced and decides which of them survive a crash. It stores
 //! either a log of typed records or a set of files.
 
+mod files;
 mod log;
 mod settings;
 mod volume;
 
 use std::hash::{Hash, Hasher};
+use std::sync::Arc;
 
+use self::files::Files;
 use self::log::{BufferedWrite, Log};
 pub use self::settings::DiskSettings;
-use self::volume::{SurvivorSelector, Volume};
+use self::volume::SurvivorSelector;
 use crate::contract::decide::SurvivingWrites;
+use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::{Cluster, Protocol, RecoveredEntry, RecoveredRecords};
 use crate::environment::fault::DiskFault;
 use crate::values::chance::{DelayDistribution, Probability};
@@ -21,7 +25,7 @@ use crate::values::rng::KeyedRng;
 pub(crate) struct Disk<P: Protocol> {
     /// The durable records. Unused if the disk holds files.
     log: Log<P::Record>,
-    volume: Volume,
+    files: Files,
     /// Writes that are not yet synced, oldest first.
     buffered: Vec<BufferedWrite<P::Record>>,
     /// The number of writes that have left the buffer, either by becoming durable or by being lost. Writes are numbered
@@ -36,7 +40,7 @@ impl<P: Protocol> Hash for Disk<P> {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         match P::DISK.files {
             None => self.log.hash(hasher),
-            Some(_) => self.volume.hash_into(hasher),
+            Some(_) => self.files.hash_into(hasher),
         }
         (&self.buffered, self.settled, &self.faults).hash(hasher);
     }
@@ -72,7 +76,7 @@ impl<P: Protocol> Disk<P> {
     pub(crate) fn new() -> Self {
         Self {
             log: Log::new(),
-            volume: Volume::default(),
+            files: Files::default(),
             buffered: Vec::new(),
             settled: 0,
             faults: Vec::new(),
@@ -100,16 +104,30 @@ impl<P: Protocol> Disk<P> {
                 self.buffered.extend(records.into_iter().map(BufferedWrite::Record));
                 self.settle(self.written());
             }
-            Some(files) => records.iter().for_each(|it| self.volume.install((files.call)(it))),
+            Some(files) => records.iter().for_each(|it| self.files.install((files.call)(it))),
         }
         Some(self.read())
+    }
+
+    /// Returns the place where a process can attach its file system, if the disk holds files.
+    pub(crate) fn mount_point(&mut self) -> Option<Arc<MountPoint>> {
+        self.publish_space();
+        P::DISK.files.map(|_| self.files.mount_point().clone())
+    }
+
+    /// Tells an attached file system whether the disk is full.
+    fn publish_space(&mut self) {
+        if P::DISK.files.is_some() {
+            let is_full = self.is_full();
+            self.files.mount_point().set_full(is_full);
+        }
     }
 
     /// Erases all data.
     pub(crate) fn wipe(&mut self) {
         match P::DISK.files {
             None => self.log.wipe(),
-            Some(_) => self.volume = Volume::default(),
+            Some(_) => self.files.wipe(),
         }
         self.buffered.clear();
         self.settled = 0;
@@ -126,6 +144,7 @@ impl<P: Protocol> Disk<P> {
             }
             DiskFault::Fails | DiskFault::Full | DiskFault::Slow { .. } => {
                 self.faults.push((fault, kind));
+                self.publish_space();
                 true
             }
         }
@@ -134,6 +153,7 @@ impl<P: Protocol> Disk<P> {
     /// Deactivates a disk fault. Returns `true` if none of the remaining faults can make a write fail.
     pub(crate) fn recover(&mut self, fault: u32) -> bool {
         self.faults.retain(|(known, _)| *known != fault);
+        self.publish_space();
         !self.may_refuse()
     }
 
@@ -172,7 +192,7 @@ impl<P: Protocol> Disk<P> {
     fn cannot_store(&self, upto: u64) -> bool {
         self.faults.iter().any(|(_, kind)| match kind {
             DiskFault::Fails => true,
-            DiskFault::Full => self.size_after(upto) > self.size(),
+            DiskFault::Full => !self.has_room() && self.size_after(upto) > self.size(),
             _ => false,
         })
     }
@@ -181,7 +201,7 @@ impl<P: Protocol> Disk<P> {
     fn size(&self) -> usize {
         match P::DISK.files {
             None => self.log.size(),
-            Some(_) => self.volume.size(),
+            Some(_) => self.files.size(),
         }
     }
 
@@ -192,7 +212,7 @@ impl<P: Protocol> Disk<P> {
             None => self.log.size_after(written),
             Some(files) => {
                 let calls: Vec<_> = written.map(|it| (files.call)(it.record())).collect();
-                self.volume.size_after(&calls)
+                self.files.size_after(&calls)
             }
         }
     }
@@ -205,7 +225,7 @@ impl<P: Protocol> Disk<P> {
         let position = usize::try_from(position).expect("an index into the disk fits in a usize");
         match P::DISK.files {
             None => self.log.rot(position),
-            Some(_) => self.volume.rot(position),
+            Some(_) => self.files.rot(position),
         }
     }
 
@@ -246,7 +266,7 @@ impl<P: Protocol> Disk<P> {
 
     /// Makes the first `upto` writes durable.
     pub(crate) fn settle(&mut self, upto: u64) {
-        self.drain_buffer(self.covered(upto), |_| SurvivingWrites::ALL, None);
+        self.drain_buffer(self.covered(upto), false, |_| SurvivingWrites::ALL, None);
     }
 
     /// Handles a failed sync of the first `upto` writes. `survivors` selects the writes that become durable anyway, and
@@ -262,7 +282,7 @@ impl<P: Protocol> Disk<P> {
             let left = survivors(UnsyncedWrites { may_tear: false, has_room, ..lost });
             SurvivingWrites { torn: false, ..left }
         };
-        self.drain_buffer(covered, survivors, losses);
+        self.drain_buffer(covered, true, survivors, losses);
         covered > 0
     }
 
@@ -271,6 +291,7 @@ impl<P: Protocol> Disk<P> {
     fn drain_buffer(
         &mut self,
         count: usize,
+        fails: bool,
         mut survivors: impl FnMut(UnsyncedWrites) -> SurvivingWrites,
         mut losses: LostWrites<'_>,
     ) {
@@ -281,7 +302,7 @@ impl<P: Protocol> Disk<P> {
             Some(files) => {
                 for written in written {
                     let call = (files.call)(written.record());
-                    self.volume.call(call, &mut survivors, losses.as_deref_mut());
+                    self.files.call(call, fails, &mut survivors, losses.as_deref_mut());
                 }
             }
         }
@@ -307,7 +328,7 @@ impl<P: Protocol> Disk<P> {
             Some(files) => {
                 let written: Vec<_> = written.collect();
                 let calls: Vec<_> = written.iter().map(|it| (files.call)(it.record())).collect();
-                self.volume.crash(&calls, survivors, losses);
+                self.files.crash(calls, survivors, losses);
             }
         }
     }
@@ -323,7 +344,7 @@ impl<P: Protocol> Disk<P> {
             Some(files) => {
                 let last = std::mem::take(&mut self.buffered);
                 let calls: Vec<_> = last.iter().map(|it| (files.call)(it.record())).collect();
-                self.volume.end_process(&calls);
+                self.files.end_process(calls);
                 self.settled = written;
             }
         }
@@ -331,12 +352,16 @@ impl<P: Protocol> Disk<P> {
 
     /// Whether the page cache holds unsynced changes, such as those left by a killed process.
     pub(crate) fn has_cache(&self) -> bool {
-        P::DISK.files.is_some() && self.volume.is_dirty()
+        P::DISK.files.is_some() && self.files.is_dirty()
     }
 
-    /// Whether the disk has free space.
+    /// Whether the disk has space for the unsynced writes.
     fn has_room(&self) -> bool {
-        !self.faults.iter().any(|(_, kind)| *kind == DiskFault::Full)
+        !self.is_full() || self.files.has_reserved_space()
+    }
+
+    fn is_full(&self) -> bool {
+        self.faults.iter().any(|(_, kind)| *kind == DiskFault::Full)
     }
 
     /// Returns the disk contents that a restarting process reads to recover its state.
@@ -345,7 +370,7 @@ impl<P: Protocol> Disk<P> {
             None => self.log.read(),
             Some(files) => {
                 let found =
-                    self.volume.image().into_iter().map(files.record).map(RecoveredEntry::Record);
+                    self.files.image().into_iter().map(files.record).map(RecoveredEntry::Record);
                 RecoveredRecords::new(found.collect())
             }
         }

@@ -22,6 +22,9 @@ impl<P: Protocol> Context<P> {
         };
         inner.load(self.me, (self.now, self.wall));
         inner.nodes = self.nodes;
+        if Q::DISK.files.is_some() {
+            inner.mount_point = self.mount_point();
+        }
         inner.lines = self.lines.is_some().then(Vec::new);
         std::mem::swap(&mut inner.choices, &mut self.choices);
         std::mem::swap(&mut inner.armed, &mut self.armed);

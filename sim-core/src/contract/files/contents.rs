@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
+use std::ops::Range;
 
 use super::{FileOperation, put};
 
@@ -43,6 +44,13 @@ impl SparseFileContents {
     pub fn allocated(&self) -> usize {
         let last = self.pages.keys().next_back();
         last.map_or(0, |&last| (self.pages.len() - 1) * PAGE + self.length_of(last))
+    }
+
+    /// Returns the offsets of the allocated pages of 4,096 bytes that overlap `range`.
+    pub fn allocated_pages(&self, range: Range<usize>) -> impl Iterator<Item = usize> {
+        let pages =
+            if range.is_empty() { 0..0 } else { range.start / PAGE..range.end.div_ceil(PAGE) };
+        self.pages.range(pages).map(|(number, _)| number * PAGE)
     }
 
     /// Reads up to `most` bytes, starting at offset `at`.

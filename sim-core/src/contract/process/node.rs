@@ -4,6 +4,7 @@ use std::fmt;
 use std::future::{Future, poll_fn};
 use std::pin::{Pin, pin};
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::Poll;
 
 use rand_chacha::ChaCha8Rng;
@@ -15,6 +16,7 @@ use super::shared::SharedState;
 use super::sleepers::SleepFuture;
 use super::syncs::{SyncError, SyncFuture};
 use super::tasks::Task;
+use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::RecoveredRecords;
 use crate::contract::signed::Signed;
 use crate::values::chance::{DelayDistribution, Probability};
@@ -117,6 +119,13 @@ impl<A: Program> Node<A> {
     #[must_use]
     pub fn recover(&self) -> RecoveredRecords<A::Record> {
         self.shared.found.replace(RecoveredRecords::new(Vec::new()))
+    }
+
+    /// Returns the place where this process can attach a file system.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn mount_point(&self) -> Option<Arc<MountPoint>> {
+        self.shared.mount_point.borrow().clone()
     }
 
     /// Whether this process was restarted after a crash.

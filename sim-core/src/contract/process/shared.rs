@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell, RefMut};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use super::mailbox::Mailbox;
 use super::sleepers::{SleepQueue, TimerUpdate};
@@ -9,6 +10,7 @@ use super::syncs::PendingSyncs;
 use super::tasks::CommandQueue;
 use super::{Process, Program, Sleep};
 use crate::contract::context::{Context, Effect};
+use crate::contract::files::model::MountPoint;
 use crate::contract::protocol::{Cluster, RecoveredRecords};
 use crate::values::chance::DelayDistribution;
 use crate::values::id::{NodeId, RequestId};
@@ -24,6 +26,7 @@ pub(super) struct SharedState<A: Program> {
     phase: Cell<StepPhase>,
     pub(super) state: RefCell<A::State>,
     pub(super) found: RefCell<RecoveredRecords<A::Record>>,
+    pub(super) mount_point: RefCell<Option<Arc<MountPoint>>>,
     /// Whether this node crashed before the current process was started.
     pub(super) has_crashed: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
@@ -52,6 +55,7 @@ impl<A: Program> SharedState<A> {
             phase: Cell::new(StepPhase::BetweenSteps),
             state: RefCell::default(),
             found: RefCell::new(RecoveredRecords::new(Vec::new())),
+            mount_point: RefCell::default(),
             has_crashed: Cell::new(false),
             messages: Mailbox::new(),
             requests: Mailbox::new(),

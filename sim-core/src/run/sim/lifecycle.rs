@@ -3,6 +3,7 @@
 use super::{FingerprintTag, Simulation};
 use crate::contract::choice::ChoiceStream;
 use crate::contract::client::Client;
+use crate::contract::context::{Destination, Effect};
 use crate::contract::decide::{DecisionHook, ask};
 use crate::contract::protocol::Protocol;
 use crate::environment::disk::UnsyncedWrites;
@@ -65,13 +66,24 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let node = &mut self.nodes[seat.index()];
         node.status = ProcessStatus::Down;
         let cut = node.suspended.take();
-        node.process = None;
+        let closing = match node.process.take() {
+            Some(mut process) if cache == PageCacheRetention::Kept => process.on_kill(),
+            _ => Vec::new(),
+        };
         node.forget();
         let unplanned = node.unplanned.take();
         self.absorb(FingerprintTag::Crash, seat.0, 0);
         let parts = cut.as_ref().map(|step| (step.applied, step.effects.len()));
         self.emit(|| TraceEvent::Crashed { seat, cut: parts });
         self.emit_losses(seat, &losses);
+        // Only a node with files has an operating system. The constant condition spares other protocols this code.
+        if const { P::DISK.files.is_some() } {
+            for (to, message) in closing {
+                let effect = Effect::Send { to: Destination::One(to), message: message.clone() };
+                self.emit(|| TraceEvent::Effect { seat, effect: &effect });
+                self.send(seat, &Destination::One(to), &message);
+            }
+        }
         self.state.running = None;
         if let Some(step) = cut {
             self.state.counters.cut_steps += u64::from(!step.halted());

@@ -163,7 +163,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         cx.choices_mut().draw_from(node.choices);
         let process = node.process.as_mut().expect("only a running process takes a step");
         match input {
-            Input::Start => process.on_start(cx),
+            Input::Start => {
+                if P::DISK.files.is_some() {
+                    cx.mount_point = node.disk.mount_point();
+                }
+                process.on_start(cx);
+            }
             Input::Message { from, message } => process.on_message(cx, identity(from), message),
             Input::Timer { .. } => {
                 process.on_timer(cx, timer.expect("the timer was looked up before the step"));
