@@ -16,9 +16,9 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
-pub(crate) use self::failure::NodeFailure;
 pub use self::failure::fail_node;
 pub use self::released::isolation;
+use crate::values::report::PropertyResult;
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::observe::history::History;
@@ -516,6 +516,12 @@ pub trait LivenessChecker<P: Protocol> {
 
     /// Briefly describes why the condition is not yet met.
     fn waiting_for(&self) -> String;
+
+    /// Identifies what [`waiting_for`](Self::waiting_for) describes, by a label such as `no leader`. Shrinking a failure
+    /// preserves the label. If there is none, it preserves the first words of the description.
+    fn obstacle(&self) -> Option<&'static str> {
+        None
+    }
 }
 
 /// The former name of [`LivenessChecker`], kept for backward compatibility.
@@ -555,6 +561,12 @@ pub use self::LivenessChecker as Goal;
 pub trait HistoryChecker<O, R> {
     /// Checks the operations of one run.
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict;
+
+    /// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it. The runner calls this
+    /// method. If you override it, implement `judge` as `self.evaluate(history).into()`.
+    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+        self.judge(history).into()
+    }
 }
 
 /// The former name of [`HistoryChecker`], kept for backward compatibility.

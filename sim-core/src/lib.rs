@@ -128,7 +128,7 @@ pub use contract::{choice, client, context, decide, files, process, protocol, si
 pub use environment::{adversary, fault, schedule, swarm, trap, world};
 pub use observe::{events, history, trace};
 pub use run::{counters, scheduler, sim};
-pub use values::{chance, hash, id, rng, time, units};
+pub use values::{chance, hash, id, report, rng, time, units};
 
 pub use context::Context;
 pub use id::{MachineId, NodeId, RequestId, Seat};

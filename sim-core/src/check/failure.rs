@@ -1,9 +1,6 @@
 //! A failure that a node reports about itself.
 
-use std::panic::resume_unwind;
-
-/// The payload with which [`fail_node`] unwinds.
-pub(crate) struct NodeFailure(pub(crate) String);
+use crate::values::report::{Evidence, FailureKind, fail_run};
 
 /// Ends the run with a violation of the [`no_panic`](super::builtin::NO_PANIC) property. `message` is reported
 /// verbatim.
@@ -22,5 +19,5 @@ pub(crate) struct NodeFailure(pub(crate) String);
 /// assert!(std::panic::catch_unwind(|| on_exit(1)).is_err());
 /// ```
 pub fn fail_node(message: String) -> ! {
-    resume_unwind(Box::new(NodeFailure(message)))
+    fail_run(Evidence::new(FailureKind::NodeFailure, message))
 }

@@ -30,6 +30,7 @@
 //! The checker is independent of the protocol, and uses neither clocks nor randomness. The verdict, the counterexample
 //! and the number of configurations explored therefore depend only on the history.
 
+mod anomaly;
 mod bits;
 mod counterexample;
 mod memo;
@@ -59,6 +60,7 @@ pub use self::register::RegisterAccess;
 use self::register::{Decision, Limits, RegisterHistory};
 use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
+use crate::values::report::{PropertyResult, ReasonKind};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
 
@@ -472,12 +474,14 @@ const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
     fn judge(&mut self, history: &History<M::Operation, M::Result>) -> HistoryVerdict {
-        match self.check(history) {
-            Verdict::Linearizable => HistoryVerdict::Holds,
-            Verdict::Violated(counterexample) => {
-                HistoryVerdict::Violated(counterexample.to_string())
-            }
-            Verdict::Unknown { explored } => HistoryVerdict::Unknown(format!(
+self.evaluate(history).into()
+}
+
+fn evaluate(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
+match self.check(history) {
+Verdict::Linearizable => PropertyResult::Held,
+Verdict::Violated(counterexample) => counterexample.evidence().into(),
+Verdict::Unknown { explored } => PropertyResult::not_checked(ReasonKind::CheckerBudget, format!(
                 "the search gave up after {explored} configurations"
             )),
         }

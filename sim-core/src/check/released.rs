@@ -1,5 +1,28 @@
 //! Thin wrappers that keep the APIs of earlier releases working.
 
+use super::HistoryVerdict;
+use crate::values::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
+
+impl From<HistoryVerdict> for PropertyResult {
+    fn from(verdict: HistoryVerdict) -> Self {
+        match verdict {
+            HistoryVerdict::Holds => Self::Held,
+            HistoryVerdict::Violated(text) => Evidence::new(FailureKind::Unclassified, text).into(),
+            HistoryVerdict::Unknown(text) => Self::not_checked(ReasonKind::Undecided, text),
+        }
+    }
+}
+
+impl From<PropertyResult> for HistoryVerdict {
+    fn from(result: PropertyResult) -> Self {
+        match result {
+            PropertyResult::Held => Self::Holds,
+            PropertyResult::Violated(evidence) => Self::Violated(evidence.text),
+            PropertyResult::NotChecked(reason) => Self::Unknown(reason.text),
+        }
+    }
+}
+
 /// The isolation checker and the four isolation levels that earlier releases provided. They are now wrappers around
 /// [`consistency`](super::consistency), which supports more levels.
 pub mod isolation {
@@ -9,6 +32,7 @@ pub mod isolation {
     pub use crate::check::consistency::{OperationConverter, ReadingOf};
     use crate::check::{HistoryChecker, HistoryVerdict};
     use crate::observe::history::History;
+use crate::values::report::PropertyResult;
 
     /// A transaction isolation level.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -58,6 +82,10 @@ pub mod isolation {
     impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for IsolationChecker<O, R> {
         fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
             self.0.judge(history)
+}
+
+fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+self.0.evaluate(history)
         }
     }
 }

@@ -100,6 +100,7 @@ pub use self::syncs::{DiskFailed, SyncError};
 use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};
+use crate::values::report::{Evidence, FailureKind, fail_run};
 use crate::contract::context::Context;
 use crate::contract::protocol::{
     Cluster, MessageKindId, Protocol, RecoveredRecords, StorageFormat, SyncOutcome,
@@ -250,11 +251,13 @@ impl<A: Program> Process<A> {
 
     /// Runs one step: delivers the input, then polls the woken tasks until all are blocked again.
     fn step(&mut self, cx: &mut Context<Self>, input: impl FnOnce(&SharedState<A>)) {
-        assert!(
-            !self.tasks.was_woken_outside_step(),
-            "a task of {} was woken while that node was not running: nodes must not share channels, locks or threads",
-            self.shared.me
-        );
+        if self.tasks.was_woken_outside_step() {
+            let text = format!(
+                "a task of {} was woken while that node was not running: nodes must not share channels, locks or threads",
+                self.shared.me
+            );
+            fail_run(Evidence::new(FailureKind::ForeignWake, text));
+        }
         let _in_step = self.tasks.begin_step();
         self.shared.enter(cx);
         input(&self.shared);

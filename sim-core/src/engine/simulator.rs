@@ -7,6 +7,7 @@ use std::rc::Rc;
 use super::drawn::RequestGeneratorArgs;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
+use crate::values::report::PropertyResult;
 use crate::check::{HistoryVerdict, Violation};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
@@ -67,6 +68,10 @@ pub trait Simulator {
     fn now(&self) -> Time;
     /// Returns the property violation that stopped the run, if any.
     fn violation(&self) -> Option<&Violation>;
+/// Returns the result that stopped the run, if any. See [`Simulation::stopped_by`].
+fn stopped_by(&self) -> Option<PropertyResult> {
+Some(HistoryVerdict::Violated(self.violation()?.message.clone()).into())
+}
     /// Creates a violation whose timestamp is the end of the run. This is for properties that are checked afterwards,
     /// on the complete history.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
@@ -121,6 +126,10 @@ pub trait Simulator {
     /// # Panics
     /// If the protocol has no such property.
     fn judge(&mut self, property: &str) -> HistoryVerdict;
+/// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it.
+fn evaluate(&mut self, property: &str) -> PropertyResult {
+self.judge(property).into()
+}
     /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<MetricValue>;
 }
@@ -342,6 +351,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn violation(&self) -> Option<&Violation> {
         self.simulation().violation()
+}
+
+fn stopped_by(&self) -> Option<PropertyResult> {
+self.simulation().stopped_by().cloned()
     }
 
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation {
@@ -419,13 +432,17 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     }
 
     fn judge(&mut self, property: &str) -> HistoryVerdict {
+self.evaluate(property).into()
+}
+
+fn evaluate(&mut self, property: &str) -> PropertyResult {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
         let (name, mut judge) = match place {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let judgement = judge.judge(self.simulation().history());
+        let judgement = judge.evaluate(self.simulation().history());
         self.checkers.push((name, judge));
         judgement
     }

@@ -25,6 +25,7 @@ mod swap;
 mod traps;
 mod unplanned;
 
+use crate::values::report::{Evidence, PropertyResult, RunStop};
 use crate::check::Violation;
 use crate::contract::client::{Client, NoClient, NodeResponse, ScriptedTask};
 use crate::contract::context::{Context, Effect};
@@ -156,6 +157,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         self.state.violation.as_ref()
     }
 
+    /// Returns the result that stopped the run, if any. [`violation`](Self::violation) gives its property and time. That
+    /// method also reports a run that [could not be simulated](crate::report::stop_run), so that it is never taken for a
+    /// pass.
+    #[must_use]
+    pub const fn stopped_by(&self) -> Option<&PropertyResult> {
+        self.state.stopped_by.as_ref()
+    }
+
     /// Creates a violation whose timestamp is the end of the run. Use this for checks that examine the whole history
     /// after the run.
     ///
@@ -280,16 +289,22 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     #[cold]
-    fn violate(&mut self, property: &'static str, seat: Option<MachineId>, message: String) {
+    fn violate(&mut self, property: &'static str, seat: Option<MachineId>, evidence: Evidence) {
+self.stop(property, seat, RunStop::Violated(evidence));
+}
+
+#[cold]
+fn stop(&mut self, property: &'static str, seat: Option<MachineId>, stop: RunStop) {
         if self.state.violation.is_some() {
             return;
         }
-        let event = self.state.counters.events;
+        let (event, message) = (self.state.counters.events, stop.text().to_owned());
         let violation = Violation { property, time: self.state.now, event, seat, message };
         if let Some(trace) = &mut self.trace {
             trace.happened(self.state.now, &TraceEvent::Violated { violation: &violation });
         }
         self.state.violation = Some(violation);
+self.state.stopped_by = Some(stop.into());
     }
 
     /// Passes an event to the attached trace. The event is only constructed if there is a trace.

@@ -3,6 +3,7 @@
 pub mod chance;
 pub mod hash;
 pub mod id;
+pub mod report;
 pub mod rng;
 pub mod time;
 pub mod units;

@@ -1,13 +1,11 @@
 //! Formats an anomaly as a table of transactions followed by an explanation.
-//!
-//! Take care when changing the wording of these explanations. The runner parses them to identify the anomaly, and it
-//! must also be able to parse failures that were saved by earlier releases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::list_append::{ListInterner, TransactionRecord, values};
 use super::{Anomaly, CommitStatus, Dependency, DependencyKind, Finding, RequiredOrder};
+use crate::values::report::Evidence;
 use crate::check::rows::{ColumnWidths, OperationRow};
 use crate::observe::history::{Access, Operation, Outcome, Value};
 
@@ -20,12 +18,12 @@ pub(super) struct Counterexample<'a> {
 }
 
 impl<'a> Counterexample<'a> {
-    pub(super) fn text<O: fmt::Debug, R: fmt::Debug>(
+    pub(super) fn evidence<O: fmt::Debug, R: fmt::Debug>(
         &self,
         operations: &[Operation<O, R>],
-    ) -> String {
-        let (among, because) = match self.future_read() {
-            Some((reader, list)) => (vec![reader], vec![self.read_ahead(reader, list)]),
+    ) -> Evidence {
+        let (among, (anomaly, because)) = match self.future_read() {
+            Some((reader, list)) => (vec![reader], ("future read", vec![self.read_ahead(reader, list)])),
             None => (self.found.among.clone(), self.reasons()),
         };
         let row = |index: u32| {
@@ -51,7 +49,7 @@ impl<'a> Counterexample<'a> {
         for row in &rows {
             columns.line(&mut text, row).expect("writing to a string cannot fail");
         }
-        format!("{text}because\n  {}\n", because.join("\n  "))
+Evidence::anomaly(anomaly, format!("{text}because\n  {}\n", because.join("\n  "))).with_requests(among.iter().map(|&index| self.record(index).id))
     }
 
     /// Looks for a transaction in the cycle that read a value which it only appended later. Returns the transaction and
@@ -67,63 +65,60 @@ impl<'a> Counterexample<'a> {
         format!("{id} read {list} and saw its own append before making it")
     }
 
-    fn reasons(&self) -> Vec<String> {
+/// Returns the name of the anomaly, and the sentences that explain it.
+fn reasons(&self) -> (&'static str, Vec<String>) {
         let Finding { anomaly, cycle, among, object, value } = &self.found;
         let (Some(&first), Some(&last)) = (among.first(), among.last()) else {
-            return vec!["no order of the transactions explains all of their reads".to_owned()];
+            let reason = "no order of the transactions explains all of their reads";
+return (cycle_name(&[]), vec![reason.to_owned()]);
         };
         let [writer, reader] = [first, last].map(|index| self.record(index).id);
         let list = self.lists.name(*object);
         let read = |what: String| format!("{reader} read {list} and saw {what}");
-        vec![match anomaly {
-            _ if !cycle.is_empty() => return cycle.iter().map(|it| self.reason(it)).collect(),
-            Anomaly::Internal => format!("{reader} read {list} and did not see what it appended"),
-            Anomaly::NonRepeatableRead => {
-                format!("{reader} read {list} twice and got different results")
-            }
-            Anomaly::IncompatibleOrder => {
-                format!("{writer} and {reader} read {list} in different orders")
-            }
-            Anomaly::GarbageRead => {
-                read(format!("{}, which no transaction appended", self.lists.value(list, *value)))
-            }
-            Anomaly::AbortedRead => {
-                read(format!("what {writer} appended, although that transaction aborted"))
-            }
-            Anomaly::TornAppends if value.is_none() => {
-                read(format!("a duplicate of what {writer} appended"))
-            }
-            Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => {
-                read(format!("only a part of what {writer} appended"))
-            }
-            Anomaly::IntermediateRead | Anomaly::TornAppends => {
-                read(format!("what {writer} appended, but interleaved or reordered"))
-            }
-            Anomaly::FutureRead => self.read_ahead(last, list),
-            _ => return self.conflict(),
-        }]
-    }
+let (name, reason) = match anomaly {
+_ if !cycle.is_empty() => {
+let edge = |it: &Dependency| self.edge(it.kind, it.from, it.to, self.lists.name(it.object));
+return self.explain(&cycle.iter().map(edge).collect::<Vec<_>>());
+}
+Anomaly::Internal => ("own write missed", format!("{reader} read {list} and did not see what it appended")),
+Anomaly::NonRepeatableRead => ("non-repeatable read", format!("{reader} read {list} twice and got different results")),
+Anomaly::IncompatibleOrder => ("incompatible order", format!("{writer} and {reader} read {list} in different orders")),
+Anomaly::GarbageRead => ("garbage read", read(format!("{}, which no transaction appended", self.lists.value(list, *value)))),
+Anomaly::AbortedRead => ("aborted read", read(format!("what {writer} appended, although that transaction aborted"))),
+Anomaly::TornAppends if value.is_none() => ("duplicate write", read(format!("a duplicate of what {writer} appended"))),
+Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => ("intermediate read", read(format!("only a part of what {writer} appended"))),
+Anomaly::IntermediateRead | Anomaly::TornAppends => ("torn appends", read(format!("what {writer} appended, but interleaved or reordered"))),
+Anomaly::FutureRead => ("future read", self.read_ahead(last, list)),
+_ => return self.conflict(),
+};
+(name, vec![reason])
+}
 
-    fn reason(&self, it: &Dependency) -> String {
-        self.sentence(it.kind, it.from, it.to, self.lists.name(it.object))
-    }
+fn explain(&self, edges: &[Edge<'a>]) -> (&'static str, Vec<String>) {
+(cycle_name(edges), edges.iter().map(|edge| self.sentence(edge)).collect())
+}
 
-    fn sentence(&self, kind: DependencyKind, earlier: u32, later: u32, list: &Value) -> String {
-        let [from, to] = [earlier, later].map(|index| self.record(index).id);
-        let mut among = self.found.among.iter();
-        let witness = among.find(|&&reader| self.sees(reader, earlier, list));
-        match (kind, witness) {
-            (DependencyKind::Overwrote, Some(&witness)) => {
+fn edge(&self, kind: DependencyKind, earlier: u32, later: u32, list: &'a Value) -> Edge<'a> {
+let witness = self.found.among.iter().copied().find(|&reader| self.sees(reader, earlier, list));
+// Between only two transactions, an order of appends that nobody read is better explained as a missed append.
+let is_missed = kind == DependencyKind::Overwrote && witness.is_none() && self.found.cycle.len() <= 2;
+let kind = if is_missed { DependencyKind::Missed } else { kind };
+Edge { kind, earlier, later, list, witness }
+}
+
+fn sentence(&self, &Edge { kind, earlier, later, list, witness }: &Edge<'a>) -> String {
+let [from, to] = [earlier, later].map(|index| self.record(index).id);
+match (kind, witness) {
+            (DependencyKind::Overwrote, Some(witness)) => {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
             }
             // No third transaction read both appended values. We still know their order, because the first transaction
-            // read the list and did not see the second transaction's append. Cycles of only two transactions fall
-            // through to the next match arm, which explains them better.
-            (DependencyKind::Overwrote, None) if self.found.cycle.len() > 2 => {
+            // read the list and did not see the second transaction's append.
+            (DependencyKind::Overwrote, None) => {
                 format!("{from} appended to {list} before {to} did, as its own read shows")
             }
-            (DependencyKind::Overwrote | DependencyKind::Missed, _) => {
+            (DependencyKind::Missed, _) => {
                 format!("{from} read {list} but did not see what {to} appended")
             }
             (DependencyKind::Read, _) => format!("{to} read what {from} appended to {list}"),
@@ -135,28 +130,30 @@ impl<'a> Counterexample<'a> {
 
     /// Explains a violation in which the dependencies have no cycle, but there is still no valid order of the
     /// transactions. The explanation lists the dependencies and the write-write conflicts.
-    fn conflict(&self) -> Vec<String> {
+    fn conflict(&self) -> (&'static str, Vec<String>) {
         let among = &self.found.among;
-        let mut reasons = Vec::new();
+        let mut edges = Vec::new();
         let mut writers = BTreeMap::<&Value, BTreeSet<u32>>::new();
         for &one in among {
             let others = among.iter().filter(|other| **other != one);
-            reasons.extend(others.filter_map(|&other| self.dependency(one, other)));
+            edges.extend(others.filter_map(|&other| self.dependency(one, other)));
             for (list, _) in self.appends(one) {
                 writers.entry(list).or_default().insert(one);
             }
         }
+let (mut name, mut reasons) = self.explain(&edges);
         for (list, writers) in writers.iter().filter(|(_, writers)| writers.len() > 1) {
             let ids: Vec<String> =
                 writers.iter().map(|it| self.record(*it).id.to_string()).collect();
             let ids = ids.join(" and ");
             reasons.push(format!("{ids} appended to {list}, so they must not be concurrent"));
-        }
-        reasons
+name = "lost update";
+}
+(name, reasons)
     }
 
-    /// Describes the most direct dependency of `later` on `earlier`, if there is one.
-    fn dependency(&self, earlier: u32, later: u32) -> Option<String> {
+    /// Returns the most direct dependency of `later` on `earlier`, if there is one.
+    fn dependency(&self, earlier: u32, later: u32) -> Option<Edge<'a>> {
         let (one, other) = (self.record(earlier), self.record(later));
         let is_kept = self.required_order == RequiredOrder::Time
             || self.required_order == RequiredOrder::Sessions && one.id.client == other.id.client;
@@ -169,7 +166,7 @@ impl<'a> Counterexample<'a> {
             (_, Some((list, _))) => (DependencyKind::Missed, list),
             (None, None) => return None,
         };
-        Some(self.sentence(kind, earlier, later, list))
+        Some(self.edge(kind, earlier, later, list))
     }
 
     fn record(&self, index: u32) -> &'a TransactionRecord {
@@ -205,4 +202,28 @@ impl<'a> Counterexample<'a> {
     fn sees(&self, reader: u32, writer: u32, list: &Value) -> bool {
         self.misses(reader, writer, list) == Some(false)
     }
+}
+
+/// A dependency between two transactions, as it is explained.
+struct Edge<'a> {
+kind: DependencyKind,
+earlier: u32,
+later: u32,
+list: &'a Value,
+/// A transaction that read what `earlier` appended.
+witness: Option<u32>,
+}
+
+/// Classifies a cycle by its anti-dependencies, in which a read does not see another transaction's append.
+fn cycle_name(edges: &[Edge<'_>]) -> &'static str {
+let missed = || edges.iter().filter(|edge| edge.kind == DependencyKind::Missed);
+let lists: BTreeSet<&Value> = missed().map(|edge| edge.list).collect();
+let is_temporal = |edge: &Edge<'_>| matches!(edge.kind, DependencyKind::Session | DependencyKind::Time);
+match (missed().count(), lists.len()) {
+(0, _) => "circular information flow",
+(1, _) if edges.iter().any(is_temporal) => "stale read",
+(1, _) => "read skew",
+(_, 1) => "lost update",
+_ => "write skew",
+}
 }

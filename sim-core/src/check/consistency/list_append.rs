@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use super::counterexample::Counterexample;
 use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
+use crate::values::report::{PropertyResult, ReasonKind};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
@@ -86,12 +87,16 @@ const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
+self.evaluate(history).into()
+}
+
+fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
         let operations = history.operations();
         let record = |operation| TransactionRecord::of(operation, self.reading);
         let records: Vec<TransactionRecord> = operations.iter().map(record).collect();
         let mut lists = ListInterner::default();
         match lists.judge(&records, self.level, self.required_order) {
-            Verdict::Holds => HistoryVerdict::Holds,
+            Verdict::Holds => PropertyResult::Held,
             Verdict::Violated(found) => {
                 let counterexample = Counterexample {
                     records: &records,
@@ -99,13 +104,12 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
                     found,
                     required_order: self.required_order,
                 };
-                HistoryVerdict::Violated(counterexample.text(operations))
+                counterexample.evidence(operations).into()
             }
-            Verdict::Exhausted => HistoryVerdict::Unknown(
-                "the search for a valid order gave up, because too many appends were never read"
-                    .into(),
+            Verdict::Exhausted => PropertyResult::not_checked(ReasonKind::CheckerBudget,
+                "the search for a valid order gave up, because too many appends were never read",
             ),
-            Verdict::Unknown(why) => HistoryVerdict::Unknown(why),
+            Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Precondition, why),
         }
     }
 }

@@ -200,10 +200,17 @@ fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Formatted
     }
 }
 
+impl Counterexample {
+/// The operations of the window that are displayed.
+pub(super) fn shown(&self) -> &[FormattedOperation] {
+&self.window[self.window.len().saturating_sub(SHOWN)..]
+}
+}
+
 impl fmt::Display for Counterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let key = fit(&self.key, 18);
-        let hidden = self.window.len().saturating_sub(SHOWN);
+        let hidden = self.window.len() - self.shown().len();
         match self.window.len() {
             1 => writeln!(f, "key {key} is not linearizable: impossible result (times in ms)")?,
             n => {
@@ -220,7 +227,7 @@ impl fmt::Display for Counterexample {
         let left = |placed: &LinearizedOperation| {
             row(&placed.entry, format!("state after: {}", placed.leaves))
         };
-        let window: Vec<_> = self.window[hidden..].iter().map(told).collect();
+        let window: Vec<_> = self.shown().iter().map(told).collect();
         let reached: Vec<_> = self.reached.iter().map(left).collect();
         let columns = ColumnWidths::of(window.iter().chain(&reached));
         for row in &window {

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
+use crate::values::report::{Evidence, FailureKind};
 use crate::check::builtin;
 use crate::contract::client::{
     Client, ClientAction, ClientContext, ClientSetup, ErrorReply, NodeResponse, ScriptedTask,
@@ -448,21 +449,28 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let wrong = match (expected, overdue) {
             (Some(expected), _) if !expected.is_met_by(outcome) => {
                 let message = format!("{id} {asked:?}: expected {expected}, got {outcome}");
-                Some((builtin::SCRIPT, message))
+                let got = Some(match outcome {
+Outcome::Ok(result) => Outcome::Ok(format!("{result:?}")),
+Outcome::Refused => Outcome::Refused,
+Outcome::Unknown => Outcome::Unknown,
+});
+let kind = FailureKind::Script { expected: expected.to_string(), got };
+Some((builtin::SCRIPT, Evidence::new(kind, message).with_requests([id])))
             }
             (None, Some(LateReply { how, only_at_the_end })) => {
                 let message = format!("{id} {asked:?} {how} (outcome: {outcome})");
-                if only_at_the_end {
-                    self.state.deadlines.given_up.get_or_insert(message);
+let evidence = Evidence::new(FailureKind::LateReply, message).with_requests([id]);
+if only_at_the_end {
+                    self.state.deadlines.given_up.get_or_insert(evidence);
                     None
                 } else {
-                    Some((builtin::REPLY, message))
+                    Some((builtin::REPLY, evidence))
                 }
             }
             _ => None,
         };
-        if let Some((property, message)) = wrong {
-            self.violate(property, None, message);
+        if let Some((property, evidence)) = wrong {
+            self.violate(property, None, evidence);
         }
         if let ClientLocation::With(first) = self.clients[client.index()].location {
             self.clients[first.index()].extra.push(client);
@@ -503,7 +511,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             };
             if !expected.is_met_by(&Outcome::Unknown) {
                 let message = format!("{task:?}: expected {expected}, but it did not complete");
-                return self.violate(builtin::SCRIPT, None, message);
+                let kind = FailureKind::Script { expected: expected.to_string(), got: None };
+return self.violate(builtin::SCRIPT, None, Evidence::new(kind, message));
             }
         }
     }

@@ -1,6 +1,7 @@
 //! Tracks the deadlines by which liveness properties ([`LivenessChecker`](crate::check::LivenessChecker)s) must hold
 //! and requests must be answered. This module is not generic over the protocol, so it is compiled only once.
 
+use crate::values::report::{Evidence, FailureKind};
 use crate::check::builtin;
 use crate::environment::world::EnvironmentSettings;
 use crate::values::id::RequestId;
@@ -26,7 +27,7 @@ pub(super) struct Deadlines {
     /// show that the cluster has recovered.
     answered: bool,
     /// The violation message for the first request whose client gave up waiting after the reply deadline had passed.
-    pub(super) given_up: Option<String>,
+    pub(super) given_up: Option<Evidence>,
 }
 
 /// A request that violates the reply deadline.
@@ -231,23 +232,24 @@ impl Deadlines {
         Some(arrived.max(self.last_fault).saturating_add(self.reply_within?))
     }
 
-    /// Checks a request that is still unanswered at the end of the run, and returns a violation message if the reply is
+    /// Checks a request that is still unanswered at the end of the run, and returns the evidence if the reply is
     /// overdue. `id` is `None` if the request is still queued at its client.
     pub(super) fn check_unanswered(
         &self,
         id: Option<RequestId>,
         arrived: Time,
         end: Time,
-    ) -> Option<String> {
+    ) -> Option<Evidence> {
         let waited = rounded(end.since(arrived));
-        (self.due(arrived)? < end).then(|| match id {
+        let text = (self.due(arrived)? < end).then(|| match id {
             Some(id) => format!(
                 "{id} was not answered: it had been waiting for {waited} when the run ended"
             ),
             None => format!(
                 "a request had been queued at its busy client for {waited} when the run ended"
-            ),
-        })
+),
+})?;
+Some(Evidence::new(FailureKind::LateReply, text).with_requests(id))
     }
 
     /// Checks whether an operation that has just ended met the reply deadline.

@@ -55,8 +55,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             true
         };
         catch_unwind(AssertUnwindSafe(part)).unwrap_or_else(|panic| {
-            let message = self.state.panicked(&*panic);
-            self.violate(builtin::NO_PANIC, self.state.running, message);
+            let stop = self.state.panicked(&*panic);
+            self.stop(builtin::NO_PANIC, self.state.running, stop);
             false
         })
     }
@@ -229,7 +229,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     fn exceed_limits(&mut self) {
-        let message = self.state.runaway();
-        self.violate(builtin::NO_RUNAWAY, None, message);
+        let evidence = self.state.runaway();
+        self.violate(builtin::NO_RUNAWAY, None, evidence);
     }
 }

@@ -1,6 +1,8 @@
 //! Checks the properties of a run: invariants, liveness properties and the reply deadline.
 
 use super::Simulation;
+use crate::run::panics::noting_panic;
+use crate::values::report::{Evidence, FailureKind};
 use crate::check::{Invariant, LivenessChecker, Step, UpcomingStep, builtin};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
@@ -42,16 +44,16 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let core = &self.state.world.core;
         if core.is_empty() || core.contains(&step.node) {
             for (_, _, goal) in &mut self.properties.goals {
-                goal.observe(&step);
+                noting_panic(&mut self.state.has_checker_panicked, || goal.observe(&step));
             }
         }
         if let (Some(trace), Some(state)) = (&mut self.trace, step.state) {
             trace.happened(self.state.now, &TraceEvent::Stepped { seat, state });
         }
         for (name, invariant) in &mut self.properties.invariants {
-            if let Err(message) = invariant.observe(&step) {
+            if let Err(message) = noting_panic(&mut self.state.has_checker_panicked, || invariant.observe(&step)) {
                 let name = *name;
-                self.violate(name, Some(seat), message);
+                self.violate(name, Some(seat), Evidence::new(FailureKind::Invariant, message));
                 break;
             }
         }
@@ -141,7 +143,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     fn miss_goal(&mut self, index: usize) {
         let (_, _, goal) = &self.properties.goals[index];
         let (name, message) = self.state.deadlines.missed(index, &goal.waiting_for());
-        self.violate(name, None, message);
+        let kind = FailureKind::Liveness { obstacle: goal.obstacle().map(Into::into) };
+self.violate(name, None, Evidence::new(kind, message));
     }
 
     /// Checks the properties that depend on the whole run.
@@ -160,8 +163,8 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
         }
         self.check_unfinished_script();
-        if let Some(message) = self.overdue_at_end() {
-            self.violate(builtin::REPLY, None, message);
+        if let Some(evidence) = self.overdue_at_end() {
+            self.violate(builtin::REPLY, None, evidence);
         }
     }
 
@@ -205,20 +208,20 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Called at the end of the run to find requests that were not answered within the reply deadline. Returns the
-    /// violation message for the first such request.
-    fn overdue_at_end(&mut self) -> Option<String> {
+    /// evidence for the first such request.
+    fn overdue_at_end(&mut self) -> Option<Evidence> {
         self.state.deadlines.reply_within?;
-        if let Some(message) = self.state.deadlines.given_up.take() {
-            return Some(message);
+        if let Some(evidence) = self.state.deadlines.given_up.take() {
+            return Some(evidence);
         }
         let end = self.state.world.end;
         for client in &self.clients {
             if client.counts()
                 && let Some(open) = self.history.open(client.me())
-                && let Some(message) =
+                && let Some(evidence) =
                     self.state.deadlines.check_unanswered(Some(open.id), client.arrived(), end)
             {
-                return Some(message);
+                return Some(evidence);
             }
         }
         self.waiting().find_map(|arrived| self.state.deadlines.check_unanswered(None, arrived, end))

@@ -11,7 +11,7 @@ use super::deadlines::Deadlines;
 use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
-use crate::check::NodeFailure;
+use crate::values::report::{Evidence, FailureKind, PropertyResult, RunStop};
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
@@ -44,6 +44,9 @@ pub(super) struct RunState {
     pub(super) firsts: Vec<Time>,
     pub(super) fingerprint: Fingerprint,
     pub(super) violation: Option<Violation>,
+/// The result that stopped the run. It is set together with `violation`.
+pub(super) stopped_by: Option<PropertyResult>,
+pub(super) has_checker_panicked: bool,
     pub(super) decider: Option<SharedDecider>,
     /// Whether anything can alter the effects of a step: a `DecisionHook`, a triggered fault, an adversary or a reply
     /// swap.
@@ -104,7 +107,7 @@ impl RunState {
             counters: RunCounters::default(),
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),
-            violation: None,
+            violation: None, stopped_by: None, has_checker_panicked: false,
             intercepted: false,
             inputs_observed: false,
             adversaries: 0,
@@ -200,29 +203,31 @@ impl RunState {
         }
     }
 
-    /// Records that the run panicked, and returns the message for the violation.
-    pub(super) fn panicked(&mut self, panic: &(dyn Any + Send)) -> String {
+    /// Records that the run panicked, and returns the result with which it ends.
+    pub(super) fn panicked(&mut self, panic: &(dyn Any + Send)) -> RunStop {
         self.poisoned = true;
-        if panic.is::<NodeFailure>() {
-            return panic_message(panic).into();
+        if let Some(stop) = panic.downcast_ref::<RunStop>() {
+return stop.clone();
         }
         // Do not assume that a handler caused the panic. Invariants, workloads and the engine itself can panic too.
         let place = match self.running {
             Some(_) => "a handler panicked",
             None => "the run panicked outside a handler",
         };
-        format!("{place}: {}", panic_message(panic))
+let kind = if self.has_checker_panicked { FailureKind::CheckerPanic } else { FailureKind::Panic };
+RunStop::Violated(Evidence::new(kind, format!("{place}: {}", panic_message(panic))))
     }
 
-    /// Builds the error message for a run that has exceeded an event limit.
-    pub(super) fn runaway(&self) -> String {
+    /// Builds the evidence that a run has exceeded an event limit.
+    pub(super) fn runaway(&self) -> Evidence {
         let limits = self.world.limits;
-        let (many, when, key) = if self.at_this_instant > limits.events_at_one_instant {
-            (limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
+        let (kind, many, when, key) = if self.at_this_instant > limits.events_at_one_instant {
+            (FailureKind::Livelock, limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
         } else {
-            (limits.events, "in one run", "events")
+            (FailureKind::EventLimit, limits.events, "in one run", "events")
         };
-        format!("more than {many} events {when}; if this is expected, raise limits.{key}")
+        let text = format!("more than {many} events {when}; if this is expected, raise limits.{key}");
+Evidence::new(kind, text)
     }
 }
 

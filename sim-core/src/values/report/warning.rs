@@ -1,0 +1,91 @@
+//! Warnings about a run. They are not effects of a step, because they must not change the run's fingerprint.
+
+use std::cell::RefCell;
+
+thread_local! {
+    /// The warnings so far, during a call to [`collect_warnings`].
+    static COLLECTED: RefCell<Option<Vec<Warning>>> = const { RefCell::new(None) };
+}
+
+/// Something that the simulator skipped, replaced or could not control. It is shown with the verdict.
+///
+/// ```
+/// use sim_core::report::Warning;
+///
+/// // A run with this warning can fail, but cannot pass.
+/// let mut warning = Warning::new("real files", "crashes do not affect /var/db");
+/// warning.can_hide_violation = true;
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Warning {
+    /// Identifies the problem. A sweep reports only the first warning on each topic.
+    pub topic: String,
+    /// An explanation for people.
+    pub text: String,
+    /// Whether the problem could make an incorrect system pass.
+    pub can_hide_violation: bool,
+    /// Whether the problem could make a correct system fail.
+    pub can_cause_violation: bool,
+    /// Whether the problem could cause a [`ForeignWake`](super::FailureKind::ForeignWake), as a real thread can.
+    pub can_wake_tasks: bool,
+}
+
+impl Warning {
+    /// Creates a warning that does not affect the verdict.
+    #[must_use]
+    pub fn new(topic: impl Into<String>, text: impl Into<String>) -> Self {
+        Self {
+            topic: topic.into(),
+            text: text.into(),
+            can_hide_violation: false,
+            can_cause_violation: false,
+            can_wake_tasks: false,
+        }
+    }
+
+    fn identity(&self) -> (&str, [bool; 3]) {
+        (&self.topic, [self.can_hide_violation, self.can_cause_violation, self.can_wake_tasks])
+    }
+}
+
+/// Adds a warning to the run on this thread, unless it has one with the same topic and consequences. Has no effect
+/// outside [`collect_warnings`].
+///
+/// ```
+/// use sim_core::report::{Warning, warn};
+///
+/// warn(Warning::new("io_uring", "`io_uring_setup` was declined with ENOSYS"));
+/// ```
+pub fn warn(warning: Warning) {
+    COLLECTED.with_borrow_mut(|collected| {
+        if let Some(collected) = collected
+            && collected.iter().all(|known| known.identity() != warning.identity())
+        {
+            collected.push(warning);
+        }
+    });
+}
+
+/// Calls `run`, and returns its result with the warnings that it raised on this thread.
+///
+/// ```
+/// use sim_core::report::{Warning, collect_warnings, warn};
+///
+/// let ((), warnings) = collect_warnings(|| {
+///     warn(Warning::new("sleep", "A called `sleep`"));
+///     warn(Warning::new("sleep", "B called `sleep`"));
+/// });
+/// assert_eq!(warnings, [Warning::new("sleep", "A called `sleep`")]);
+/// ```
+pub fn collect_warnings<T>(run: impl FnOnce() -> T) -> (T, Vec<Warning>) {
+    /// Restores the enclosing collection, even if `run` unwinds.
+    struct RestoreGuard(Option<Vec<Warning>>);
+    impl Drop for RestoreGuard {
+        fn drop(&mut self) {
+            COLLECTED.set(self.0.take());
+        }
+    }
+    let _outer = RestoreGuard(COLLECTED.replace(Some(Vec::new())));
+    (run(), COLLECTED.take().unwrap_or_default())
+}
