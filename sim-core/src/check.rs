@@ -18,7 +18,6 @@ use std::ops::{Deref, DerefMut};
 
 pub use self::failure::fail_node;
 pub use self::released::isolation;
-use crate::values::report::PropertyResult;
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::observe::history::History;
@@ -26,6 +25,7 @@ use crate::observe::trace::HandlerInput;
 pub use crate::observe::violation::Violation;
 use crate::values::hash::{NodePermutation, content};
 use crate::values::id::{MachineId, NodeId, RequestId};
+use crate::values::report::PropertyResult;
 use crate::values::time::Time;
 
 /// The former name of [`ExplorableInvariant`], kept for backward compatibility.

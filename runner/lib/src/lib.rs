@@ -11,8 +11,8 @@
 
 pub use sim_histories::{Specification, Value};
 pub use sim_record::{
-    coverage, estimate, histogram, history, measure, outcome, run_trace, run_trace as chronicle,
-    signature, variation,
+    coverage, estimate, histogram, history, measure, outcome, report, run_trace,
+    run_trace as chronicle, signature, variation,
 };
 #[doc(hidden)]
 pub use sim_scenario::released::ship;

@@ -60,9 +60,9 @@ pub use self::register::RegisterAccess;
 use self::register::{Decision, Limits, RegisterHistory};
 use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
-use crate::values::report::{PropertyResult, ReasonKind};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
+use crate::values::report::{PropertyResult, ReasonKind};
 
 /// A sequential specification, which defines what each operation does when operations run one at a time.
 ///
@@ -474,16 +474,17 @@ const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
     fn judge(&mut self, history: &History<M::Operation, M::Result>) -> HistoryVerdict {
-self.evaluate(history).into()
-}
+        self.evaluate(history).into()
+    }
 
-fn evaluate(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
-match self.check(history) {
-Verdict::Linearizable => PropertyResult::Held,
-Verdict::Violated(counterexample) => counterexample.evidence().into(),
-Verdict::Unknown { explored } => PropertyResult::not_checked(ReasonKind::CheckerBudget, format!(
-                "the search gave up after {explored} configurations"
-            )),
+    fn evaluate(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
+        match self.check(history) {
+            Verdict::Linearizable => PropertyResult::Held,
+            Verdict::Violated(counterexample) => counterexample.evidence().into(),
+            Verdict::Unknown { explored } => PropertyResult::not_checked(
+                ReasonKind::CheckerBudget,
+                format!("the search gave up after {explored} configurations"),
+            ),
         }
     }
 }

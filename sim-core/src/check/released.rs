@@ -32,7 +32,7 @@ pub mod isolation {
     pub use crate::check::consistency::{OperationConverter, ReadingOf};
     use crate::check::{HistoryChecker, HistoryVerdict};
     use crate::observe::history::History;
-use crate::values::report::PropertyResult;
+    use crate::values::report::PropertyResult;
 
     /// A transaction isolation level.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -82,10 +82,10 @@ use crate::values::report::PropertyResult;
     impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for IsolationChecker<O, R> {
         fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
             self.0.judge(history)
-}
+        }
 
-fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
-self.0.evaluate(history)
+        fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+            self.0.evaluate(history)
         }
     }
 }

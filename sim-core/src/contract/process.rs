@@ -100,12 +100,12 @@ pub use self::syncs::{DiskFailed, SyncError};
 use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};
-use crate::values::report::{Evidence, FailureKind, fail_run};
 use crate::contract::context::Context;
 use crate::contract::protocol::{
     Cluster, MessageKindId, Protocol, RecoveredRecords, StorageFormat, SyncOutcome,
 };
 use crate::values::id::{NodeId, RequestId};
+use crate::values::report::{Evidence, FailureKind, fail_run};
 
 /// A node's behaviour, written as async code. Wrap it in a [`Process`] to get a [`Protocol`].
 ///

@@ -7,7 +7,6 @@ use std::rc::Rc;
 use super::drawn::RequestGeneratorArgs;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
-use crate::values::report::PropertyResult;
 use crate::check::{HistoryVerdict, Violation};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
@@ -21,6 +20,7 @@ use crate::subject::{
     ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, Subject, TaskOf,
 };
 use crate::values::id::{MachineId, RequestId};
+use crate::values::report::PropertyResult;
 use crate::values::rng::KeyedRng;
 use crate::values::time::{Duration, Time};
 
@@ -68,10 +68,10 @@ pub trait Simulator {
     fn now(&self) -> Time;
     /// Returns the property violation that stopped the run, if any.
     fn violation(&self) -> Option<&Violation>;
-/// Returns the result that stopped the run, if any. See [`Simulation::stopped_by`].
-fn stopped_by(&self) -> Option<PropertyResult> {
-Some(HistoryVerdict::Violated(self.violation()?.message.clone()).into())
-}
+    /// Returns the result that stopped the run, if any. See [`Simulation::stopped_by`].
+    fn stopped_by(&self) -> Option<PropertyResult> {
+        Some(HistoryVerdict::Violated(self.violation()?.message.clone()).into())
+    }
     /// Creates a violation whose timestamp is the end of the run. This is for properties that are checked afterwards,
     /// on the complete history.
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation;
@@ -126,10 +126,10 @@ Some(HistoryVerdict::Violated(self.violation()?.message.clone()).into())
     /// # Panics
     /// If the protocol has no such property.
     fn judge(&mut self, property: &str) -> HistoryVerdict;
-/// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it.
-fn evaluate(&mut self, property: &str) -> PropertyResult {
-self.judge(property).into()
-}
+    /// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it.
+    fn evaluate(&mut self, property: &str) -> PropertyResult {
+        self.judge(property).into()
+    }
     /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<MetricValue>;
 }
@@ -351,10 +351,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn violation(&self) -> Option<&Violation> {
         self.simulation().violation()
-}
+    }
 
-fn stopped_by(&self) -> Option<PropertyResult> {
-self.simulation().stopped_by().cloned()
+    fn stopped_by(&self) -> Option<PropertyResult> {
+        self.simulation().stopped_by().cloned()
     }
 
     fn violation_at_end(&self, property: &'static str, message: String) -> Violation {
@@ -432,10 +432,10 @@ self.simulation().stopped_by().cloned()
     }
 
     fn judge(&mut self, property: &str) -> HistoryVerdict {
-self.evaluate(property).into()
-}
+        self.evaluate(property).into()
+    }
 
-fn evaluate(&mut self, property: &str) -> PropertyResult {
+    fn evaluate(&mut self, property: &str) -> PropertyResult {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
         let (name, mut judge) = match place {

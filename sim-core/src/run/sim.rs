@@ -25,7 +25,6 @@ mod swap;
 mod traps;
 mod unplanned;
 
-use crate::values::report::{Evidence, PropertyResult, RunStop};
 use crate::check::Violation;
 use crate::contract::client::{Client, NoClient, NodeResponse, ScriptedTask};
 use crate::contract::context::{Context, Effect};
@@ -40,6 +39,7 @@ use crate::run::node::{Node, ProcessStatus};
 use crate::run::queue::EventQueue;
 use crate::run::scheduler::DelayPredicate;
 use crate::values::id::{ClientId, MachineId, RequestId};
+use crate::values::report::{Evidence, PropertyResult, RunStop};
 use crate::values::time::{Duration, Time};
 
 use clients::ClientState;
@@ -290,11 +290,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     #[cold]
     fn violate(&mut self, property: &'static str, seat: Option<MachineId>, evidence: Evidence) {
-self.stop(property, seat, RunStop::Violated(evidence));
-}
+        self.stop(property, seat, RunStop::Violated(evidence));
+    }
 
-#[cold]
-fn stop(&mut self, property: &'static str, seat: Option<MachineId>, stop: RunStop) {
+    #[cold]
+    fn stop(&mut self, property: &'static str, seat: Option<MachineId>, stop: RunStop) {
         if self.state.violation.is_some() {
             return;
         }
@@ -304,7 +304,7 @@ fn stop(&mut self, property: &'static str, seat: Option<MachineId>, stop: RunSto
             trace.happened(self.state.now, &TraceEvent::Violated { violation: &violation });
         }
         self.state.violation = Some(violation);
-self.state.stopped_by = Some(stop.into());
+        self.state.stopped_by = Some(stop.into());
     }
 
     /// Passes an event to the attached trace. The event is only constructed if there is a trace.

@@ -7,7 +7,6 @@
 
 #![forbid(unsafe_code)]
 
-pub mod anomaly;
 pub(crate) mod chained;
 pub mod checklist;
 pub mod coverage;
@@ -24,10 +23,11 @@ pub(crate) mod line;
 pub(crate) mod log_capture;
 pub mod measure;
 pub(crate) mod named_environment;
-pub mod offending_operations;
 pub mod outcome;
 pub mod property_results;
 pub mod recording;
+pub mod released;
+pub mod report;
 pub(crate) mod round_trips;
 pub mod run;
 pub mod run_trace;

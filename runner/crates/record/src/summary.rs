@@ -12,16 +12,16 @@ use sim_core::check::Violation;
 use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
 use sim_core::hash::Fingerprint;
+use sim_core::report::Warning;
 use sim_core::time::Duration;
 
 use self::over_time::{RunTimeSeries, TimeSeries};
-use crate::anomaly;
 use crate::coverage::{Coverage, HitCounts};
 use crate::estimate::Estimate;
 use crate::histogram::Histogram;
 use crate::measure::MeasuredQuantity;
-use crate::outcome::{AvailabilitySamples, RunOutcome, Verdict};
-use crate::run::caveats::{WarningsBySeed, warning_topic};
+use crate::outcome::{AvailabilitySamples, RunOutcome};
+use crate::report::RunReport;
 use crate::signature::FailureGroupKey;
 use sim_scenario::CoverageThreshold;
 use sim_scenario::quantity::ExpectedRange;
@@ -67,8 +67,6 @@ pub(crate) struct VerdictContext {
     pub(crate) inapplicable: Vec<&'static str>,
     /// Warnings about scenario settings that were ignored or replaced, followed by warnings from the runs so far.
     pub(crate) warnings: Vec<String>,
-    /// The warnings of runs that have not been added to the summary yet.
-    pub(crate) run_warnings: WarningsBySeed,
     /// The kind of each fault that is scheduled for a fixed time.
     pub(crate) scheduled: Vec<FaultCategory>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
@@ -121,6 +119,8 @@ pub struct SweepSummary {
     /// The expected values of measured quantities.
     expected: Vec<ExpectedRange>,
     pub(crate) conditions: VerdictContext,
+    /// The text of the first warning that a run raised on each topic.
+    warning_topics: BTreeMap<String, String>,
     /// For each property of the client history, its violations grouped by the kind of anomaly.
     anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
@@ -271,6 +271,7 @@ impl SweepSummary {
             remembered,
             expected: Vec::new(),
             conditions: VerdictContext::default(),
+            warning_topics: BTreeMap::new(),
             anomalies: BTreeMap::new(),
             over_time: TimeSeries::default(),
         }
@@ -305,10 +306,15 @@ impl SweepSummary {
         self.expected.iter().filter_map(move |range| Some((range, estimate(range.name)?)))
     }
 
-    /// Adds the outcome of one run to the summary. Runs must be added in seed order.
+    /// Like [`add_report`](Self::add_report), but for an outcome, which lacks the run's warnings.
     pub fn add(&mut self, outcome: &RunOutcome) {
+        self.add_report(&outcome.clone().into());
+    }
+
+    /// Adds one run to the summary. Runs must be added in seed order.
+    pub fn add_report(&mut self, outcome: &RunReport) {
         self.ran += 1;
-        self.warn(self.conditions.run_warnings.take(outcome.seed));
+        outcome.warnings.iter().for_each(|warning| self.warn(warning));
         self.simulated_ns += u128::from(outcome.ended.as_nanos());
         self.absorb(outcome.seed, outcome.fingerprint);
         self.totals.add(&outcome.counters);
@@ -320,7 +326,7 @@ impl SweepSummary {
         if let Some(coverage) = &outcome.coverage {
             self.coverage.get_or_insert_default().add(coverage);
         }
-        for property in &outcome.judged {
+        for property in outcome.held() {
             *self.judged.entry(property).or_default() += 1;
         }
         for (runs, taken) in self.taken.iter_mut().zip(&outcome.taken) {
@@ -334,15 +340,13 @@ impl SweepSummary {
         self.unknown += outcome.operations.unknown;
         self.served.of += outcome.operations.served.of;
         self.served.tenths += outcome.operations.served.tenths;
-        match &outcome.verdict {
-            Verdict::Passed => {}
-            Verdict::Violated(violation) => self.add_failure(outcome, violation),
-            Verdict::Inconclusive { property, why } => {
-                let undecided = self.undecided.entry(property).or_default();
-                undecided.count += 1;
-                if undecided.lowest.len() < self.remembered {
-                    undecided.lowest.push((outcome.seed, why.clone()));
-                }
+        if let Some(violation) = outcome.violation() {
+            self.add_failure(outcome, &violation);
+        } else if let Some((property, reason)) = outcome.undecided() {
+            let undecided = self.undecided.entry(property).or_default();
+            undecided.count += 1;
+            if undecided.lowest.len() < self.remembered {
+                undecided.lowest.push((outcome.seed, reason.text.clone()));
             }
         }
     }
@@ -360,12 +364,11 @@ impl SweepSummary {
         Some(&self.over_time).filter(|series| series.runs() == self.ran && self.ran > 0)
     }
 
-    /// Adds warnings, skipping those that are similar to an existing one.
-    fn warn(&mut self, warnings: Vec<String>) {
-        for warning in warnings {
-            if self.warnings().iter().all(|known| warning_topic(known) != warning_topic(&warning)) {
-                self.conditions.warnings.push(warning);
-            }
+    /// Adds a warning, unless there already is one on its topic.
+    fn warn(&mut self, Warning { topic, text, .. }: &Warning) {
+        if !self.warning_topics.contains_key(topic) && !self.warnings().contains(text) {
+            self.warning_topics.insert(topic.clone(), text.clone());
+            self.conditions.warnings.push(text.clone());
         }
     }
 
@@ -377,7 +380,7 @@ impl SweepSummary {
         self.fingerprint = fingerprint.value();
     }
 
-    fn add_failure(&mut self, outcome: &RunOutcome, violation: &Violation) {
+    fn add_failure(&mut self, outcome: &RunReport, violation: &Violation) {
         let failures = self.failures.entry(violation.property).or_default();
         failures.count += 1;
         let failure = || Failure {
@@ -393,7 +396,7 @@ impl SweepSummary {
         let way = || FailureGroup { count: 1, cheapest: failure() };
         add_to_group(&mut failures.ways, signature.clone(), way());
         let is_goal = self.expectations.eventually.iter().any(|goal| goal.0 == violation.property);
-        if let Some(anomaly) = anomaly::of(violation).filter(|_| !is_goal) {
+        if let Some(anomaly) = outcome.anomaly().filter(|_| !is_goal) {
             add_to_group(
                 self.anomalies.entry(violation.property).or_default(),
                 anomaly.into(),

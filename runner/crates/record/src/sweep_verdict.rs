@@ -10,7 +10,6 @@ use super::estimate::Estimate;
 use super::property_results::{
     ExpectationKind, ExpectationStatus, PropertyResult, property_results,
 };
-use super::run::caveats::UNSIMULATED_CALL_PREFIX;
 use super::summary::SweepSummary;
 use sim_text::words::{grouped, many};
 
@@ -78,7 +77,7 @@ impl SweepSummary {
     /// The scenario's checklist, filled in with the results of the runs.
     pub(crate) fn checklist(&self) -> Checklist {
         let mut checklist = self.requested();
-        if let Some(why) = self.unsimulated_call() {
+        if let Some(why) = self.simulator_limitation() {
             checklist.doubt([why.clone()]);
             for item in checklist.open() {
                 checklist.record(item, CheckStatus::NotChecked(why.clone()));
@@ -154,18 +153,14 @@ impl SweepSummary {
         })
     }
 
-    /// If every run was inconclusive because the service made a call that cannot be simulated, returns a description of
-    /// that call. This lets the report mention it once, instead of once per property.
-    fn unsimulated_call(&self) -> Option<String> {
-        let undecided = self
-            .undecided
-            .get(builtin::NO_PANIC)
-            .filter(|undecided| undecided.count == self.ran)?;
-        undecided
-            .lowest
-            .first()
-            .map(|(_, why)| why.clone())
-            .filter(|why| why.starts_with(UNSIMULATED_CALL_PREFIX))
+    /// If the simulator could not complete any run, returns the first reason. This lets the report mention it once,
+    /// instead of once per property.
+    fn simulator_limitation(&self) -> Option<String> {
+        let mut stopped = [builtin::NO_PANIC, builtin::NO_RUNAWAY]
+            .into_iter()
+            .filter_map(|property| self.undecided.get(property));
+        let (_, why) = stopped.find(|undecided| undecided.count == self.ran)?.lowest.first()?;
+        Some(why.clone())
     }
 
     fn status(&self, row: &PropertyResult) -> CheckStatus {

@@ -21,7 +21,7 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::progress::Spinner;
-use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::report::RunReport;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::{EventId, EventKind, RunTrace};
 use sim_record::variation::{RandomDecision, RunVariation};
@@ -44,7 +44,7 @@ pub struct ExplainOptions<'a> {
     /// The violated property.
     pub property: &'static str,
     /// The outcome of the failing run.
-    pub outcome: RunOutcome,
+    pub outcome: RunReport,
     /// The number of threads.
     pub jobs: usize,
     /// The wall-clock time limit.
@@ -194,10 +194,9 @@ pub fn explain(
     mut publish: impl FnMut(&Explanation, Option<&RunTrace>),
 ) {
     let ExplainOptions { scenario, seed, property, ref outcome, .. } = *options;
-    let (seen, message) = match &outcome.verdict {
-        Verdict::Violated(violation) => (violation.time, violation.message.clone()),
-        Verdict::Passed | Verdict::Inconclusive { .. } => (outcome.ended, String::new()),
-    };
+    let seen = outcome.ended;
+    let message =
+        outcome.violated().map_or_else(String::new, |(_, evidence)| evidence.text.clone());
     let workers = VariationRunner::new(options);
     let mut explanation = Explanation {
         seed: seed.to_string(),

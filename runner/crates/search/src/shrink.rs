@@ -43,7 +43,7 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
-use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
 
 use self::budget::ShrinkBudget;
@@ -67,7 +67,7 @@ pub struct ShrinkOptions<'a> {
     /// The seed of the failing run.
     pub seed: u64,
     /// The outcome of the failing run.
-    pub outcome: RunOutcome,
+    pub outcome: RunReport,
     /// The violated property.
     pub property: &'a str,
     /// Whether the faults were generated from the seed rather than written by the user.
@@ -141,7 +141,7 @@ const ROUNDING_ENDS: u64 = 95;
 struct Counterexample {
     draft: CandidateScenario,
     /// The outcome of the scenario's failing run.
-    outcome: RunOutcome,
+    outcome: RunReport,
     size: CounterexampleSize,
     /// Whether the scenario failed on every seed that was tried.
     fails_on_every_seed: bool,
@@ -207,7 +207,7 @@ impl<'a> Shrinker<'a> {
         let is_liveness =
             first.has_liveness_property(options.property) && options.property != builtin::REPLY;
         let strictness = if preconditions.are_enforced && is_liveness {
-            MatchStrictness::Wording
+            MatchStrictness::Obstacle
         } else {
             MatchStrictness::Kind
         };
@@ -371,7 +371,7 @@ impl Counterexample {
         Self::new(&search.best, &search.outcome, search.seeds)
     }
 
-    fn new(draft: &CandidateScenario, outcome: &RunOutcome, seeds: SeedPolicy) -> Self {
+    fn new(draft: &CandidateScenario, outcome: &RunReport, seeds: SeedPolicy) -> Self {
         Self {
             draft: draft.clone(),
             outcome: outcome.clone(),
@@ -394,7 +394,7 @@ impl ShrinkResult {
     }
 
     /// The outcome of the shrunk run.
-    pub const fn outcome(&self) -> &RunOutcome {
+    pub const fn outcome(&self) -> &RunReport {
         &self.found.outcome
     }
 

@@ -15,7 +15,8 @@ use sim_core::{Duration, Time};
 
 use crate::budget::TimeBudget;
 use crate::unfinished::UnfinishedSeeds;
-use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::{Stopwatch, in_seconds, real};
@@ -82,7 +83,7 @@ pub fn sweep(
     mut seen: impl FnMut(&SweepSummary, &RunOutcome) -> ControlFlow<()>,
 ) -> SweepSummary {
     watched(scenario, plan, SummaryDetail::Totals, |summary, event| match event {
-        SweepEvent::Counted(outcome) => seen(summary, outcome),
+        SweepEvent::Counted(outcome) => seen(summary, &outcome.clone().into()),
         SweepEvent::Waits(_) | SweepEvent::Overdue(_) => ControlFlow::Continue(()),
     })
 }
@@ -91,7 +92,7 @@ pub fn sweep(
 #[doc(hidden)]
 pub enum SweepEvent<'a> {
     /// A seed's outcome was added to the summary.
-    Counted(&'a RunOutcome),
+    Counted(&'a RunReport),
     /// No outcome has been added to the summary for a while. Holds the seeds that are still running.
     Waits(&'a [SeedProgress]),
     /// These seeds are still running several seconds after an interrupt. Unless the callback exits the process, the
@@ -226,8 +227,8 @@ fn collect_outcomes(
             }
             while let Some(done) = early.remove(&work.counted()) {
                 for (outcome, over_time) in &done.outcomes {
-                    let failed = matches!(outcome.verdict, Verdict::Violated(_));
-                    summary.add(outcome);
+                    let failed = outcome.violated().is_some();
+                    summary.add_report(outcome);
                     if let Some(run) = over_time {
                         summary.add_over_time(run);
                     }
@@ -317,7 +318,7 @@ impl ThreadStatus {
 struct OutcomeBatch {
     /// The offset of the batch's first seed from the start of the sweep.
     first: u64,
-    outcomes: Vec<(RunOutcome, Option<RunTimeSeries>)>,
+    outcomes: Vec<(RunReport, Option<RunTimeSeries>)>,
     /// Whether the thread ran every seed that it meant to include in this batch. This is `false` if the sweep was
     /// stopped first.
     complete: bool,
@@ -405,23 +406,23 @@ impl<'a> SharedSweepState<'a> {
         worker: &mut dyn SimulationWorker,
         seed: u64,
         pace: &mut AdaptiveProgressInterval,
-    ) -> Option<RunOutcome> {
+    ) -> Option<RunReport> {
         if !self.should_continue() {
             return None;
         }
         if !self.has_budget {
-            return Some(worker.run(seed));
+            return Some(worker.report(seed));
         }
         let is_out_of_time = Arc::clone(&self.is_out_of_time);
         let watch = move |_| match is_out_of_time.load(Ordering::Relaxed) {
             true => ControlFlow::Break(()),
             false => ControlFlow::Continue(()),
         };
-        let outcome = watch::watched_adaptively(pace, watch, || worker.run(seed));
+        let outcome = watch::watched_adaptively(pace, watch, || worker.report(seed));
         let unfinished = || self.unfinished.lock().unwrap_or_else(PoisonError::into_inner);
-        match outcome.as_ref().map(|outcome| &outcome.verdict) {
+        match outcome.as_ref().map(RunReport::violated) {
             None => unfinished().stop(seed),
-            Some(Verdict::Violated(violation)) => unfinished().violate(seed, violation.property),
+            Some(Some((property, _))) => unfinished().violate(seed, property),
             Some(_) => {}
         }
         outcome

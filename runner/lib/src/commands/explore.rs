@@ -20,7 +20,6 @@ use self::findings::ExplorationResults;
 use super::{cells, labelled, read, threads};
 use crate::commands::args::ExploreArgs;
 use crate::commands::results;
-use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
 use sim_record::run::prepared::PreparedScenario;
@@ -186,8 +185,8 @@ impl CounterexampleWriter<'_> {
         let path = self.place();
         outputs::check(&path, FileKind::Scenario, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
-        let outcome = retold.worker().run(0);
-        if !matches!(&outcome.verdict, Verdict::Violated(it) if it.property == *property) {
+        let outcome = retold.worker().report(0);
+        if outcome.violated().is_none_or(|(violated, _)| violated != *property) {
             bail!(
                 "the search found a violation of {property} ({message}), but the generated \
                  scenario does not reproduce it. This is a bug in sim:\n{text}"
@@ -211,7 +210,7 @@ impl CounterexampleWriter<'_> {
             progress: &Spinner::new(self.args.quiet, "initial run"),
             known: &SharedBestResult::default(),
         });
-        let Verdict::Violated(violation) = &tidied.outcome().verdict else {
+        let Some(violation) = tidied.outcome().violation() else {
             unreachable!("the shrinker only keeps runs that violate the property")
         };
         let (shown, seed) = (paths::shown(&path), tidied.seed());

@@ -7,7 +7,7 @@ use sim_core::subject::Flaw;
 
 use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
 use crate::commands::args;
-use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::WorkerOptions;
 use sim_record::run::saved_failure::{self, SavedFailure};
@@ -26,7 +26,7 @@ pub(super) struct FailingRun {
     /// A standalone scenario that reproduces this run.
     pub(super) text: String,
     /// The outcome of the run, including the data that is used to recognise the same failure in other runs.
-    pub(super) outcome: RunOutcome,
+    pub(super) outcome: RunReport,
     pub(super) property: &'static str,
     pub(super) message: String,
     /// Whether the scenario expects the violation.
@@ -181,10 +181,9 @@ impl FailingRun {
         let explicit = ScenarioSource::new(source.path.clone(), text);
         let scenario = catalogue.prepare(&explicit)?;
         let notes = WorkerOptions { signatures: true, ..WorkerOptions::default() };
-        let outcome = scenario.worker_noting(notes).run(seed);
-        let Verdict::Violated(violation) = &outcome.verdict else { return Ok(None) };
-        let property = violation.property;
-        let message = violation.message.clone();
+        let outcome = scenario.worker_noting(notes).report(seed);
+        let Some((property, evidence)) = outcome.violated() else { return Ok(None) };
+        let message = evidence.text.clone();
         let is_lesson = scenario.expectations().violated.contains(&property);
         let flaw = catalogue.flaw_of(&*scenario, &explicit.text);
         let text = explicit.text;

@@ -9,8 +9,7 @@ use super::failing::{self, FailingRun};
 use super::{labelled, threads};
 use crate::commands::args::ShrinkArgs;
 use crate::commands::results;
-use sim_record::anomaly;
-use sim_record::outcome::Verdict;
+use sim_core::report::FailureKind;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::{saved_failure, signals, watch};
@@ -96,10 +95,7 @@ pub(super) fn write(
     path: &Path,
     as_lesson: bool,
 ) -> anyhow::Result<()> {
-    let message = match &shrunk.outcome().verdict {
-        Verdict::Violated(violation) => violation.message.as_str(),
-        _ => run.message.as_str(),
-    };
+    let message = shrunk.outcome().violated().map_or(&run.message, |(_, evidence)| &evidence.text);
     let opening = ScenarioHeader {
         property: run.property,
         message,
@@ -198,9 +194,10 @@ fn summary(
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };
     lines.push(format!("violates    {} at {}; {seeds}", run.property, shrunk.outcome().ended));
-    if let Verdict::Violated(violation) = &shrunk.outcome().verdict {
-        let anomaly = anomaly::named_by(violation);
-        lines.extend(anomaly.map(|anomaly| format!("anomaly     {anomaly}, as before")));
+    if let Some((_, evidence)) = shrunk.outcome().violated()
+        && let FailureKind::Anomaly(anomaly) = &evidence.kind
+    {
+        lines.push(format!("anomaly     {anomaly}, as before"));
     }
     lines.extend(labelled("control", &control_report(control, &shrunk.control)));
     if let Some((before, now)) = last_input(run).zip(written.and_then(last_input))

@@ -5,9 +5,9 @@ use std::fmt;
 
 use super::list_append::{ListInterner, TransactionRecord, values};
 use super::{Anomaly, CommitStatus, Dependency, DependencyKind, Finding, RequiredOrder};
-use crate::values::report::Evidence;
 use crate::check::rows::{ColumnWidths, OperationRow};
 use crate::observe::history::{Access, Operation, Outcome, Value};
+use crate::values::report::Evidence;
 
 /// An anomaly, together with the data needed to describe it in terms of the original operations.
 pub(super) struct Counterexample<'a> {
@@ -23,7 +23,9 @@ impl<'a> Counterexample<'a> {
         operations: &[Operation<O, R>],
     ) -> Evidence {
         let (among, (anomaly, because)) = match self.future_read() {
-            Some((reader, list)) => (vec![reader], ("future read", vec![self.read_ahead(reader, list)])),
+            Some((reader, list)) => {
+                (vec![reader], ("future read", vec![self.read_ahead(reader, list)]))
+            }
             None => (self.found.among.clone(), self.reasons()),
         };
         let row = |index: u32| {
@@ -49,7 +51,8 @@ impl<'a> Counterexample<'a> {
         for row in &rows {
             columns.line(&mut text, row).expect("writing to a string cannot fail");
         }
-Evidence::anomaly(anomaly, format!("{text}because\n  {}\n", because.join("\n  "))).with_requests(among.iter().map(|&index| self.record(index).id))
+        Evidence::anomaly(anomaly, format!("{text}because\n  {}\n", because.join("\n  ")))
+            .with_requests(among.iter().map(|&index| self.record(index).id))
     }
 
     /// Looks for a transaction in the cycle that read a value which it only appended later. Returns the transaction and
@@ -65,50 +68,76 @@ Evidence::anomaly(anomaly, format!("{text}because\n  {}\n", because.join("\n  ")
         format!("{id} read {list} and saw its own append before making it")
     }
 
-/// Returns the name of the anomaly, and the sentences that explain it.
-fn reasons(&self) -> (&'static str, Vec<String>) {
+    /// Returns the name of the anomaly, and the sentences that explain it.
+    fn reasons(&self) -> (&'static str, Vec<String>) {
         let Finding { anomaly, cycle, among, object, value } = &self.found;
         let (Some(&first), Some(&last)) = (among.first(), among.last()) else {
             let reason = "no order of the transactions explains all of their reads";
-return (cycle_name(&[]), vec![reason.to_owned()]);
+            return (cycle_name(&[]), vec![reason.to_owned()]);
         };
         let [writer, reader] = [first, last].map(|index| self.record(index).id);
         let list = self.lists.name(*object);
         let read = |what: String| format!("{reader} read {list} and saw {what}");
-let (name, reason) = match anomaly {
-_ if !cycle.is_empty() => {
-let edge = |it: &Dependency| self.edge(it.kind, it.from, it.to, self.lists.name(it.object));
-return self.explain(&cycle.iter().map(edge).collect::<Vec<_>>());
-}
-Anomaly::Internal => ("own write missed", format!("{reader} read {list} and did not see what it appended")),
-Anomaly::NonRepeatableRead => ("non-repeatable read", format!("{reader} read {list} twice and got different results")),
-Anomaly::IncompatibleOrder => ("incompatible order", format!("{writer} and {reader} read {list} in different orders")),
-Anomaly::GarbageRead => ("garbage read", read(format!("{}, which no transaction appended", self.lists.value(list, *value)))),
-Anomaly::AbortedRead => ("aborted read", read(format!("what {writer} appended, although that transaction aborted"))),
-Anomaly::TornAppends if value.is_none() => ("duplicate write", read(format!("a duplicate of what {writer} appended"))),
-Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => ("intermediate read", read(format!("only a part of what {writer} appended"))),
-Anomaly::IntermediateRead | Anomaly::TornAppends => ("torn appends", read(format!("what {writer} appended, but interleaved or reordered"))),
-Anomaly::FutureRead => ("future read", self.read_ahead(last, list)),
-_ => return self.conflict(),
-};
-(name, vec![reason])
-}
+        let (name, reason) = match anomaly {
+            _ if !cycle.is_empty() => {
+                let edge = |it: &Dependency| {
+                    self.edge(it.kind, it.from, it.to, self.lists.name(it.object))
+                };
+                return self.explain(&cycle.iter().map(edge).collect::<Vec<_>>());
+            }
+            Anomaly::Internal => (
+                "own write missed",
+                format!("{reader} read {list} and did not see what it appended"),
+            ),
+            Anomaly::NonRepeatableRead => (
+                "non-repeatable read",
+                format!("{reader} read {list} twice and got different results"),
+            ),
+            Anomaly::IncompatibleOrder => (
+                "incompatible order",
+                format!("{writer} and {reader} read {list} in different orders"),
+            ),
+            Anomaly::GarbageRead => (
+                "garbage read",
+                read(format!("{}, which no transaction appended", self.lists.value(list, *value))),
+            ),
+            Anomaly::AbortedRead => (
+                "aborted read",
+                read(format!("what {writer} appended, although that transaction aborted")),
+            ),
+            Anomaly::TornAppends if value.is_none() => {
+                ("duplicate write", read(format!("a duplicate of what {writer} appended")))
+            }
+            Anomaly::IntermediateRead if self.misses(last, first, list) == Some(true) => {
+                ("intermediate read", read(format!("only a part of what {writer} appended")))
+            }
+            Anomaly::IntermediateRead | Anomaly::TornAppends => (
+                "torn appends",
+                read(format!("what {writer} appended, but interleaved or reordered")),
+            ),
+            Anomaly::FutureRead => ("future read", self.read_ahead(last, list)),
+            _ => return self.conflict(),
+        };
+        (name, vec![reason])
+    }
 
-fn explain(&self, edges: &[Edge<'a>]) -> (&'static str, Vec<String>) {
-(cycle_name(edges), edges.iter().map(|edge| self.sentence(edge)).collect())
-}
+    fn explain(&self, edges: &[Edge<'a>]) -> (&'static str, Vec<String>) {
+        (cycle_name(edges), edges.iter().map(|edge| self.sentence(edge)).collect())
+    }
 
-fn edge(&self, kind: DependencyKind, earlier: u32, later: u32, list: &'a Value) -> Edge<'a> {
-let witness = self.found.among.iter().copied().find(|&reader| self.sees(reader, earlier, list));
-// Between only two transactions, an order of appends that nobody read is better explained as a missed append.
-let is_missed = kind == DependencyKind::Overwrote && witness.is_none() && self.found.cycle.len() <= 2;
-let kind = if is_missed { DependencyKind::Missed } else { kind };
-Edge { kind, earlier, later, list, witness }
-}
+    fn edge(&self, kind: DependencyKind, earlier: u32, later: u32, list: &'a Value) -> Edge<'a> {
+        let witness =
+            self.found.among.iter().copied().find(|&reader| self.sees(reader, earlier, list));
+        // Between only two transactions, an order of appends that nobody read is better explained as a missed append.
+        let is_missed =
+            kind == DependencyKind::Overwrote && witness.is_none() && self.found.cycle.len() <= 2;
+        let kind = if is_missed { DependencyKind::Missed } else { kind };
+        Edge { kind, earlier, later, list, witness }
+    }
 
-fn sentence(&self, &Edge { kind, earlier, later, list, witness }: &Edge<'a>) -> String {
-let [from, to] = [earlier, later].map(|index| self.record(index).id);
-match (kind, witness) {
+    fn sentence(&self, &Edge { kind, earlier, later, list, witness }: &Edge<'a>) -> String {
+        let [from, to] = [earlier, later].map(|index| self.record(index).id);
+        match (kind, witness) {
             (DependencyKind::Overwrote, Some(witness)) => {
                 let witness = self.record(witness).id;
                 format!("{from} appended to {list} before {to} did, as the read by {witness} shows")
@@ -141,15 +170,15 @@ match (kind, witness) {
                 writers.entry(list).or_default().insert(one);
             }
         }
-let (mut name, mut reasons) = self.explain(&edges);
+        let (mut name, mut reasons) = self.explain(&edges);
         for (list, writers) in writers.iter().filter(|(_, writers)| writers.len() > 1) {
             let ids: Vec<String> =
                 writers.iter().map(|it| self.record(*it).id.to_string()).collect();
             let ids = ids.join(" and ");
             reasons.push(format!("{ids} appended to {list}, so they must not be concurrent"));
-name = "lost update";
-}
-(name, reasons)
+            name = "lost update";
+        }
+        (name, reasons)
     }
 
     /// Returns the most direct dependency of `later` on `earlier`, if there is one.
@@ -206,24 +235,25 @@ name = "lost update";
 
 /// A dependency between two transactions, as it is explained.
 struct Edge<'a> {
-kind: DependencyKind,
-earlier: u32,
-later: u32,
-list: &'a Value,
-/// A transaction that read what `earlier` appended.
-witness: Option<u32>,
+    kind: DependencyKind,
+    earlier: u32,
+    later: u32,
+    list: &'a Value,
+    /// A transaction that read what `earlier` appended.
+    witness: Option<u32>,
 }
 
 /// Classifies a cycle by its anti-dependencies, in which a read does not see another transaction's append.
 fn cycle_name(edges: &[Edge<'_>]) -> &'static str {
-let missed = || edges.iter().filter(|edge| edge.kind == DependencyKind::Missed);
-let lists: BTreeSet<&Value> = missed().map(|edge| edge.list).collect();
-let is_temporal = |edge: &Edge<'_>| matches!(edge.kind, DependencyKind::Session | DependencyKind::Time);
-match (missed().count(), lists.len()) {
-(0, _) => "circular information flow",
-(1, _) if edges.iter().any(is_temporal) => "stale read",
-(1, _) => "read skew",
-(_, 1) => "lost update",
-_ => "write skew",
-}
+    let missed = || edges.iter().filter(|edge| edge.kind == DependencyKind::Missed);
+    let lists: BTreeSet<&Value> = missed().map(|edge| edge.list).collect();
+    let is_temporal =
+        |edge: &Edge<'_>| matches!(edge.kind, DependencyKind::Session | DependencyKind::Time);
+    match (missed().count(), lists.len()) {
+        (0, _) => "circular information flow",
+        (1, _) if edges.iter().any(is_temporal) => "stale read",
+        (1, _) => "read skew",
+        (_, 1) => "lost update",
+        _ => "write skew",
+    }
 }

@@ -6,10 +6,10 @@ use std::ops::Range;
 
 use super::counterexample::Counterexample;
 use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
-use crate::values::report::{PropertyResult, ReasonKind};
 use crate::check::{HistoryChecker, HistoryVerdict};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
+use crate::values::report::{PropertyResult, ReasonKind};
 
 /// Converts an operation to a protocol-independent form, like
 /// [`OperationTable::reading`](crate::subject::OperationTable::reading).
@@ -87,10 +87,10 @@ const BUDGET: u64 = 50_000_000;
 
 impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
-self.evaluate(history).into()
-}
+        self.evaluate(history).into()
+    }
 
-fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
+    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
         let operations = history.operations();
         let record = |operation| TransactionRecord::of(operation, self.reading);
         let records: Vec<TransactionRecord> = operations.iter().map(record).collect();
@@ -106,7 +106,8 @@ fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
                 };
                 counterexample.evidence(operations).into()
             }
-            Verdict::Exhausted => PropertyResult::not_checked(ReasonKind::CheckerBudget,
+            Verdict::Exhausted => PropertyResult::not_checked(
+                ReasonKind::CheckerBudget,
                 "the search for a valid order gave up, because too many appends were never read",
             ),
             Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Precondition, why),

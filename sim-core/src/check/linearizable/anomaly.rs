@@ -12,13 +12,17 @@ impl Counterexample {
     /// Returns the kind of anomaly, the conflicting requests and the explanation.
     #[must_use]
     pub fn evidence(&self) -> Evidence {
-        let kind = self.anomaly().map_or(FailureKind::WrongReply, |name| FailureKind::Anomaly(name.into()));
-        Evidence::new(kind, self.to_string()).with_requests(self.shown().iter().map(|operation| operation.id))
+        let kind = self
+            .anomaly()
+            .map_or(FailureKind::WrongReply, |name| FailureKind::Anomaly(name.into()));
+        Evidence::new(kind, self.to_string())
+            .with_requests(self.shown().iter().map(|operation| operation.id))
     }
 
     fn anomaly(&self) -> Option<&'static str> {
         let ConflictingState { state, expected } = self.states.first()?;
-        let is_read = ["get", "read"].iter().any(|verb| self.stuck.verb().eq_ignore_ascii_case(verb));
+        let is_read =
+            ["get", "read"].iter().any(|verb| self.stuck.verb().eq_ignore_ascii_case(verb));
         if is_read || state == expected {
             // A read that conflicts with no other operation returned a value that no write could have produced.
             return Some(if self.window.len() == 1 { "garbage read" } else { "stale read" });
@@ -46,7 +50,9 @@ impl FormattedOperation {
 
     /// Whether `other` is a separate, concurrent operation with the same kind and result.
     fn is_concurrent_duplicate_of(&self, other: &Self) -> bool {
-        let precedes = |one: &Self, other: &Self| one.ended.is_some_and(|ended| ended.time <= other.invoked.time);
+        let precedes = |one: &Self, other: &Self| {
+            one.ended.is_some_and(|ended| ended.time <= other.invoked.time)
+        };
         let overlap = !precedes(self, other) && !precedes(other, self);
         self.id != other.id && overlap && (self.verb(), &self.told) == (other.verb(), &other.told)
     }

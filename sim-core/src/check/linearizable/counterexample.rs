@@ -201,10 +201,10 @@ fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Formatted
 }
 
 impl Counterexample {
-/// The operations of the window that are displayed.
-pub(super) fn shown(&self) -> &[FormattedOperation] {
-&self.window[self.window.len().saturating_sub(SHOWN)..]
-}
+    /// The operations of the window that are displayed.
+    pub(super) fn shown(&self) -> &[FormattedOperation] {
+        &self.window[self.window.len().saturating_sub(SHOWN)..]
+    }
 }
 
 impl fmt::Display for Counterexample {

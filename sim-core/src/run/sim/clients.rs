@@ -4,7 +4,6 @@ use std::collections::VecDeque;
 
 use super::deadlines::LateReply;
 use super::{Event, RunState, Simulation};
-use crate::values::report::{Evidence, FailureKind};
 use crate::check::builtin;
 use crate::contract::client::{
     Client, ClientAction, ClientContext, ClientSetup, ErrorReply, NodeResponse, ScriptedTask,
@@ -20,6 +19,7 @@ use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::hash::content;
 use crate::values::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
+use crate::values::report::{Evidence, FailureKind};
 use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
 
@@ -450,17 +450,17 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             (Some(expected), _) if !expected.is_met_by(outcome) => {
                 let message = format!("{id} {asked:?}: expected {expected}, got {outcome}");
                 let got = Some(match outcome {
-Outcome::Ok(result) => Outcome::Ok(format!("{result:?}")),
-Outcome::Refused => Outcome::Refused,
-Outcome::Unknown => Outcome::Unknown,
-});
-let kind = FailureKind::Script { expected: expected.to_string(), got };
-Some((builtin::SCRIPT, Evidence::new(kind, message).with_requests([id])))
+                    Outcome::Ok(result) => Outcome::Ok(format!("{result:?}")),
+                    Outcome::Refused => Outcome::Refused,
+                    Outcome::Unknown => Outcome::Unknown,
+                });
+                let kind = FailureKind::Script { expected: expected.to_string(), got };
+                Some((builtin::SCRIPT, Evidence::new(kind, message).with_requests([id])))
             }
             (None, Some(LateReply { how, only_at_the_end })) => {
                 let message = format!("{id} {asked:?} {how} (outcome: {outcome})");
-let evidence = Evidence::new(FailureKind::LateReply, message).with_requests([id]);
-if only_at_the_end {
+                let evidence = Evidence::new(FailureKind::LateReply, message).with_requests([id]);
+                if only_at_the_end {
                     self.state.deadlines.given_up.get_or_insert(evidence);
                     None
                 } else {
@@ -512,7 +512,7 @@ if only_at_the_end {
             if !expected.is_met_by(&Outcome::Unknown) {
                 let message = format!("{task:?}: expected {expected}, but it did not complete");
                 let kind = FailureKind::Script { expected: expected.to_string(), got: None };
-return self.violate(builtin::SCRIPT, None, Evidence::new(kind, message));
+                return self.violate(builtin::SCRIPT, None, Evidence::new(kind, message));
             }
         }
     }

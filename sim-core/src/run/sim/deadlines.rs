@@ -1,10 +1,10 @@
 //! Tracks the deadlines by which liveness properties ([`LivenessChecker`](crate::check::LivenessChecker)s) must hold
 //! and requests must be answered. This module is not generic over the protocol, so it is compiled only once.
 
-use crate::values::report::{Evidence, FailureKind};
 use crate::check::builtin;
 use crate::environment::world::EnvironmentSettings;
 use crate::values::id::RequestId;
+use crate::values::report::{Evidence, FailureKind};
 use crate::values::time::{Duration, Time};
 
 /// Tracks the deadlines for a run's liveness properties and client replies.
@@ -247,9 +247,9 @@ impl Deadlines {
             ),
             None => format!(
                 "a request had been queued at its busy client for {waited} when the run ended"
-),
-})?;
-Some(Evidence::new(FailureKind::LateReply, text).with_requests(id))
+            ),
+        })?;
+        Some(Evidence::new(FailureKind::LateReply, text).with_requests(id))
     }
 
     /// Checks whether an operation that has just ended met the reply deadline.

@@ -1,15 +1,15 @@
 //! Checks the properties of a run: invariants, liveness properties and the reply deadline.
 
 use super::Simulation;
-use crate::run::panics::noting_panic;
-use crate::values::report::{Evidence, FailureKind};
 use crate::check::{Invariant, LivenessChecker, Step, UpcomingStep, builtin};
 use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::protocol::Protocol;
 use crate::observe::trace::TraceEvent;
 use crate::run::node::{Node, ProcessStatus};
+use crate::run::panics::noting_panic;
 use crate::values::id::{MachineId, NodeId, RequestId};
+use crate::values::report::{Evidence, FailureKind};
 use crate::values::time::{Duration, Time};
 
 /// The checkers for the invariants and liveness properties of a run.
@@ -51,7 +51,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             trace.happened(self.state.now, &TraceEvent::Stepped { seat, state });
         }
         for (name, invariant) in &mut self.properties.invariants {
-            if let Err(message) = noting_panic(&mut self.state.has_checker_panicked, || invariant.observe(&step)) {
+            if let Err(message) =
+                noting_panic(&mut self.state.has_checker_panicked, || invariant.observe(&step))
+            {
                 let name = *name;
                 self.violate(name, Some(seat), Evidence::new(FailureKind::Invariant, message));
                 break;
@@ -144,7 +146,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let (_, _, goal) = &self.properties.goals[index];
         let (name, message) = self.state.deadlines.missed(index, &goal.waiting_for());
         let kind = FailureKind::Liveness { obstacle: goal.obstacle().map(Into::into) };
-self.violate(name, None, Evidence::new(kind, message));
+        self.violate(name, None, Evidence::new(kind, message));
     }
 
     /// Checks the properties that depend on the whole run.

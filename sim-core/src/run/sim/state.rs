@@ -11,7 +11,6 @@ use super::deadlines::Deadlines;
 use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
-use crate::values::report::{Evidence, FailureKind, PropertyResult, RunStop};
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultKind};
@@ -22,6 +21,7 @@ use crate::run::counters::RunCounters;
 use crate::run::panics::panic_message;
 use crate::values::hash::Fingerprint;
 use crate::values::id::MachineId;
+use crate::values::report::{Evidence, FailureKind, PropertyResult, RunStop};
 use crate::values::rng::RootRngKeys;
 use crate::values::time::{Duration, Time};
 
@@ -44,9 +44,9 @@ pub(super) struct RunState {
     pub(super) firsts: Vec<Time>,
     pub(super) fingerprint: Fingerprint,
     pub(super) violation: Option<Violation>,
-/// The result that stopped the run. It is set together with `violation`.
-pub(super) stopped_by: Option<PropertyResult>,
-pub(super) has_checker_panicked: bool,
+    /// The result that stopped the run. It is set together with `violation`.
+    pub(super) stopped_by: Option<PropertyResult>,
+    pub(super) has_checker_panicked: bool,
     pub(super) decider: Option<SharedDecider>,
     /// Whether anything can alter the effects of a step: a `DecisionHook`, a triggered fault, an adversary or a reply
     /// swap.
@@ -107,7 +107,9 @@ impl RunState {
             counters: RunCounters::default(),
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),
-            violation: None, stopped_by: None, has_checker_panicked: false,
+            violation: None,
+            stopped_by: None,
+            has_checker_panicked: false,
             intercepted: false,
             inputs_observed: false,
             adversaries: 0,
@@ -207,27 +209,34 @@ impl RunState {
     pub(super) fn panicked(&mut self, panic: &(dyn Any + Send)) -> RunStop {
         self.poisoned = true;
         if let Some(stop) = panic.downcast_ref::<RunStop>() {
-return stop.clone();
+            return stop.clone();
         }
         // Do not assume that a handler caused the panic. Invariants, workloads and the engine itself can panic too.
         let place = match self.running {
             Some(_) => "a handler panicked",
             None => "the run panicked outside a handler",
         };
-let kind = if self.has_checker_panicked { FailureKind::CheckerPanic } else { FailureKind::Panic };
-RunStop::Violated(Evidence::new(kind, format!("{place}: {}", panic_message(panic))))
+        let kind =
+            if self.has_checker_panicked { FailureKind::CheckerPanic } else { FailureKind::Panic };
+        RunStop::Violated(Evidence::new(kind, format!("{place}: {}", panic_message(panic))))
     }
 
     /// Builds the evidence that a run has exceeded an event limit.
     pub(super) fn runaway(&self) -> Evidence {
         let limits = self.world.limits;
         let (kind, many, when, key) = if self.at_this_instant > limits.events_at_one_instant {
-            (FailureKind::Livelock, limits.events_at_one_instant.into(), "at one instant", "events_at_one_instant")
+            (
+                FailureKind::Livelock,
+                limits.events_at_one_instant.into(),
+                "at one instant",
+                "events_at_one_instant",
+            )
         } else {
             (FailureKind::EventLimit, limits.events, "in one run", "events")
         };
-        let text = format!("more than {many} events {when}; if this is expected, raise limits.{key}");
-Evidence::new(kind, text)
+        let text =
+            format!("more than {many} events {when}; if this is expected, raise limits.{key}");
+        Evidence::new(kind, text)
     }
 }
 

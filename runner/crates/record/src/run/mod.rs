@@ -4,7 +4,8 @@
 //! All runs are started from this module.
 
 pub mod catalogue;
-pub(crate) mod caveats;
+mod caveats;
+mod checks;
 pub mod editable;
 pub(crate) mod exploration;
 mod fault_exemptions;

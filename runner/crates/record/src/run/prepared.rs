@@ -11,6 +11,7 @@ use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
 use crate::outcome::{RunOutcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
+use crate::report::RunReport;
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, SweepSummary};
@@ -74,9 +75,9 @@ pub trait PreparedScenario: Send + Sync {
     /// Returns the reasons why a sweep consisting of only this run would be inconclusive. The list is empty if it would
     /// not be.
     #[doc(hidden)]
-    fn doubts(&self, outcome: &RunOutcome) -> Vec<String> {
+    fn doubts(&self, report: &RunReport) -> Vec<String> {
         let mut summary = self.summary(0..1, 1);
-        summary.add(outcome);
+        summary.add_report(report);
         match summary.verdict() {
             SweepVerdict::Inconclusive(reasons) => reasons,
             _ => Vec::new(),
@@ -241,6 +242,20 @@ pub trait SimulationWorker {
     /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
     /// end time.
     fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome;
+
+    /// Like [`run`](Self::run), but returns the result of each property and the run's warnings.
+    fn report(&mut self, seed: u64) -> RunReport {
+        self.run(seed).into()
+    }
+    /// Like [`run_swapped`](Self::run_swapped), but returns a report.
+    fn report_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
+        let (outcome, request) = self.run_swapped(seed);
+        (outcome.into(), request)
+    }
+    /// Like [`run_otherwise`](Self::run_otherwise), but returns a report.
+    fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
+        self.run_otherwise(seed, variation).into()
+    }
 }
 
 /// The former name of [`SimulationWorker`], kept for backward compatibility.

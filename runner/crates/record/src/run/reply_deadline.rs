@@ -1,21 +1,21 @@
 //! Checks `answered_within`: every request must be answered in time, regardless of faults.
 
-use sim_core::check::HistoryVerdict;
 use sim_core::engine::{OperationView, Simulator};
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_core::time::{Duration, Time};
 
 use super::runnable::RunnableScenario;
 use sim_text::durations::length;
 
 /// Checks that every operation in a finished run was answered within the time limit. An unanswered operation is allowed
-/// if its deadline has not passed yet. Scripted operations that specify an expected result are not checked. Returns
-/// `None` if there is nothing to check.
+/// if its deadline has not passed yet. Scripted operations that specify an expected result are not checked.
 pub(super) fn check(
     runs: &RunnableScenario,
     simulation: &dyn Simulator,
     within: Duration,
-) -> Option<HistoryVerdict> {
+) -> PropertyResult {
+    let late = |text| Evidence::new(FailureKind::LateReply, text);
     let end = simulation.now();
     let (mut overdue, mut has_checked) = (None, false);
     simulation.operations(&mut |operation| {
@@ -23,18 +23,23 @@ pub(super) fn check(
             has_checked || operation.ended.is_some() && !runs.expects_result_of(operation.id);
         if overdue.is_none() {
             overdue = deadline_violation(operation, within, end)
-                .filter(|_| !runs.expects_result_of(operation.id));
+                .filter(|_| !runs.expects_result_of(operation.id))
+                .map(|text| late(text).with_requests([operation.id]));
         }
     });
     let waits = simulation.waiting().into_iter().map(|arrived| end.since(arrived));
     let overdue = overdue.or_else(|| {
         let longest = waits.max().filter(|&waited| waited > within)?;
-        Some(format!(
+        Some(late(format!(
             "a request had been waiting {} for a free client when the run ended",
             length(longest)
-        ))
+        )))
     });
-    overdue.map(HistoryVerdict::Violated).or_else(|| has_checked.then_some(HistoryVerdict::Holds))
+    match overdue {
+        Some(evidence) => evidence.into(),
+        None if has_checked => PropertyResult::Held,
+        None => PropertyResult::not_checked(ReasonKind::NothingToCheck, "no request completed"),
+    }
 }
 
 fn deadline_violation(

@@ -16,19 +16,18 @@ use sim_core::engine::{
 };
 use sim_core::events::Observer;
 use sim_core::id::{NodeId, RequestId};
-use sim_core::process::host::Caveat;
+use sim_core::report::Warning;
 use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
 use sim_core::world::{EnvironmentSettings, RequestPacing};
 use tracing::Level;
 
-use super::caveats::{WarningsBySeed, warning_topic};
 use super::fault_exemptions::spare;
 use super::seed_runner::SeedRunner;
 use super::{panics, watch};
 use crate::measure::{MeasuredQuantity, QuantityKind};
 use crate::named_environment::EnvironmentWithNames;
-use crate::outcome::RunOutcome;
 use crate::recording::{DecisionLog, EventLogRecorder};
+use crate::report::RunReport;
 use crate::summary::VerdictContext;
 use crate::variation::RunVariation;
 use sim_scenario::{CompiledScenario, ScenarioSettings};
@@ -41,7 +40,6 @@ pub(crate) struct RunnableScenario {
     pub(crate) facts: ProtocolMetadata,
     /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
-    pub(super) warnings: WarningsBySeed,
 }
 
 impl RunnableScenario {
@@ -52,7 +50,7 @@ impl RunnableScenario {
     ) -> Self {
         let asks = scenario.asks.iter();
         let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
-        Self { scenario, terms, facts, listed, warnings: WarningsBySeed::default() }
+        Self { scenario, terms, facts, listed }
     }
 
     pub(crate) const fn outline(&self) -> &ScenarioSettings {
@@ -97,8 +95,8 @@ impl RunnableScenario {
     ///
     /// Returns warnings about calls that bypass the simulation only during this one-time initialisation, such as
     /// starting a global timer thread. Later runs do not repeat these calls, but the warnings still apply to them.
-    pub(super) fn warm_up(&self) -> Vec<Caveat> {
-        static WARM: Mutex<BTreeMap<&str, Vec<Caveat>>> = Mutex::new(BTreeMap::new());
+    pub(super) fn warm_up(&self) -> Vec<Warning> {
+        static WARM: Mutex<BTreeMap<&str, Vec<Warning>>> = Mutex::new(BTreeMap::new());
         if !self.terms.is_service() {
             return Vec::new();
         }
@@ -106,18 +104,14 @@ impl RunnableScenario {
             let _seed_guard = panics::enter_seed(0);
             let mut simulation = self.terms.simulator();
             simulation.begin(self.plan(0));
-            watch::run(&mut *simulation).caveats
+            watch::run(&mut *simulation).warnings
         };
         let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
         let lasting = warm.entry(self.facts.name).or_insert_with(|| {
             let mut first = run();
             if !first.is_empty() {
                 let second = run();
-                first.retain(|entry| {
-                    second
-                        .iter()
-                        .all(|other| warning_topic(&other.text) != warning_topic(&entry.text))
-                });
+                first.retain(|entry| second.iter().all(|other| other.topic != entry.topic));
             }
             first
         });
@@ -217,7 +211,6 @@ impl RunnableScenario {
         VerdictContext {
             inapplicable: self.inapplicable(),
             warnings: self.scenario.warnings.clone(),
-            run_warnings: self.warnings.clone(),
             scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
             may_end_early: !world.until.is_empty(),
             is_schedule_optional: self.scenario.is_schedule_optional,
@@ -337,7 +330,7 @@ impl RunnableScenario {
         seed: u64,
         begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
         observer: F,
-    ) -> (RunOutcome, F) {
+    ) -> (RunReport, F) {
         let mut runner = SeedRunner::new(self);
         let observer = Rc::new(RefCell::new(observer));
         begin(&mut runner).follow(Box::new(Rc::clone(&observer)));

@@ -1,24 +1,24 @@
 //! Runs a scenario with one seed after another, and checks each run.
 
 use std::cell::RefCell;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::rc::Rc;
 
-use sim_core::check::{HistoryVerdict, Violation, builtin};
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::MachineId;
-use sim_core::process::host::Caveat;
+use sim_core::report::Warning;
 use sim_core::schedule::DecisionSchedule;
 
+use super::caveats;
+use super::checks::{CheckedRun, PropertyChecks};
 use super::runnable::RunnableScenario;
-use super::{caveats, reply_deadline};
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::outcome::{AvailabilitySamples, OperationStats, RunOutcome, Verdict};
+use crate::outcome::{AvailabilitySamples, OperationStats, RunOutcome};
 use crate::recording::{DecisionLog, Recording};
+use crate::report::{DetectionPoint, RunReport};
 use crate::round_trips::RoundTripRecorder;
 use crate::run::meter::{QuantitySource, RunMeasurements};
 use crate::run::prepared::{SimulationWorker, WorkerOptions};
@@ -35,24 +35,33 @@ pub(crate) struct SeedRunner<'a> {
     schedule: Option<Rc<RefCell<DecisionSchedule>>>,
     /// The source location of the run's panic, if any.
     place: Option<String>,
-    /// The properties that are checked against the history.
-    judged: Vec<&'static str>,
+    checks: PropertyChecks<'a>,
     /// A reader for each quantity that the scenario measures.
     meters: Vec<QuantitySource>,
     /// Records round trips if the scenario measures them.
     round_trips: Rc<RefCell<RoundTripRecorder>>,
-    /// The names of the invariants. Invariants are checked after every step, so if a run reaches its end, all of them
-    /// held.
-    invariants: Vec<&'static str>,
     /// The optional data to collect about each run.
     notes: WorkerOptions,
     /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
     /// are added to every run.
-    caveats: Vec<Caveat>,
+    warnings: Vec<Warning>,
 }
 
 impl SimulationWorker for SeedRunner<'_> {
     fn run(&mut self, seed: u64) -> RunOutcome {
+        self.report(seed).into()
+    }
+
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome {
+        self.report_variation(seed, variation).into()
+    }
+
+    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
+        let (report, request) = self.report_swapped(seed);
+        (report.into(), request)
+    }
+
+    fn report(&mut self, seed: u64) -> RunReport {
         let _seed_guard = panics::enter_seed(seed);
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
@@ -71,8 +80,8 @@ impl SimulationWorker for SeedRunner<'_> {
         }
         let mut outcome = self.finish(seed);
         outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
-        if let (true, Verdict::Violated(violation)) = (self.notes.signatures, &outcome.verdict) {
-            outcome.signature = Some(self.signature(seed, violation));
+        if self.notes.signatures && outcome.violated().is_some() {
+            outcome.signature = Some(self.signature(seed, outcome.detected.machine));
         }
         outcome
     }
@@ -81,13 +90,13 @@ impl SimulationWorker for SeedRunner<'_> {
         Some(RunTimeSeries::of(&*self.simulation))
     }
 
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome {
+    fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
         let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
         self.finish(seed)
     }
 
-    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
+    fn report_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
         let _seed_guard = panics::enter_seed(seed);
         let mut plan = self.runs.plan(seed);
         plan.swaps_a_reply = true;
@@ -101,7 +110,6 @@ impl SimulationWorker for SeedRunner<'_> {
 impl<'a> SeedRunner<'a> {
     pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
         let simulation = runs.simulator();
-        let (judged, invariants) = (runs.history_properties(), runs.step_properties());
         let measure = runs.outline().measure.iter();
         let meters = measure.map(|name| QuantitySource::of(name, &runs.facts)).collect();
         let (place, notes, round_trips) = (None, WorkerOptions::default(), Rc::default());
@@ -109,13 +117,12 @@ impl<'a> SeedRunner<'a> {
             runs,
             simulation,
             schedule: None,
-            judged,
+            checks: PropertyChecks::new(runs),
             meters,
             round_trips,
-            invariants,
             place,
             notes,
-            caveats: runs.warm_up(),
+            warnings: runs.warm_up(),
         }
     }
 
@@ -173,91 +180,31 @@ impl<'a> SeedRunner<'a> {
         &mut *self.simulation
     }
 
-    pub(crate) fn finish(&mut self, seed: u64) -> RunOutcome {
+    /// Runs the simulation that has been set up, and checks it.
+    pub(crate) fn finish(&mut self, seed: u64) -> RunReport {
         let simulation = &mut *self.simulation;
-        let watch::RunDiagnostics { place, mut caveats } = watch::run(simulation);
-        caveats.extend_from_slice(&self.caveats);
-        // Invariants only count as checked if the run reached its end. A run with a liveness violation did reach its
-        // end, because that is when liveness is checked.
-        let goals = &self.runs.outline().expect.eventually;
-        let mut judged = Vec::new();
-        match simulation.violation() {
-            None => {
-                judged.extend_from_slice(&self.invariants);
-                judged.extend(simulation.judged_goals());
-                if self.runs.ended_before_script_finished(simulation) {
-                    judged.retain(|property| *property != builtin::SCRIPT);
-                }
-            }
-            Some(Violation { property, time, .. })
-                if *time == simulation.world().end
-                    && goals.iter().any(|(goal, _)| goal == property) =>
-            {
-                let steps = self.invariants.iter().filter(|property| **property != builtin::SCRIPT);
-                judged.extend(steps);
-            }
-            Some(_) => {}
-        }
+        let watch::RunDiagnostics { place, mut warnings } = watch::run(simulation);
+        warnings.extend_from_slice(&self.warnings);
         let operations = operations(simulation);
-        let has_reply = !operations.latencies.is_empty();
-        let is_expected = |violation: &Violation| {
-            self.runs.outline().expect.violated.contains(&violation.property)
+        let CheckedRun { results, origin } =
+            self.checks.check(simulation, place, !operations.latencies.is_empty());
+        let detected = DetectionPoint {
+            time: simulation.now(),
+            event: simulation.counters().events,
+            machine: origin.machine,
         };
-        let (mut verdict, mut place) = match simulation.violation().cloned() {
-            Some(Violation { property: property @ builtin::NO_PANIC, message: why, .. })
-                if why.starts_with(NOT_SIMULATED) =>
-            {
-                (Verdict::Inconclusive { property, why }, None)
-            }
-            // Check the history even if the run ended with an expected violation. Otherwise, an unexpected violation in
-            // the history could go unnoticed.
-            Some(violation) if is_expected(&violation) => {
-                let history = || {
-                    check_history(self.runs, simulation, &self.judged, &mut Vec::new(), has_reply)
-                };
-                match panics::quietly(history) {
-                    (Verdict::Violated(other), place) if !is_expected(&other) => {
-                        (Verdict::Violated(other), place)
-                    }
-                    _ => (Verdict::Violated(violation), place),
-                }
-            }
-            Some(violation) => (Verdict::Violated(violation), place),
-            None => panics::quietly(|| {
-                check_history(self.runs, simulation, &self.judged, &mut judged, has_reply)
-            }),
-        };
-        if let (Verdict::Passed, Some((property, why))) = (&verdict, simulation.unchecked_goal()) {
-            verdict = Verdict::Inconclusive { property, why };
-        }
-        if let Some(inconclusive) = caveats::overrule(&verdict, &caveats) {
-            verdict = inconclusive;
-            judged.clear();
-        }
-        if !matches!(&verdict, Verdict::Inconclusive { why, .. } if why.starts_with(caveats::UNSIMULATED_CALL_PREFIX))
-        {
-            self.runs.warnings.put(seed, caveats);
-        }
-        let names = &self.runs.outline().names;
-        let mut culprit = None;
-        if let Verdict::Violated(violation) = &mut verdict {
-            violation.message = names.rename(&violation.message);
-            place = place.filter(|_| violation.property == builtin::NO_PANIC);
-            if let Some(place) = &place {
-                violation.message.push_str(&format!(", at {place}"));
-            }
-            culprit = violation.seat.map(|seat| names.seat(seat, simulation.world()));
-        }
-        self.place = place;
+        self.place = origin.panic;
         let meters = self.meters.iter();
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, round_trips };
         let readings = meters.map(|meter| meter.read(simulation, &known)).collect();
-        RunOutcome {
+        let mut report = RunReport {
             seed,
             fingerprint: simulation.fingerprint(),
-            verdict,
-            culprit,
+            results,
+            warnings,
+            detected,
+            culprit: None,
             signature: None,
             coverage: None,
             ended: simulation.now(),
@@ -268,16 +215,19 @@ impl<'a> SeedRunner<'a> {
                 .schedule
                 .as_ref()
                 .map_or_else(Vec::new, |schedule| schedule.borrow().taken().to_vec()),
-            judged,
-        }
+        };
+        caveats::overrule(&mut report);
+        let culprit = report.violated().and(origin.machine);
+        report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));
+        report
     }
 
     /// Computes the key that is used to group the most recent run's failure with similar failures.
-    fn signature(&mut self, seed: u64, violation: &Violation) -> FailureGroupKey {
+    fn signature(&mut self, seed: u64, machine: Option<MachineId>) -> FailureGroupKey {
         if let Some(place) = self.place.take() {
             return FailureGroupKey::Panic(place);
         }
-        if violation.seat.is_none() {
+        if machine.is_none() {
             let simulation = &*self.simulation;
             let seats = (0..simulation.world().seats()).map(MachineId);
             let seats = seats.map(|seat| (simulation.status(seat), simulation.role(seat)));
@@ -289,52 +239,6 @@ impl<'a> SeedRunner<'a> {
         watch::run(simulation);
         recorder.borrow().signature()
     }
-}
-
-/// The prefix of the panic message that a node uses when its program needs an unsimulated feature. Such a panic does
-/// not indicate a bug in the program.
-const NOT_SIMULATED: &str = "sim cannot simulate ";
-
-/// Checks `properties` against a run's history. Each property that holds is appended to `judged`.
-fn check_history(
-    runs: &RunnableScenario,
-    simulation: &mut dyn Simulator,
-    properties: &[&'static str],
-    judged: &mut Vec<&'static str>,
-    has_reply: bool,
-) -> Verdict {
-    let mut verdict = Verdict::Passed;
-    for &property in properties {
-        let said = catch_unwind(AssertUnwindSafe(|| match runs.scenario.answered_within {
-            Some(within) if property == builtin::ANSWERED_WITHIN => {
-                reply_deadline::check(runs, simulation, within)
-            }
-            _ => Some(simulation.judge(property)),
-        }));
-        let judgement = match said {
-            Ok(Some(judgement)) => judgement,
-            Ok(None) => continue,
-            Err(panic) => {
-                let message = format!(
-                    "the checker for {property} panicked: {}",
-                    panics::payload_message(&*panic)
-                );
-                let violation = simulation.violation_at_end(builtin::NO_PANIC, message);
-                return Verdict::Violated(violation);
-            }
-        };
-        match judgement {
-            // A history without replies satisfies any checker trivially, so do not count the property as checked.
-            HistoryVerdict::Holds if !has_reply => {}
-            HistoryVerdict::Holds => judged.push(property),
-            HistoryVerdict::Violated(message) => {
-                let violation = simulation.violation_at_end(property, message);
-                return Verdict::Violated(violation);
-            }
-            HistoryVerdict::Unknown(why) => verdict = Verdict::Inconclusive { property, why },
-        }
-    }
-    verdict
 }
 
 /// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
@@ -377,9 +281,11 @@ mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use super::*;
-    use sim_core::check::HistoryChecker;
+    use crate::outcome::Verdict;
+    use sim_core::check::{HistoryChecker, HistoryVerdict};
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
+    use sim_core::report::ReasonKind;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftSubject;
     use sim_scenario::{ParsedScenario, ScenarioSource};
@@ -424,13 +330,14 @@ mod tests {
     }
 
     #[test]
-    fn a_checker_panic_only_fails_its_own_seed() {
+    fn a_panic_in_one_of_our_checkers_makes_only_its_own_seed_inconclusive() {
+        panics::install();
         let runs = runs::<RaftWithPanickingChecker>(SCENARIO);
         let mut runner = SeedRunner::new(&runs);
-        let broken = runner.run(0);
-        let Verdict::Violated(violation) = broken.verdict else { panic!("{broken:?}") };
-        assert_eq!(violation.property, builtin::NO_PANIC);
-        let message = violation.message;
+        let broken = runner.report(0);
+        let (property, reason) = broken.undecided().unwrap();
+        assert_eq!((property, reason.kind), ("linearizable", ReasonKind::CheckerPanic));
+        let message = &reason.text;
         assert!(
             message.starts_with("the checker for linearizable panicked: I give up"),
             "{message}"

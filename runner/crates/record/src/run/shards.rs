@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::hash::content;
 
 use crate::file_parts::{BuildInfo, ScenarioIdentity};
-use crate::outcome::RunOutcome;
+use crate::report::RunReport;
 use crate::summary::shard::{PerRunData, ShardSummary};
 use sim_scenario::seeds;
 use sim_text::files::write_atomically_with;
@@ -194,7 +194,7 @@ impl ShardWriter {
 
     /// Appends the outcome of a run, and returns whether the write succeeded. If it failed, [`finish`](Self::finish)
     /// reports the error.
-    pub fn add(&mut self, outcome: &RunOutcome) -> bool {
+    pub fn add(&mut self, outcome: &RunReport) -> bool {
         let run = PerRunData::of(outcome);
         let terms = run.terms.iter().flatten().map(|term| term.to_bits());
         let mut words = std::iter::once(run.fingerprint).chain(terms);

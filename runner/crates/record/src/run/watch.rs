@@ -10,11 +10,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 
 use sim_core::engine::Simulator;
-use sim_core::process::host::{Caveat, HostEnvironment};
+use sim_core::process::host::HostEnvironment;
 use sim_core::process::on_own_thread;
+use sim_core::report::{Warning, collect_warnings};
 use sim_core::{Duration, Time};
 use tracing::dispatcher;
 
+use crate::released::warning_from_caveat;
 use crate::run::stopwatch::Stopwatch;
 use crate::run::{panics, signals};
 
@@ -66,7 +68,7 @@ struct Cancellation;
 pub(crate) struct RunDiagnostics {
     /// The source location of the panic, if there was one.
     pub(crate) place: Option<String>,
-    pub(crate) caveats: Vec<Caveat>,
+    pub(crate) warnings: Vec<Warning>,
 }
 
 /// Runs a simulation to its end.
@@ -80,8 +82,13 @@ pub(crate) fn run_until(
     is_enough: impl Fn() -> bool,
 ) -> RunDiagnostics {
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
-    let (mut place, mut caveats) = (None, Vec::new());
-    if simulation.is_service() {
+    let (mut place, mut warnings, mut caveats) = (None, Vec::new(), Vec::new());
+    let is_service = simulation.is_service();
+    let mut run = || {
+        (place, warnings) =
+            collect_warnings(|| run_batches(simulation, watch.as_ref(), &pace, &is_enough));
+    };
+    if is_service {
         // A simulated service runs on a separate thread, so copy this thread's log capture settings and current seed to
         // that thread.
         let notes = dispatcher::get_default(Clone::clone);
@@ -94,15 +101,14 @@ pub(crate) fn run_until(
                 captures_output: true,
                 ..HostEnvironment::default()
             };
-            caveats = dispatcher::with_default(&notes, || {
-                host.run(&mut || place = run_batches(simulation, watch.as_ref(), &pace, &is_enough))
-            });
+            caveats = dispatcher::with_default(&notes, || host.run(&mut run));
         });
     } else {
-        place = run_batches(simulation, watch.as_ref(), &pace, is_enough);
+        run();
     }
     PACE.set(pace.get());
-    RunDiagnostics { place, caveats }
+    warnings.extend(caveats.iter().map(warning_from_caveat));
+    RunDiagnostics { place, warnings }
 }
 
 fn run_batches(

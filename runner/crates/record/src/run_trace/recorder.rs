@@ -33,8 +33,8 @@ use super::{Effect, Event, EventId, EventKind, Message, Operation, RunTrace, Tra
 use crate::line::{LineKind, LineStyle, TraceLine};
 use crate::log_capture;
 use crate::named_environment::EnvironmentWithNames;
-use crate::offending_operations::operations_blamed;
 use crate::outcome::{RunOutcome, Verdict};
+use crate::report::RunReport;
 use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
@@ -156,17 +156,19 @@ impl TraceRecorder {
     }
 
     /// Finishes the structured trace, and returns it with the source locations of its effects.
-    pub(crate) fn chronicle(mut self, outcome: RunOutcome) -> (RunTrace, EffectSourceLocations) {
+    pub(crate) fn chronicle(mut self, report: RunReport) -> (RunTrace, EffectSourceLocations) {
+        let blamed =
+            report.violated().map_or_else(Vec::new, |(_, evidence)| evidence.requests.clone());
+        let outcome = RunOutcome::from(report);
         let mut operations =
             std::mem::replace(&mut self.operations, CountingList::new(false)).into_vec();
         if let Verdict::Violated(violation) = &outcome.verdict {
-            let blamed = operations_blamed(&violation.message);
             for operation in &mut operations {
                 operation.is_blamed = blamed.contains(&operation.id);
             }
             if self.violation.is_none() {
                 // The client history is checked after the run, so no event was recorded for this violation. Use the
-                // completion of the last operation mentioned in the violation message as its cause.
+                // completion of the last operation in the evidence as its cause.
                 let blamed = operations.iter().filter(|operation| operation.is_blamed);
                 self.now = blamed.filter_map(|operation| operation.completed).max();
                 self.number = violation.event.saturating_sub(1);

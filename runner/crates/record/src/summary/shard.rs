@@ -13,6 +13,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sim_core::check;
 use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
+use sim_core::report::Warning;
 use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
@@ -20,7 +21,9 @@ use super::{Failure, FailureGroup, SweepSummary, add_to_group};
 use crate::coverage::{Coverage, HitCounts};
 use crate::file_parts::StoredViolation;
 use crate::histogram::Histogram;
-use crate::outcome::{AvailabilitySamples, RunOutcome};
+use crate::outcome::AvailabilitySamples;
+use crate::released::warning_from_text;
+use crate::report::RunReport;
 use crate::signature::FailureGroupKey;
 
 /// The serializable summary of one shard.
@@ -46,6 +49,8 @@ pub struct ShardSummary {
     over_time: TimeSeries,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    warning_topics: BTreeMap<String, String>,
 }
 
 /// The results of one run that a shard file stores individually, because they must be accumulated in seed order.
@@ -163,6 +168,7 @@ impl ShardSummary {
                 .collect(),
             over_time: summary.over_time.clone(),
             warnings: summary.warnings().to_vec(),
+            warning_topics: summary.warning_topics.clone(),
         }
     }
 
@@ -211,7 +217,15 @@ impl ShardSummary {
         summary.served.of += self.served.of;
         summary.served.tenths += self.served.tenths;
         summary.over_time.merge(self.over_time);
-        summary.warn(self.warnings);
+        for text in &self.warnings {
+            let stored = self.warning_topics.iter().find(|(_, first)| *first == text);
+            summary.warn(
+                &stored.map_or_else(
+                    || warning_from_text(text),
+                    |(topic, _)| Warning::new(topic, text),
+                ),
+            );
+        }
         for (InternedName(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;
@@ -266,7 +280,7 @@ fn failure(property: &'static str, violation: StoredViolation) -> anyhow::Result
 }
 
 impl PerRunData {
-    pub(crate) fn of(outcome: &RunOutcome) -> Self {
+    pub(crate) fn of(outcome: &RunReport) -> Self {
         let terms = outcome.readings.iter().map(|reading| reading.terms()).collect();
         Self { fingerprint: outcome.fingerprint, terms }
     }
@@ -369,6 +383,7 @@ mod tests {
 
     use super::*;
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
+    use crate::outcome::RunOutcome;
     use crate::outcome::{OperationStats, Verdict};
     use crate::summary::Expectations;
 
@@ -463,7 +478,7 @@ mod tests {
     fn a_part_without_anomalies_is_grouped_by_its_signatures() {
         let mut added = SweepSummary::new(expectations(), 0..200, 5);
         let mut add = |seeds: std::ops::Range<u64>, text: &str| {
-            let runs = seeds.map(|seed| Ok(PerRunData::of(&outcome(seed))));
+            let runs = seeds.map(|seed| Ok(PerRunData::of(&outcome(seed).into())));
             let part: ShardSummary = serde_json::from_str(text).expect("the shard summary parses");
             part.add_to(&mut added, runs).expect("the shard matches the sweep");
         };
@@ -494,7 +509,7 @@ mod tests {
                 let text = serde_json::to_string(&ShardSummary::of(&sweep(from..to)))
                     .expect("the summary serializes");
                 let part: ShardSummary = serde_json::from_str(&text).expect("the JSON round-trips");
-                let runs = (from..to).map(|seed| Ok(PerRunData::of(&outcome(seed))));
+                let runs = (from..to).map(|seed| Ok(PerRunData::of(&outcome(seed).into())));
                 part.add_to(&mut added, runs).expect("the shard matches the sweep");
                 from = to;
             }

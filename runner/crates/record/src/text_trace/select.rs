@@ -10,7 +10,7 @@ use sim_core::{RequestId, Time};
 use super::TextTrace;
 use super::layout::{ColumnLayout, TracePrinter};
 use crate::line::{LineKind, LineStyle, TraceLine};
-use crate::offending_operations::operations_in;
+use crate::released::operations_in;
 use crate::trace_buffer::EventLines;
 use sim_text::words::{grouped, many};
 

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use super::evidence::shapes;
 use super::workers::VariationRunner;
-use sim_record::outcome::Verdict;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
 use sim_record::variation::RunVariation;
 
@@ -31,7 +30,7 @@ impl PassingRunCoverage {
         let mut worker = workers.scenario.worker();
         let seeds = (1..=SEEDS).map(|offset| workers.seed.wrapping_add(offset));
         let seeds = seeds.take_while(|_| !workers.deadline.is_over());
-        let passing = seeds.filter(|seed| matches!(worker.run(*seed).verdict, Verdict::Passed));
+        let passing = seeds.filter(|seed| worker.report(*seed).has_passed());
         for seed in passing.take(MAX_RECORDED) {
             let (run, _) =
                 workers.scenario.chronicle_with_lines(seed, &RunVariation::default(), true);

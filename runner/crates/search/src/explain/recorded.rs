@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
 use sim_record::run_trace::{EffectSourceLocations, RunTrace};
@@ -23,7 +23,7 @@ impl RecordedRun {
     /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included
     /// if that takes at most half of the remaining time. Events are always recorded, even if this exceeds the time
     /// budget, because every explanation needs them.
-    pub(super) fn of(workers: &VariationRunner<'_>, outcome: &RunOutcome) -> Self {
+    pub(super) fn of(workers: &VariationRunner<'_>, outcome: &RunReport) -> Self {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
             let as_it_is = RunVariation::default();

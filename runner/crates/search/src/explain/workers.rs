@@ -8,7 +8,6 @@ use super::ExplainOptions;
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::outcome::Verdict;
 use sim_record::run::prepared::{PreparedScenario, SimulationWorker};
 use sim_record::variation::RunVariation;
 
@@ -67,15 +66,15 @@ impl<'a> VariationRunner<'a> {
     }
 
     fn run(&self, worker: &mut dyn SimulationWorker, variation: &RunVariation) -> RerunOutcome {
-        let outcome = worker.run_otherwise(self.seed, variation);
+        let outcome = worker.report_variation(self.seed, variation);
         let runs = self.runs.fetch_add(1, Ordering::Relaxed) + 1;
         self.progress.tried(runs, self.deadline.elapsed());
-        match &outcome.verdict {
-            Verdict::Passed => RerunOutcome::Passed,
-            Verdict::Violated(violation) if violation.property == self.property => {
-                RerunOutcome::Violated(violation.time)
+        match outcome.violated() {
+            Some((property, _)) if property == self.property => {
+                RerunOutcome::Violated(outcome.ended)
             }
-            Verdict::Violated(_) | Verdict::Inconclusive { .. } => RerunOutcome::Other,
+            _ if outcome.has_passed() => RerunOutcome::Passed,
+            _ => RerunOutcome::Other,
         }
     }
 }

@@ -139,7 +139,7 @@ expect: { always: [one_leader_per_term] }
             catalogue: &catalogue,
             text: HALVES.into(),
             seed: 0,
-            outcome: scenario.worker().run(0),
+            outcome: scenario.worker().report(0),
             property: "one_leader_per_term",
             has_drawn_faults: false,
             control: &ReferenceImplementation::WithoutFlaw,

@@ -8,7 +8,7 @@ use sim_core::check::builtin;
 use sim_yaml::{list, map, scalar};
 
 use crate::budget::Deadline;
-use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use sim_scenario::ScenarioSource;
@@ -74,7 +74,7 @@ pub(super) struct TrialResult {
     /// The number of runs that the test took.
     pub(super) runs: u64,
     /// The run that reproduced the failure, if any.
-    pub(super) failed: Option<RunOutcome>,
+    pub(super) failed: Option<RunReport>,
 }
 
 /// A copy of a candidate scenario with either the bug or the faults removed. The candidate is only accepted if this
@@ -95,7 +95,7 @@ impl ControlScenario {
         let mut worker = scenario.worker();
         (0..self.tries).take_while(|_| !oracle.deadline.is_over()).any(|further| {
             *runs += 1;
-            oracle.passes_as_control(&self.draft, &worker.run(seed.wrapping_add(further)))
+            oracle.passes_as_control(&self.draft, &worker.report(seed.wrapping_add(further)))
         })
     }
 }
@@ -111,7 +111,7 @@ impl CandidateTester<'_> {
         let comparisons = self.comparisons(draft);
         let mut worker = self.worker(&*scenario);
         let mut fails = |seed: u64, trial: &mut TrialResult| {
-            let outcome = worker.run(seed);
+            let outcome = worker.report(seed);
             if !self.has_failed(&outcome) {
                 return None;
             }
@@ -162,10 +162,7 @@ impl CandidateTester<'_> {
     ) -> Option<u64> {
         let Some(scenario) = self.load(draft) else { return Some(0) };
         let mut worker = scenario.worker();
-        let mut fails = |seed| match &worker.run(seed).verdict {
-            Verdict::Violated(violation) => u64::from(violation.property == self.property),
-            Verdict::Passed | Verdict::Inconclusive { .. } => 0,
-        };
+        let mut fails = |seed| u64::from(self.violates_property(&worker.report(seed)));
         (0..of).map(|seed| (!deadline.is_over()).then(|| fails(seed))).sum()
     }
 
@@ -185,7 +182,7 @@ impl CandidateTester<'_> {
         let Some(scenario) = self.load(&control) else { return 0 };
         let mut worker = scenario.worker();
         let mut reaches = |tries: &u64| {
-            self.passes_as_control(&control, &worker.run(draft.seed.wrapping_add(tries - 1)))
+            self.passes_as_control(&control, &worker.report(draft.seed.wrapping_add(tries - 1)))
         };
         let mut tries = (1..=MAX_FAULT_FREE_SEEDS).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
@@ -196,10 +193,10 @@ impl CandidateTester<'_> {
     pub(super) fn gets_a_reply(
         &self,
         draft: &CandidateScenario,
-        failed: &RunOutcome,
+        failed: &RunReport,
         runs: &mut u64,
     ) -> bool {
-        let is_answered = |outcome: &RunOutcome| !outcome.operations.latencies.is_empty();
+        let is_answered = |outcome: &RunReport| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
             return true;
         }
@@ -207,13 +204,13 @@ impl CandidateTester<'_> {
         let unchecked = map([("always", list(vec![scalar(builtin::NO_PANIC)]))]);
         let continued = recovery::with_time_to_recover(draft, failed, self.original_length);
         let continued = self.load(&continued.with("expect", Some(unchecked)));
-        continued.is_some_and(|scenario| is_answered(&scenario.worker().run(failed.seed)))
+        continued.is_some_and(|scenario| is_answered(&scenario.worker().report(failed.seed)))
     }
 
     /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &CandidateScenario) -> bool {
         let control = draft.without_faults();
-        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().run(control.seed);
+        let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().report(control.seed);
         self.load(&control).is_some_and(|scenario| self.passes_as_control(&control, &run(scenario)))
     }
 
@@ -260,7 +257,7 @@ impl CandidateTester<'_> {
             if passed == seeds || deadline.is_over() {
                 break;
             }
-            let outcome = worker.run(seed);
+            let outcome = worker.report(seed);
             if !self.passes_as_control(&control, &outcome) {
                 return ReferenceRunResult::Failed(seed);
             }
@@ -306,7 +303,7 @@ impl CandidateTester<'_> {
     pub(super) fn with_stricter_matching(
         self,
         draft: &CandidateScenario,
-        outcome: &RunOutcome,
+        outcome: &RunReport,
     ) -> Self {
         if !self.is_scripted() || self.fault_free_attempts > 0 || self.control.is_same_code() {
             return self;
@@ -320,7 +317,7 @@ impl CandidateTester<'_> {
         let noting =
             Self { signature: FailureFingerprint::of(outcome, MatchStrictness::Moment), ..self };
         let Some(scenario) = self.load(draft) else { return strict };
-        let outcome = noting.worker(&*scenario).run(draft.seed);
+        let outcome = noting.worker(&*scenario).report(draft.seed);
         Self { signature: FailureFingerprint::of(&outcome, MatchStrictness::Moment), ..self }
     }
 
@@ -328,34 +325,34 @@ impl CandidateTester<'_> {
     pub(super) fn without_irrelevant_flaw(
         &self,
         draft: &CandidateScenario,
-    ) -> Option<(CandidateScenario, RunOutcome)> {
+    ) -> Option<(CandidateScenario, RunReport)> {
         let correct =
             draft.without_flaw().filter(|_| self.is_scripted() && self.control.is_same_code())?;
-        let outcome = self.load(&correct)?.worker().run(correct.seed);
+        let outcome = self.load(&correct)?.worker().report(correct.seed);
         self.has_failed(&outcome).then_some((correct, outcome))
     }
 
     /// Whether a run violated the same property as the original, in the same way.
-    pub(super) fn has_failed(&self, outcome: &RunOutcome) -> bool {
-        let Verdict::Violated(violation) = &outcome.verdict else { return false };
-        violation.property == self.property && self.signature.matches(outcome)
+    pub(super) fn has_failed(&self, outcome: &RunReport) -> bool {
+        self.violates_property(outcome) && self.signature.matches(outcome)
+    }
+
+    fn violates_property(&self, outcome: &RunReport) -> bool {
+        outcome.violated().is_some_and(|(property, _)| property == self.property)
     }
 
     /// Returns whether a run with the bug or the faults removed counts as a pass. Reaching the event limit that the
     /// shrinker added also counts, because the original run may only have been short because the bug ended it early.
-    fn passes_as_control(&self, control: &CandidateScenario, outcome: &RunOutcome) -> bool {
-        match &outcome.verdict {
-            Verdict::Passed => true,
-            Verdict::Violated(violation) if violation.property == builtin::NO_RUNAWAY => {
-                self.bounds(control)
-            }
+    fn passes_as_control(&self, control: &CandidateScenario, outcome: &RunReport) -> bool {
+        match outcome.violated() {
+            None => outcome.has_passed(),
+            Some((builtin::NO_RUNAWAY, _)) => self.bounds(control),
             // If the original scenario also fails without its faults, it is enough that this run fails in a different
             // way.
-            Verdict::Violated(_) => {
+            Some(_) => {
                 self.signature.strictness == MatchStrictness::Result
                     && !self.signature.matches(outcome)
             }
-            Verdict::Inconclusive { .. } => false,
         }
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
-use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 use sim_scenario::schedule_entry::as_node;
 
 use super::draft::{CandidateScenario, PAUSE, length, path};
@@ -86,7 +86,7 @@ fn with_a_client_for_each_request(draft: &CandidateScenario) -> Option<Candidate
 /// locally, so the network cannot lose them. Returns `None` if too little time is left after the violation.
 fn with_requests_afterwards(
     draft: &CandidateScenario,
-    failed: &RunOutcome,
+    failed: &RunReport,
 ) -> Option<CandidateScenario> {
     const MAX_NODES: usize = 7;
     let nodes: Vec<String> = draft.nodes().into_iter().take(MAX_NODES).collect();
@@ -107,7 +107,7 @@ fn with_requests_afterwards(
 /// stops at the violation anyway, a longer duration costs nothing, so the duration is set to at least `original`.
 pub(super) fn with_time_to_recover(
     draft: &CandidateScenario,
-    failed: &RunOutcome,
+    failed: &RunReport,
     original: Duration,
 ) -> CandidateScenario {
     let violated = failed.ended.since(Time::ZERO).as_nanos();

@@ -4,7 +4,7 @@
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 
 use super::budget::ShrinkBudget;
 use super::draft::{CandidateScenario, YamlPath};
@@ -36,7 +36,7 @@ pub(super) struct Shrinker<'a> {
     pub(super) drawn: Vec<YamlPath>,
     pub(super) best: CandidateScenario,
     /// The outcome of running `best`.
-    pub(super) outcome: RunOutcome,
+    pub(super) outcome: RunReport,
     /// Set if the randomly generated client requests cannot be converted into an explicit `script` section.
     pub(super) cannot_write_requests: bool,
     /// Set if the reference implementation also fails the original scenario, and so cannot be used as a baseline for
@@ -107,12 +107,12 @@ impl Shrinker<'_> {
         let candidate = |number: usize| Some(best.with_seed(number as u64));
         let count = usize::try_from(others).unwrap_or(usize::MAX);
         let trials = self.attempt(SeedPolicy::Own, count, &candidate, false);
-        let mut shortest: Option<RunOutcome> = None;
+        let mut shortest: Option<RunReport> = None;
         for trial in trials {
             if !self.budget.take(trial.runs) {
                 break;
             }
-            let events = |outcome: &RunOutcome| outcome.counters.events;
+            let events = |outcome: &RunReport| outcome.counters.events;
             let than = events(shortest.as_ref().unwrap_or(&self.outcome));
             shortest = trial.failed.filter(|outcome| events(outcome) < than).or(shortest);
         }
@@ -121,7 +121,7 @@ impl Shrinker<'_> {
         true
     }
 
-    fn take(&mut self, draft: CandidateScenario, outcome: RunOutcome) {
+    fn take(&mut self, draft: CandidateScenario, outcome: RunReport) {
         self.best = draft.with_seed(outcome.seed);
         self.outcome = outcome;
         let size = CounterexampleSize::of(&self.best, &self.outcome);

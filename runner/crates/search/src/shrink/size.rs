@@ -2,7 +2,7 @@
 
 use sim_core::{Duration, Time};
 
-use sim_record::outcome::RunOutcome;
+use sim_record::report::RunReport;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 
@@ -25,7 +25,7 @@ pub struct CounterexampleSize {
 }
 
 impl CounterexampleSize {
-    pub(super) fn of(draft: &CandidateScenario, outcome: &RunOutcome) -> Self {
+    pub(super) fn of(draft: &CandidateScenario, outcome: &RunReport) -> Self {
         let schedule = draft.list("schedule");
         let crashes = schedule.iter().filter(|entry| entry.get("crash").is_some()).count();
         Self {

@@ -12,7 +12,6 @@ use sim_core::subject::CoveragePoint;
 use super::{FlawSearchOptions, path_of};
 use crate::threads::in_parallel;
 use sim_core::check::builtin::NO_PANIC;
-use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
@@ -92,12 +91,12 @@ impl ReplySwapScenario {
             if options.stop.load(Ordering::Relaxed) {
                 return None;
             }
-            let (outcome, kind) = worker.run_swapped(seed);
+            let (outcome, kind) = worker.report_swapped(seed);
             let Some(kind) = kind else { continue };
             let (swapped, noticed) = kinds.entry(kind).or_default();
             *swapped += 1;
-            if let Verdict::Violated(violation) = &outcome.verdict {
-                *noticed.entry(violation.property).or_default() += 1;
+            if let Some((property, _)) = outcome.violated() {
+                *noticed.entry(property).or_default() += 1;
             }
         }
         let swapped = kinds.into_iter().map(|(kind, (runs, noticed))| ReplySwapResult {

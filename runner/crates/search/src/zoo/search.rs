@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::{Duration, Time};
 
-use sim_record::outcome::{RunOutcome, Verdict};
+use sim_record::report::RunReport;
 use sim_record::run::prepared::PreparedScenario;
 
 /// The result of one search.
@@ -47,7 +47,7 @@ pub(super) fn search(
 ) -> Option<SearchResult> {
     let messages = flawed.expectations().words.messages;
     let kind = messages.iter().position(|message| *message == trigger);
-    let is_triggered = |outcome: &RunOutcome| {
+    let is_triggered = |outcome: &RunReport| {
         let counters = &outcome.counters;
         let sent = kind.and_then(|kind| counters.kinds.get(kind)).copied().unwrap_or(0);
         sent > 0 || counters.reached.iter().any(|(point, _)| *point == trigger)
@@ -66,18 +66,18 @@ pub(super) fn search(
         if stop.load(Ordering::Relaxed) {
             return None;
         }
-        let outcome = flawed.run(seed);
+        let outcome = flawed.report(seed);
         search.seeds += 1;
         search.simulated_ns += u128::from(outcome.ended.since(Time::ZERO).as_nanos());
         search.events += outcome.counters.events;
         if let Some(correct) = &mut correct {
-            let outcome = correct.run(seed);
+            let outcome = correct.report(seed);
             search.triggered += u64::from(is_triggered(&outcome));
             let failed = failure(&outcome).map(|property| (seed, property));
             search.innocent_failed = search.innocent_failed.or(failed);
         }
-        if let Verdict::Violated(violation) = &outcome.verdict {
-            search.found = Some(DetectedViolation { seed, property: violation.property });
+        if let Some((property, _)) = outcome.violated() {
+            search.found = Some(DetectedViolation { seed, property });
             break;
         }
     }
@@ -86,12 +86,9 @@ pub(super) fn search(
 
 /// Returns the name of the property that the run violated or whose check was inconclusive. Returns `None` if the run
 /// passed.
-const fn failure(outcome: &RunOutcome) -> Option<&'static str> {
-    match &outcome.verdict {
-        Verdict::Passed => None,
-        Verdict::Violated(violation) => Some(violation.property),
-        Verdict::Inconclusive { property, .. } => Some(property),
-    }
+fn failure(outcome: &RunReport) -> Option<&'static str> {
+    let violated = outcome.violated().map(|(property, _)| property);
+    violated.or_else(|| outcome.undecided().map(|(property, _)| property))
 }
 
 impl SearchResult {

@@ -9,7 +9,6 @@ use anyhow::Context as _;
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
-use sim_record::outcome::Verdict;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
@@ -61,12 +60,12 @@ pub(super) fn check(
     let scenario = grader.prepare(ScenarioSource::new("shrunk.yaml", text.clone()), reference)?;
     let mut worker = scenario.worker();
     let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
-        let outcome = worker.run(seed);
-        let why = match outcome.verdict {
-            Verdict::Passed if seed == shrunk.seed() => scenario.doubts(&outcome).pop()?,
-            Verdict::Passed => return None,
-            Verdict::Violated(violation) => violation.message,
-            Verdict::Inconclusive { why, .. } => why,
+        let outcome = worker.report(seed);
+        let why = match (outcome.violated(), outcome.undecided()) {
+            (Some((_, evidence)), _) => evidence.text.clone(),
+            (_, Some((_, reason))) => reason.text.clone(),
+            _ if seed == shrunk.seed() => scenario.doubts(&outcome).pop()?,
+            _ => return None,
         };
         Some(format!("{text}seed {seed} of the reference solution: {why}"))
     });

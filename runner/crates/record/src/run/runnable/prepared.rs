@@ -189,7 +189,7 @@ impl PreparedScenario for RunnableScenario {
             // task delay that is not listed in it is disabled.
             entries.extend_from_slice(tape.task_delays());
         }
-        Ok(ReplayResult { outcome, departure, changed, entries })
+        Ok(ReplayResult { outcome: outcome.into(), departure, changed, entries })
     }
 
     fn replay(
@@ -204,7 +204,7 @@ impl PreparedScenario for RunnableScenario {
         let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
             self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
-        let outcome = self.on_its_own(outcome);
+        let outcome = self.on_its_own(outcome.into());
         let (trace_buffer, environment) = recorder.trace_buffer();
         let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
         let text_trace = TextTrace {

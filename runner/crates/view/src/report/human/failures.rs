@@ -4,8 +4,8 @@ use sim_core::check::Violation;
 
 use crate::report::{ExecutionDetails, NondeterministicSeed, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
-use sim_record::offending_operations::operations_in;
 use sim_record::property_results::groups;
+use sim_record::released::operations_in;
 use sim_record::summary::{FailingSeeds, Failure, FailureGroup};
 use sim_text::words::{WIDTH, grouped, many, wrapped};
 

@@ -1,38 +1,12 @@
-//! Determines which kind of anomaly a history checker has found, such as `stale read` or `lost update`.
+//! Recovers the name of an anomaly, such as `stale read`, from a checker's message.
 //!
-//! A violation in the history of client operations is not caused by any single step, so it cannot be classified by
-//! looking at the last steps of the run. Instead, the anomaly is parsed from the violation message. That message is the
-//! only information that a history checker returns or that a result file stores. Where possible, the anomaly names
-//! follow Adya 1999, and Kingsbury and Alvaro 2020.
-//!
-//! Earlier releases worded the violation messages differently. Both the old and the new wording are recognised, so that
-//! old result files can still be read.
+//! This is needed if a user's checker passes on only the text of a built-in one, or writes `NAME: DETAILS` itself. The
+//! wordings of all releases are recognised.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use sim_core::check::{Violation, builtin};
-
-/// The generic anomaly name to use when a violation message does not identify a specific anomaly.
-const UNNAMED: &str = "wrong reply";
-
-/// Returns the name of the consistency anomaly that a violation reports, such as "stale read".
-///
-/// Returns `None` if the violation was detected during a step of a node, or concerns a built-in property. If the
-/// message names no anomaly, as is the case for a liveness violation, returns the generic name "wrong reply".
-pub fn of(violation: &Violation) -> Option<&str> {
-    use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
-    let is_builtin =
-        [ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&violation.property);
-    (violation.seat.is_none() && !is_builtin).then(|| named(&violation.message).unwrap_or(UNNAMED))
-}
-
-/// Like [`of`], but returns `None` instead of the generic "wrong reply".
-pub fn named_by(violation: &Violation) -> Option<&str> {
-    of(violation).filter(|anomaly| *anomaly != UNNAMED)
-}
-
-fn named(message: &str) -> Option<&str> {
+pub(super) fn named(message: &str) -> Option<&str> {
     let first = message.lines().next()?;
     if first.contains(" is not linearizable: ") {
         return not_linearizable(message);
@@ -157,14 +131,13 @@ fn not_isolated(reasons: &str) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use sim_core::check::HistoryVerdict;
     use sim_core::check::linearizable::{Model, judge};
     use sim_core::history::{History, Outcome};
     use sim_core::id::ClientId;
+    use sim_core::report::{FailureKind, PropertyResult};
     use sim_core::{RequestId, Time};
 
     use super::*;
-    use crate::outcome::Verdict;
     use crate::run::catalogue::Catalogue;
     use sim_scenario::ScenarioSource;
 
@@ -220,10 +193,12 @@ mod tests {
                 );
             }
         }
-        let HistoryVerdict::Violated(message) = judge::<CounterModel>().judge(&history) else {
+        let PropertyResult::Violated(evidence) = judge::<CounterModel>().evaluate(&history) else {
             panic!("the history should not be linearizable")
         };
-        named(&message).unwrap_or_else(|| panic!("{message}")).into()
+        let FailureKind::Anomaly(name) = &evidence.kind else { panic!("{evidence}") };
+        assert_eq!(named(&evidence.text), Some(&**name));
+        name.to_string()
     }
 
     #[test]
@@ -249,15 +224,14 @@ mod tests {
         assert_eq!(named(lists), Some("write skew"));
     }
 
-    /// Anomalies are parsed from violation messages, so this test catches any rewording of a message that breaks the
-    /// parsing.
+    /// The checkers name the anomalies themselves, and their messages must lead to the same names.
     #[test]
     fn known_flaws_have_their_anomalies() {
         for (flaw, anomaly) in [
             ("raft/flaws/no_read_index", Some("stale read")),
             ("erasure_code/flaws/returns_unfinished", Some("stale read")),
             ("erasure_code/flaws/mixes_versions", Some("garbage read")),
-            ("multi_paxos/flaws/retry_applied_again", Some(UNNAMED)),
+            ("multi_paxos/flaws/retry_applied_again", Some("wrong reply")),
             ("lock_manager/flaws/does_it_twice", Some("duplicate write")),
             ("lock_manager/flaws/no_fencing", Some("lost update")),
             ("percolator/flaws/reads_past_locks", Some("read skew")),
@@ -268,9 +242,12 @@ mod tests {
             let path = format!("{}/../../../scenarios/{flaw}.yaml", env!("CARGO_MANIFEST_DIR"));
             let scenario = ScenarioSource::read(path)
                 .and_then(|source| Catalogue::from_iter(sim_protocols::engines()).prepare(&source));
-            let outcome = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().run(0);
-            let Verdict::Violated(violation) = outcome.verdict else { panic!("{flaw} passes") };
-            assert_eq!(of(&violation), anomaly, "{flaw}: {}", violation.message);
+            let report = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().report(0);
+            let (_, evidence) = report.violated().unwrap_or_else(|| panic!("{flaw} passes"));
+            assert_eq!(report.anomaly(), anomaly, "{flaw}: {evidence}");
+            let parsed =
+                crate::report::RunReport::from(crate::outcome::RunOutcome::from(report.clone()));
+            assert_eq!(parsed.anomaly(), anomaly, "{flaw}: {evidence}");
         }
         assert_eq!(named("lost element: c1#1 added 1"), Some("lost element"));
         assert_eq!(named("not within 2s of the last fault: there is no leader"), None);

@@ -7,7 +7,7 @@ use sim_core::RequestId;
 /// Returns the operations that a violation message identifies as the cause. These are all operations named in its first
 /// line, plus the operation at the start of each indented line below it. Operations mentioned anywhere else are
 /// ignored, because they only appear as results or context.
-pub(crate) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
+pub(super) fn operations_blamed(verdict: &str) -> BTreeSet<RequestId> {
     let (sentence, below) = verdict.split_once('\n').unwrap_or((verdict, ""));
     let below = below.lines().take_while(|line| line.starts_with(' '));
     let first = below.filter_map(|line| operation(line.split_whitespace().next()?));

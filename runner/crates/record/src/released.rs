@@ -1,0 +1,138 @@
+//! Converts between a [`RunReport`] and the types of earlier releases, in which a result was only a text.
+//!
+//! This is the only module that interprets messages. It does so for files of earlier releases, and for checkers and
+//! runtimes that give nothing else.
+
+mod anomaly;
+mod offending_operations;
+
+use sim_core::check::{Violation, builtin};
+use sim_core::process::host::Caveat;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warning};
+
+use self::offending_operations::operations_blamed;
+pub use self::offending_operations::operations_in;
+use crate::outcome::{RunOutcome, Verdict};
+use crate::report::{DetectionPoint, RunReport};
+
+impl RunReport {
+    /// The run's violation, in the form in which summaries and saved failures store it.
+    #[must_use]
+    pub fn violation(&self) -> Option<Violation> {
+        let (property, evidence) = self.violated()?;
+        let DetectionPoint { time, event, machine } = self.detected;
+        Some(Violation { property, time, event, seat: machine, message: evidence.text.clone() })
+    }
+}
+
+impl From<RunReport> for RunOutcome {
+    fn from(report: RunReport) -> Self {
+        let verdict = match (report.violation(), report.undecided()) {
+            (Some(violation), _) => Verdict::Violated(violation),
+            (None, Some((property, reason))) => {
+                Verdict::Inconclusive { property, why: reason.text.clone() }
+            }
+            (None, None) => Verdict::Passed,
+        };
+        Self {
+            verdict,
+            judged: report.held().collect(),
+            seed: report.seed,
+            fingerprint: report.fingerprint,
+            culprit: report.culprit,
+            signature: report.signature,
+            coverage: report.coverage,
+            ended: report.ended,
+            counters: report.counters,
+            operations: report.operations,
+            readings: report.readings,
+            taken: report.taken,
+        }
+    }
+}
+
+impl From<RunOutcome> for RunReport {
+    fn from(outcome: RunOutcome) -> Self {
+        let mut results: Vec<_> =
+            outcome.judged.iter().map(|property| (*property, PropertyResult::Held)).collect();
+        let mut detected =
+            DetectionPoint { time: outcome.ended, event: outcome.counters.events, machine: None };
+        match outcome.verdict {
+            Verdict::Passed => {}
+            Verdict::Violated(Violation { property, time, event, seat, message }) => {
+                detected = DetectionPoint { time, event, machine: seat };
+                let evidence = Evidence::new(FailureKind::Unclassified, message);
+                results.push((property, complete_from_text(property, seat.is_some(), evidence)));
+            }
+            Verdict::Inconclusive { property, why } => {
+                results.push((property, PropertyResult::not_checked(ReasonKind::Undecided, why)));
+            }
+        }
+        Self {
+            results,
+            detected,
+            warnings: Vec::new(),
+            seed: outcome.seed,
+            fingerprint: outcome.fingerprint,
+            culprit: outcome.culprit,
+            signature: outcome.signature,
+            coverage: outcome.coverage,
+            ended: outcome.ended,
+            counters: outcome.counters,
+            operations: outcome.operations,
+            readings: outcome.readings,
+            taken: outcome.taken,
+        }
+    }
+}
+
+/// Fills in what a checker left out of its evidence, as far as its text reveals it.
+pub(crate) fn complete_from_text(
+    property: &str,
+    is_in_step: bool,
+    mut evidence: Evidence,
+) -> PropertyResult {
+    use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
+    let is_builtin = [ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&property);
+    match &mut evidence.kind {
+        // Before there was `stop_run`, a node ended its run as inconclusive with this prefix.
+        FailureKind::NodeFailure if evidence.text.starts_with("sim cannot simulate ") => {
+            return PropertyResult::not_checked(ReasonKind::Unsupported, evidence.text);
+        }
+        FailureKind::Unclassified if !is_in_step && !is_builtin => {
+            let name = anomaly::named(&evidence.text).map(|name| name.to_owned().into());
+            evidence.kind = name.map_or(FailureKind::WrongReply, FailureKind::Anomaly);
+        }
+        FailureKind::Liveness { obstacle } => {
+            obstacle.get_or_insert_with(|| wording(&evidence.text).into());
+        }
+        FailureKind::Unclassified | FailureKind::Invariant | FailureKind::Panic => {}
+        _ => return evidence.into(),
+    }
+    let blamed = operations_blamed(&evidence.text);
+    evidence.with_requests(blamed).into()
+}
+
+/// Returns the stems of the first two long words in a liveness violation's message. Short words and word endings are
+/// ignored, because they change with the number of nodes that the message lists.
+fn wording(message: &str) -> String {
+    const WORDS: usize = 2;
+    const STEM: usize = 5;
+    let missing = message.split_once(": ").map_or(message, |(_deadline, missing)| missing);
+    let words =
+        missing.split(' ').filter(|word| word.bytes().all(|byte| byte.is_ascii_lowercase()));
+    words.filter_map(|word| word.get(..STEM)).take(WORDS).collect()
+}
+
+/// Converts a warning of the form `TOPIC: DETAILS`.
+pub(crate) fn warning_from_text(text: &str) -> Warning {
+    Warning::new(text.split_once(": ").map_or(text, |(topic, _)| topic), text)
+}
+
+pub(crate) fn warning_from_caveat(caveat: &Caveat) -> Warning {
+    let mut warning = warning_from_text(&caveat.text);
+    warning.can_hide_violation = caveat.can_hide_violation;
+    warning.can_cause_violation = caveat.can_cause_violation;
+    warning.can_wake_tasks = warning.topic.ends_with("starts a thread");
+    warning
+}

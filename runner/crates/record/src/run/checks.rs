@@ -1,0 +1,221 @@
+//! Determines the result of each property of a finished run.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::LazyLock;
+
+use sim_core::MachineId;
+use sim_core::check::builtin;
+use sim_core::engine::Simulator;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
+use sim_core::world::RunLimits;
+
+use super::runnable::RunnableScenario;
+use super::{panics, reply_deadline};
+use crate::released;
+
+/// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "the variable is read after a run, and cannot change it"
+)]
+static REPLACEMENT: LazyLock<Option<String>> =
+    LazyLock::new(|| std::env::var("SIM_TEST_MESSAGE").ok());
+
+/// Checks the properties of a scenario.
+pub(super) struct PropertyChecks<'a> {
+    scenario: &'a RunnableScenario,
+    /// The properties that are checked after every step.
+    invariants: Vec<&'static str>,
+    of_history: Vec<&'static str>,
+}
+
+/// The results of one run.
+#[derive(Default)]
+pub(super) struct CheckedRun {
+    pub(super) results: Vec<(&'static str, PropertyResult)>,
+    /// Where the deciding violation came from.
+    pub(super) origin: Origin,
+}
+
+/// Where a result came from.
+#[derive(Default)]
+pub(super) struct Origin {
+    /// The machine that was taking a step.
+    pub(super) machine: Option<MachineId>,
+    /// The source location of a panic.
+    pub(super) panic: Option<String>,
+}
+
+impl CheckedRun {
+    fn set(&mut self, property: &'static str, result: PropertyResult) {
+        self.results.retain(|(known, _)| *known != property);
+        self.results.push((property, result));
+    }
+}
+
+impl<'a> PropertyChecks<'a> {
+    pub(super) fn new(scenario: &'a RunnableScenario) -> Self {
+        Self {
+            scenario,
+            invariants: scenario.step_properties(),
+            of_history: scenario.history_properties(),
+        }
+    }
+
+    /// Checks a finished run. `panic` is the source location of its last panic.
+    pub(super) fn check(
+        &self,
+        simulation: &mut dyn Simulator,
+        panic: Option<String>,
+        has_reply: bool,
+    ) -> CheckedRun {
+        let mut run = CheckedRun::default();
+        let held = self.held_during_run(simulation).into_iter();
+        run.results.extend(held.map(|property| (property, PropertyResult::Held)));
+        if let Some((stop, result)) = simulation.violation().zip(simulation.stopped_by()) {
+            let property = stop.property;
+            let panic = panic.filter(|_| property == builtin::NO_PANIC);
+            run.origin = Origin { machine: stop.seat, panic };
+            let result = self.interpret(property, result, &run.origin);
+            let is_expected = matches!(result, PropertyResult::Violated(_))
+                && self.expects_violation_of(property);
+            run.set(property, result);
+            // An expected violation must not hide an unexpected one in the history.
+            if is_expected {
+                let mut history = CheckedRun::default();
+                self.check_history(simulation, has_reply, &mut history);
+                if let Some((other, result @ PropertyResult::Violated(_))) = history.results.pop()
+                    && !self.expects_violation_of(other)
+                {
+                    run.set(other, result);
+                    run.origin = history.origin;
+                }
+            }
+        } else {
+            if let Some((property, why)) = simulation.unchecked_goal() {
+                let result = PropertyResult::not_checked(ReasonKind::Precondition, why);
+                run.set(property, self.interpret(property, result, &Origin::default()));
+            }
+            self.check_history(simulation, has_reply, &mut run);
+        }
+        for property in
+            self.invariants.iter().chain(&self.of_history).copied().chain(self.liveness())
+        {
+            if run.results.iter().all(|(known, _)| *known != property) {
+                run.set(
+                    property,
+                    PropertyResult::not_checked(ReasonKind::EndedEarly, "the run ended earlier"),
+                );
+            }
+        }
+        run
+    }
+
+    fn liveness(&self) -> impl Iterator<Item = &'static str> {
+        self.scenario.outline().expect.eventually.iter().map(|(property, _)| *property)
+    }
+
+    fn expects_violation_of(&self, property: &str) -> bool {
+        self.scenario.outline().expect.violated.contains(&property)
+    }
+
+    /// Returns the invariants and liveness properties that held. An invariant only counts if the run reached its end.
+    fn held_during_run(&self, simulation: &dyn Simulator) -> Vec<&'static str> {
+        let (liveness, is_script_complete) = match simulation.violation() {
+            None => {
+                (simulation.judged_goals(), !self.scenario.ended_before_script_finished(simulation))
+            }
+            Some(stop)
+                if stop.time == simulation.world().end
+                    && self.liveness().any(|property| property == stop.property) =>
+            {
+                (Vec::new(), false)
+            }
+            Some(_) => return Vec::new(),
+        };
+        let invariants = self.invariants.iter().copied();
+        invariants
+            .filter(|property| is_script_complete || *property != builtin::SCRIPT)
+            .chain(liveness)
+            .collect()
+    }
+
+    /// Checks the properties of the history, up to the first that is violated.
+    fn check_history(&self, simulation: &mut dyn Simulator, has_reply: bool, run: &mut CheckedRun) {
+        for &property in &self.of_history {
+            let evaluate = AssertUnwindSafe(|| match self.scenario.scenario.answered_within {
+                Some(within) if property == builtin::ANSWERED_WITHIN => {
+                    reply_deadline::check(self.scenario, simulation, within)
+                }
+                _ => simulation.evaluate(property),
+            });
+            let (evaluated, panic) = panics::quietly(|| catch_unwind(evaluate));
+            let origin = Origin { machine: None, panic: panic.filter(|_| evaluated.is_err()) };
+            let result = match evaluated {
+                // A history without replies satisfies any checker.
+                Ok(PropertyResult::Held) if !has_reply => PropertyResult::not_checked(
+                    ReasonKind::NothingToCheck,
+                    "no request was answered",
+                ),
+                Ok(result) => result,
+                Err(panic) => {
+                    let message = panics::payload_message(&*panic);
+                    let text = format!("the checker for {property} panicked: {message}");
+                    Evidence::new(FailureKind::CheckerPanic, text).into()
+                }
+            };
+            match self.interpret(property, result, &origin) {
+                PropertyResult::Violated(evidence) => {
+                    let is_panic = evidence.kind == FailureKind::CheckerPanic;
+                    run.origin = origin;
+                    return run
+                        .set(if is_panic { builtin::NO_PANIC } else { property }, evidence.into());
+                }
+                result => run.set(property, result),
+            }
+        }
+    }
+
+    /// Completes a result of the engine or a checker, and withdraws a violation for which the simulator is to blame.
+    fn interpret(
+        &self,
+        property: &str,
+        mut result: PropertyResult,
+        origin: &Origin,
+    ) -> PropertyResult {
+        if let PropertyResult::Violated(Evidence { text, .. })
+        | PropertyResult::NotChecked(Reason { text, .. }) = &mut result
+            && let Some(replacement) = &*REPLACEMENT
+        {
+            text.clone_from(replacement);
+        }
+        let PropertyResult::Violated(mut evidence) = result else { return result };
+        evidence.text = self.scenario.names().rename(&evidence.text);
+        if let Some(place) = &origin.panic {
+            evidence.text.push_str(&format!(", at {place}"));
+        }
+        match evidence.kind {
+            // A user's checker may state its property as an assertion. Ours never do.
+            FailureKind::CheckerPanic
+                if origin.panic.as_deref().is_some_and(panics::is_in_simulator) =>
+            {
+                PropertyResult::not_checked(
+                    ReasonKind::CheckerPanic,
+                    format!("{evidence}; this is a bug in sim"),
+                )
+            }
+            FailureKind::EventLimit if !self.is_event_limit_required() => {
+                PropertyResult::not_checked(ReasonKind::Limit, evidence.text)
+            }
+            _ => released::complete_from_text(property, origin.machine.is_some(), evidence),
+        }
+    }
+
+    /// Whether the limit on events is a requirement on the system, because the scenario lowers it or names its property.
+    /// Otherwise it only protects the simulator.
+    fn is_event_limit_required(&self) -> bool {
+        let settings = self.scenario.outline();
+        settings.world.limits.events < RunLimits::default().events
+            || settings.expect.judges(builtin::NO_RUNAWAY)
+    }
+}
