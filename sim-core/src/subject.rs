@@ -293,6 +293,15 @@ pub trait Subject: 'static {
         let _ = review;
     }
 
+    /// Returns the fault model of a configured cluster, which is [`FAULT_MODEL`](Self::FAULT_MODEL) by default. Override
+    /// this if the settings or the size change the protocol's operations, guarantees or timers. The cluster already has
+    /// the values that the constant [configures](FaultModel::configured).
+    #[must_use]
+    fn fault_model_for(cluster: &Cluster<ConfigOf<Self>>) -> FaultModel {
+        let _ = cluster;
+        Self::FAULT_MODEL
+    }
+
     /// Returns the number of nodes that must be up and connected to serve requests, or zero if this is unknown. The
     /// runner rejects a scenario that expects a reply while fewer nodes are available.
     #[must_use]

@@ -88,6 +88,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `points`, `sites` | An enum that derives `Points`. | none |
 /// | `flaws` | An enum that derives `Flaws`. | none |
 /// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
+/// | `fault_model_for` | A function that returns the `FaultModel` of a configured `&Cluster`. | returns `fault_model` |
 /// | `client` | A type that implements `Client`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
 #[proc_macro_derive(Subject, attributes(subject))]

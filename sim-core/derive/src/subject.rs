@@ -12,7 +12,7 @@ use crate::attributes::{first_paragraph, of_name, snake_case};
 
 const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `invariants`, `liveness`, \
     `properties`, `messages`, `timers`, `roles`, `points`, `sites`, `flaws`, `fault_model`, \
-    `client` or `explore`";
+    `fault_model_for`, `client` or `explore`";
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
@@ -94,6 +94,16 @@ impl Options {
             "fault_model" => {
                 let model = expression(key.value()?)?;
                 self.constants.push(quote!(const FAULT_MODEL: #subject::FaultModel = #model;));
+            }
+            "fault_model_for" => {
+                let function = expression(key.value()?)?;
+                self.constants.push(quote! {
+                    fn fault_model_for(
+                        cluster: &::sim_core::Cluster<#subject::ConfigOf<Self>>,
+                    ) -> #subject::FaultModel {
+                        (#function)(cluster)
+                    }
+                });
             }
             // Use the span of `explore`, so that a compiler error about a missing derive points at that option.
             "explore" => self.constants.push(quote_spanned! {ident.span()=>

@@ -502,8 +502,9 @@ impl<C> Cluster<C> {
         &self.configs[node.index()]
     }
 
-    #[cfg(feature = "serde")]
-    pub(crate) fn configs(&self) -> &[C] {
+    /// Returns the configs of all nodes, in the order of their IDs.
+    #[must_use]
+    pub fn configs(&self) -> &[C] {
         &self.configs
     }
 

@@ -12,8 +12,8 @@ use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::EnvironmentSettings;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
 use crate::subject::{
-    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, NodeByName,
-    ResultOf, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, FaultModel,
+    NodeByName, ResultOf, Subject, TaskOf,
 };
 use crate::values::id::NodeId;
 use crate::values::rng::RngKey;
@@ -79,6 +79,17 @@ pub trait ValueStore {
     /// Returns the number of nodes that must be up and connected for the cluster to answer client requests. See
     /// [`Subject::quorum`].
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize;
+    /// Returns the result of [`Subject::fault_model_for`], or `None` if only the constant model is known.
+    fn fault_model(&self, cluster: &Cluster<ConfigId>) -> Option<FaultModel> {
+        let _ = cluster;
+        None
+    }
+    /// Whether the time limit of a liveness property counts from the last request: see
+    /// [`LivenessChecker::is_undone_by_requests`](crate::check::LivenessChecker::is_undone_by_requests).
+    fn is_undone_by_requests(&self, property: &str, cluster: &Cluster<ConfigId>) -> bool {
+        let _ = (property, cluster);
+        false
+    }
     /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::liars`].
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
@@ -253,6 +264,17 @@ where
 
     fn quorum(&self, cluster: &Cluster<ConfigId>) -> usize {
         S::quorum(&self.cluster(cluster))
+    }
+
+    fn fault_model(&self, cluster: &Cluster<ConfigId>) -> Option<FaultModel> {
+        Some(S::fault_model_for(&self.cluster(cluster)))
+    }
+
+    fn is_undone_by_requests(&self, property: &str, cluster: &Cluster<ConfigId>) -> bool {
+        S::PROPERTIES.iter().filter(|it| it.name == property).any(|it| match it.check {
+            CheckerFactory::Goal(make) => make(&self.cluster(cluster)).is_undone_by_requests(),
+            CheckerFactory::Invariant(_) | CheckerFactory::History(_) => false,
+        })
     }
 
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize {

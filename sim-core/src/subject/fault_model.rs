@@ -46,6 +46,12 @@ pub struct FaultModel {
     /// Whether a scenario must choose the operations and properties. Set by
     /// [`without_default_workload`](Self::without_default_workload).
     pub needs_workload: bool,
+    /// The operations that the nodes always refuse. Set by [`does_not_support`](Self::does_not_support).
+    pub unsupported: &'static [&'static str],
+    /// The slowest timer that a reply may wait for. Set by [`waits_for`](Self::waits_for).
+    pub slowest_timer: Duration,
+    /// The time that background work needs after the last request. Set by [`settles_within`](Self::settles_within).
+    pub settling: Duration,
 }
 
 /// A kind of fault that a protocol may tolerate.
@@ -135,6 +141,9 @@ impl FaultModel {
         timeout: None,
         startup: Duration::ZERO,
         needs_workload: false,
+        unsupported: &[],
+        slowest_timer: Duration::ZERO,
+        settling: Duration::ZERO,
     };
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
@@ -190,6 +199,26 @@ impl FaultModel {
         Self { unanswered: operations, ..self }
     }
 
+    /// Lists operations that the nodes always refuse, so that the default workload leaves them out.
+    #[must_use]
+    pub const fn does_not_support(self, operations: &'static [&'static str]) -> Self {
+        Self { unsupported: operations, ..self }
+    }
+
+    /// Declares a timer that a reply may have to wait for, such as an election timeout or a lease. If the slowest of
+    /// these timers exceeds ten times the [latency](Self::latency_up_to), runs, faults and time limits grow with it.
+    #[must_use]
+    pub const fn waits_for(self, timer: Duration) -> Self {
+        Self { slowest_timer: longer(self.slowest_timer, timer), ..self }
+    }
+
+    /// Declares background work, such as anti-entropy, that may need this many `rounds` of the given `period` after the
+    /// last request. The liveness properties other than `reply` get at least the longest time that is declared.
+    #[must_use]
+    pub const fn settles_within(self, rounds: u32, period: Duration) -> Self {
+        Self { settling: longer(self.settling, times(rounds, period)), ..self }
+    }
+
     /// Declares properties that a scenario can check, but that the protocol does not guarantee.
     #[must_use]
     pub const fn does_not_guarantee(self, properties: &'static [&'static str]) -> Self {
@@ -235,6 +264,45 @@ impl FaultModel {
     pub const fn without_default_workload(self) -> Self {
         Self { needs_workload: true, ..self }
     }
+
+    /// Returns the value of [`answers_within`](Self::answers_within), or its default.
+    #[must_use]
+    pub fn timeout_or_default(&self) -> Duration {
+        self.timeout.unwrap_or_else(|| times(20, self.latency))
+    }
+
+    /// Returns the value of [`recovers_within`](Self::recovers_within), or its default.
+    #[must_use]
+    pub fn recovery_or_default(&self) -> Duration {
+        self.recovery.unwrap_or_else(|| times(50, self.latency).max(self.timeout_or_default()))
+    }
+
+    /// Narrows this model to the faults that `other` tolerates too, and gives it the longer of each time limit. Its
+    /// lists of names stay as they are.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn shared_with(self, other: &Self) -> Self {
+        let is_same = self.deaths == other.deaths;
+        Self {
+            hazards: self.hazards & other.hazards,
+            deaths: if is_same { self.deaths } else { PermanentCrashTolerance::None },
+            latency: self.latency.min(other.latency),
+            recovery: Some(self.recovery_or_default().max(other.recovery_or_default())),
+            timeout: Some(self.timeout_or_default().max(other.timeout_or_default())),
+            startup: self.startup.max(other.startup),
+            slowest_timer: self.slowest_timer.max(other.slowest_timer),
+            settling: self.settling.max(other.settling),
+            ..self
+        }
+    }
+}
+
+const fn times(count: u32, time: Duration) -> Duration {
+    Duration::from_nanos(time.as_nanos().saturating_mul(count as u64))
+}
+
+const fn longer(one: Duration, other: Duration) -> Duration {
+    if one.as_nanos() > other.as_nanos() { one } else { other }
 }
 
 const fn bits(mut hazards: &[FaultClass]) -> u32 {
