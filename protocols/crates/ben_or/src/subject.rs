@@ -44,6 +44,12 @@ impl Subject for BenOrSubject {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         quorum(cluster.len())
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.timeout).waits_for(config.heartbeat)
+        })
+    }
 }
 
 fn value(text: &str) -> Option<BinaryValue> {

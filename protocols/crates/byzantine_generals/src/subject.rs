@@ -66,6 +66,12 @@ impl Subject for ByzantineGeneralsSubject {
         review.shared("traitors", |config| config.traitors);
         review.shared("round", |config| config.round);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.settles_within(config.traitors.saturating_add(2), config.round)
+        })
+    }
 }
 
 const OPERATIONS: OperationsOf<ByzantineGeneralsSubject> = OperationTable {

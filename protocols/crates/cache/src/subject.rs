@@ -9,8 +9,8 @@ use super::released::MUTANTS;
 use super::statistics::{NUMBERS, QUANTITIES};
 use super::wire::{Message, Timer};
 use super::{
-    CacheClusterNode, CacheConvergence, Config, CorrectKeyPlacement, LeaseUniqueness,
-    NoExpiredReads, NoInvalidatedReads, NoUncommittedReads,
+    CacheClusterNode, CacheConsistency, CacheConvergence, Config, CorrectKeyPlacement,
+    LeaseUniqueness, NoExpiredReads, NoInvalidatedReads, NoUncommittedReads,
 };
 
 /// Makes the distributed cache available to scenarios as `protocol: cache`.
@@ -47,6 +47,7 @@ impl Subject for CacheSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the database, and the others are caches");
         let caches = review.cluster().size() - 1;
         if caches > 0 {
             let reason = "each replica needs a node of its own, and the first node is the database";
@@ -54,6 +55,16 @@ impl Subject for CacheSubject {
         }
         review.shared("replicas", |config| config.replicas);
         review.shared("places", |config| config.places);
+    }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model.settles_within(2, config.ttl);
+            match config.level {
+                CacheConsistency::Strong => model,
+                CacheConsistency::Eventual => model.does_not_guarantee(&["linearizable"]),
+            }
+        })
     }
 }
 

@@ -71,6 +71,12 @@ impl Subject for CausalMemorySubject {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.settles_within(30, config.anti_entropy.longest())
+        })
+    }
 }
 
 /// Parses an operation in a scenario's client script.

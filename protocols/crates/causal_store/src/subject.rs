@@ -51,6 +51,13 @@ impl Subject for CausalStoreSubject {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(30, config.anti_entropy))
+    }
 }
 
 /// Parses the list of values in a reply. The values may appear in any order.

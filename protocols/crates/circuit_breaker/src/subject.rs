@@ -47,6 +47,7 @@ impl Subject for CircuitBreakerSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the service, and the others call it");
         review.at_least(
             "attempts",
             |config| config.attempts,
@@ -59,6 +60,16 @@ impl Subject for CircuitBreakerSubject {
             1,
             "only a failure opens the circuit",
         );
+    }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model
+                .waits_for(config.work)
+                .waits_for(config.timeout)
+                .waits_for(config.pause)
+                .settles_within(2, config.rest)
+        })
     }
 }
 

@@ -13,7 +13,7 @@ use super::flaw::Flaw;
 use super::quantities::{LAWS, NUMBERS, QUANTITIES};
 use super::wire::{Command, Message, Reply, Timer};
 use super::{
-    AddWinsSemantics, AtMostOnceUpdates, Config, CounterCorrectness, LastWriteWins,
+    AddWinsSemantics, AtMostOnceUpdates, Config, CounterCorrectness, DataType, LastWriteWins,
     LocalWriteVisibility, Replica, ReplicaConvergence, StrongEventualConsistency, UniqueUpdateIds,
     UpdateDurability,
 };
@@ -45,6 +45,24 @@ impl Subject for CrdtSubject {
 
     fn quorum(_: &Cluster<Config>) -> usize {
         1
+    }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.settles_within(30, config.anti_entropy.longest()).does_not_support(
+                match config.data_type {
+                    None => model.unsupported,
+                    Some(DataType::GCounter) => {
+                        &["decrement", "add", "remove", "members", "write", "read"]
+                    }
+                    Some(DataType::PnCounter) => &["add", "remove", "members", "write", "read"],
+                    Some(DataType::OrSet) => &["increment", "decrement", "count", "write", "read"],
+                    Some(DataType::LwwRegister) => {
+                        &["increment", "decrement", "count", "add", "remove", "members"]
+                    }
+                },
+            )
+        })
     }
 }
 

@@ -88,6 +88,14 @@ impl Subject for DynamoSubject {
         review.shared("random_places", |config| config.random_places);
         review.shared("failover", |config| config.failover);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model.waits_for(config.patience).settles_within(50, config.interval);
+            // Sloppy read and write quorums need not overlap.
+            if config.sloppy { model.does_not_guarantee(&["up_to_date"]) } else { model }
+        })
+    }
 }
 
 /// Generates a random operation. Membership changes never involve the first node.

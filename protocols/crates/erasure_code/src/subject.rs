@@ -44,6 +44,13 @@ impl Subject for ErasureCodeSubject {
         review.at_most("parity", parity, half, "at most half of the disks hold parity");
         review.shared("parity", |config| parity(config).min(half));
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(20, config.heal))
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

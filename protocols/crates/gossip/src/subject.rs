@@ -69,6 +69,14 @@ impl Subject for GossipSubject {
         let peers = (review.cluster().size() - 1).max(1);
         review.at_most("fanout", |config| config.fanout.get(), peers, "there are no more peers");
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model
+                .settles_within(50, config.round.longest())
+                .settles_within(10, config.anti_entropy.longest())
+        })
+    }
 }
 
 /// Generates a random request. A `remove` request never targets the first node, so the cluster always has at least one

@@ -9,7 +9,7 @@ use super::quantities::{LAWS, NUMBERS, QUANTITIES};
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
-    ClosestNodePlacement, Document, DocumentAvailability, FullReplication, KademliaNode,
+    ClosestNodePlacement, Config, Document, DocumentAvailability, FullReplication, KademliaNode,
     LookupCompleteness, NoLiveContactEviction, Reply, Request, WellFormedBuckets,
 };
 
@@ -50,6 +50,16 @@ impl Subject for KademliaSubject {
         ]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model
+                .waits_for(config.patience)
+                .waits_for(config.join.longest())
+                .settles_within(6, config.republish)
+                .settles_within(6, config.refresh)
+        })
+    }
 }
 
 /// Generates a random request. There is one document for each key in the scenario.

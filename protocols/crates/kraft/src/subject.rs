@@ -70,6 +70,15 @@ impl Subject for KraftSubject {
         review.first_node_decides("replicas", |config| config.replicas);
         review.first_node_decides("min_insync_replicas", |config| config.min_insync_replicas);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model
+                .waits_for(config.election_timeout.longest())
+                .waits_for(config.session_timeout)
+                .waits_for(config.replica_lag)
+        })
+    }
 }
 
 /// Generates a random request. A reassignment request names up to three brokers. To work out which nodes are brokers,

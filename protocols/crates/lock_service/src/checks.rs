@@ -225,7 +225,10 @@ impl LivenessChecker<LockServiceNode> for EventualLockRelease {
     }
 
     fn waiting_for(&self) -> String {
-        let held = self.held.map(|(key, client)| format!("{client} still holds lock {key:?}"));
-        held.unwrap_or_else(|| "no manager is up".into())
+        match (self.held, self.since) {
+            (Some((key, client)), _) => format!("{client} still holds lock {key:?}"),
+            (None, Some(since)) => format!("the last lock was not released until {since}"),
+            (None, None) => "no manager is up".into(),
+        }
     }
 }

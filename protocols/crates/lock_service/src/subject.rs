@@ -43,6 +43,16 @@ impl Subject for LockServiceSubject {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         2 + (cluster.len() - 1) / 2
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.election_timeout.longest()).waits_for(config.lease)
+        })
+    }
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the store, and the others manage locks");
+    }
 }
 
 const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![

@@ -43,6 +43,12 @@ impl Subject for MultiPaxosSubject {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.len() / 2 + 1
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.election_timeout.longest())
+        })
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -196,6 +196,14 @@ pub struct EventualGarbageCollection {
     /// Each node's incarnation (restart count), last commit and oldest readable snapshot. A node's versions need to be
     /// checked again only when one of these changes.
     seen: SortedMap<NodeId, (u32, Timestamp, Timestamp)>,
+    /// The number of past commits that the primary is configured to keep readable.
+    retained: u64,
+}
+
+impl EventualGarbageCollection {
+    pub(super) fn for_cluster(cluster: &Cluster<super::Config>) -> Self {
+        Self { retained: cluster.config(NodeId(0)).retain, ..Self::default() }
+    }
 }
 
 impl LivenessChecker<MvccNode> for EventualGarbageCollection {
@@ -203,7 +211,7 @@ impl LivenessChecker<MvccNode> for EventualGarbageCollection {
         let Some(versions) = step.state.map(MvccNode::versions) else { return };
         let now = (step.incarnation, versions.latest(), versions.horizon());
         if self.seen.insert(step.node, now) != Some(now) {
-            let has_garbage = versions.has_garbage()
+            let has_garbage = versions.has_garbage_beyond(self.retained)
                 || matches!(step.state, Some(MvccNode::Replica(replica)) if replica.has_overdue_read());
             self.waiting.see(step.time, step.node, has_garbage.then_some(()));
         }

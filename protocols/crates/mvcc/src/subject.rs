@@ -38,6 +38,13 @@ impl Subject for MvccSubject {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(2, config.patience))
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[
@@ -70,7 +77,9 @@ const PROPERTIES: &[Property<MvccSubject>] = &[
         "reply_fits",
         "every reply matches the node's data in that snapshot, or the outcome of the transaction",
     ),
-    Property::goal::<EventualGarbageCollection>(),
+    Property::of::<EventualGarbageCollection>(CheckerFactory::Goal(|cluster| {
+        Box::new(EventualGarbageCollection::for_cluster(cluster))
+    })),
     Property::invariant::<DurabilityChecker<MvccNode>>(),
     Property::invariant::<NoMissingTimers<MvccNode>>(),
 ];

@@ -50,6 +50,18 @@ impl VersionStore {
         !self.garbage.is_empty() || self.keys.values().any(is_garbage)
     }
 
+    /// Like [`has_garbage`](Self::has_garbage), but the `retained` snapshots before the latest must stay readable too.
+    pub(super) fn has_garbage_beyond(&self, retained: u64) -> bool {
+        if retained == 0 {
+            return self.has_garbage();
+        }
+        let oldest = Timestamp(self.latest.0.saturating_sub(retained));
+        self.keys.values().any(|versions| match versions[..] {
+            [(written, None)] | [_, (written, _), ..] => written <= oldest,
+            _ => false,
+        })
+    }
+
     /// Returns the timestamp of the last write to `key`, or zero if it has no versions.
     pub(super) fn last_write(&self, key: Key) -> Timestamp {
         self.keys.get(&key).and_then(|versions| versions.last()).map_or(Timestamp(0), |(at, _)| *at)

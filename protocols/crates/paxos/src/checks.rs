@@ -7,12 +7,16 @@ use sim_core::hash::OrderInsensitive;
 use sim_core::history::Outcome;
 use sim_protocol_parts::prelude::*;
 
-use super::{Ballot, Config, Message, NodesByRole, Paxos, Proposal, Request, Value};
+use super::{Ballot, Config, Message, NodesByRole, Paxos, Proposal, Record, Request, Value};
 
 /// Returns the proposal that the node has accepted. If the node crashed during the step, its state is unavailable, so
-/// the proposal is taken from the messages that it sent.
+/// the proposal is taken from the messages that it sent or, if it sent none, from the records that it synced.
 fn accepted(step: &Step<'_, Paxos>) -> Option<Proposal> {
-    step.state.map_or_else(|| announced(step).next(), |state| state.accepted)
+    let synced = step.records().filter_map(|record| match record {
+        Record::Accepted(proposal) => Some(*proposal),
+        Record::Tried(_) | Record::Promised(_) => None,
+    });
+    step.state.map_or_else(|| announced(step).chain(synced).next(), |state| state.accepted)
 }
 
 /// Returns the proposals in the `Accepted` messages that were sent in `step`.

@@ -55,6 +55,18 @@ impl Subject for PaxosSubject {
             && !one.roles.contains(&Role::Proposer)
             && flaw.is_none_or(|flaw| !BY_NAME.contains(&flaw))
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model
+                .waits_for(config.patience.longest())
+                .waits_for(config.back_off.longest())
+                .settles_within(5, config.ask.longest());
+            // If the nodes have different roles, a minority of them may include a majority of the acceptors.
+            let is_uniform = config.roles == cluster.config(NodeId(0)).roles;
+            if is_uniform { model } else { model.survives(PermanentCrashTolerance::None) }
+        })
+    }
 }
 
 fn value_of(text: &str) -> Result<Value, String> {

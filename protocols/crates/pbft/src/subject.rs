@@ -82,6 +82,12 @@ impl Subject for PbftSubject {
         review.shared("checkpoint_after", |config| config.checkpoint_after);
         review.shared("auth", |config| config.auth);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.patience).waits_for(config.status)
+        })
+    }
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.

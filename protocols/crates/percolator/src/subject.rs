@@ -44,6 +44,13 @@ impl Subject for PercolatorSubject {
     fn quorum(cluster: &Cluster<Config>) -> usize {
         cluster.len()
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.patience))
+    }
 }
 
 /// The requests whose replies are not checked by any property, each with an explanation of why.

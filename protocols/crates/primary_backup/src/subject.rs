@@ -39,6 +39,20 @@ impl Subject for PrimaryBackupSubject {
     fn quorum(_: &Cluster<Config>) -> usize {
         2
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let has_backup = cluster.len() > 2;
+        let model =
+            Self::FAULT_MODEL.does_not_guarantee(if has_backup { &[] } else { &["in_step"] });
+        cluster
+            .configs()
+            .iter()
+            .fold(model, |model, config| model.waits_for(config.patience).waits_for(config.retry))
+    }
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the view service, and the others are servers");
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -9,7 +9,7 @@ use super::checks::ExactlyOnceChecker;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{Config, NoMissingOutputs, Node, QueryResult, SumQuery};
+use super::{Config, NoMissingOutputs, Node, QueryResult, RetryPolicy, SumQuery};
 
 /// A query engine that reruns lost tasks.
 #[derive(Clone, Copy, Debug)]
@@ -43,8 +43,23 @@ impl Subject for QueryTasksSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     /// Returns the number of nodes needed to make progress: the coordinator, the exchange node and one worker.
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(3, "a worker needs a coordinator and an exchange");
+    }
+
     fn quorum(_: &Cluster<Config>) -> usize {
         3
+    }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model.waits_for(config.patience);
+            match config.retry {
+                RetryPolicy::Task => model,
+                // The coordinator has no failure detector, so every new execution assigns a task to the dead worker again.
+                RetryPolicy::Query => model.survives(PermanentCrashTolerance::None),
+            }
+        })
     }
 }
 

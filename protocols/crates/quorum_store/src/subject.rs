@@ -64,6 +64,18 @@ impl Subject for QuorumStoreSubject {
         review.shared("read", |config| config.read);
         review.shared("write", |config| config.write);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model.settles_within(20, config.anti_entropy);
+            match (config.level, config.read.and(config.write)) {
+                (ConsistencyLevel::Weak, _) => model.does_not_guarantee(&["linearizable"]),
+                // Fixed quorums may not overlap in a larger cluster, so add no size to that of the scenario.
+                (ConsistencyLevel::Strong, Some(_)) => model.cluster_sizes(&[1]),
+                (ConsistencyLevel::Strong, None) => model,
+            }
+        })
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -74,6 +74,17 @@ impl Subject for RaftSubject {
             node.log.entry(super::Index(index)).map(|entry| (entry.term.0, entry as _))
         });
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            let model = model.waits_for(config.election_timeout.longest());
+            if config.standing == InitialRole::Voter {
+                return model;
+            }
+            // A minority of the nodes may be a majority of the voters.
+            model.survives(PermanentCrashTolerance::None).without(&[FaultClass::DiskCorruption])
+        })
+    }
 }
 
 pub(super) const POINTS: &[CoveragePoint] = &[

@@ -85,6 +85,13 @@ impl Subject for RegionsSubject {
             review.remark(node, subject::ConfigDiagnosticKind::NoRegion, reason);
         }
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.lease))
+    }
 }
 
 /// Generates a random operation of the given kind.

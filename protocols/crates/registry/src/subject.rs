@@ -8,7 +8,8 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::wire::{Message, Request, ServiceList, Timer};
 use super::{
-    DiscoveryNode, EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
+    Config, DiscoveryNode, EventualDiscovery, NoExpiredServices, NoMissedNotifications,
+    RegistryDurability,
 };
 
 /// Services that register with a lease, and clients that watch the service list.
@@ -36,6 +37,13 @@ impl Subject for RegistrySubject {
         .varies(&[("lease", &["200ms", "2s"])])
         .may_not_answer(&["watch"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.settles_within(3, config.lease))
+    }
 }
 
 const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {

@@ -53,6 +53,22 @@ impl Subject for ReplicatedLogSubject {
         let last = NodeId(cluster.size() - 1);
         cluster.config(last).min_insync_replicas.get()
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        // A single broker cannot satisfy a higher `min_insync_replicas`, which is the first of the varied settings.
+        let model = Self::FAULT_MODEL;
+        let model = if cluster.len() > 2 { model } else { model.varies(&model.settings[1..]) };
+        cluster.configs().iter().fold(model, |model, config| {
+            model
+                .waits_for(config.session_timeout)
+                .waits_for(config.replica_lag)
+                .waits_for(config.fetch_wait)
+        })
+    }
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the controller, and the others are brokers");
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -6,7 +6,7 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::quantities::{NUMBERS, QUANTITIES};
 use super::wire::{CallOutcome, Message, Request, Timer};
-use super::{GivesUpAtAttemptLimit, MinimumBackoff, RetryProtocolNode};
+use super::{Config, GivesUpAtAttemptLimit, MinimumBackoff, RetryProtocolNode};
 
 /// Retried calls to a service that may be down.
 #[derive(Clone, Copy, Debug)]
@@ -36,6 +36,16 @@ impl Subject for RetriesSubject {
         ])
         .answers_within(Duration::from_secs(10));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.base).waits_for(config.jitter).waits_for(config.timeout)
+        })
+    }
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(2, "the first node is the service, and the others call it");
+    }
 }
 
 const OPERATIONS: OperationsOf<RetriesSubject> = OperationTable {

@@ -102,6 +102,13 @@ impl Subject for NamedSagaSubject {
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         SagaSubject::review(review);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.retry))
+    }
 }
 
 /// The operations whose replies are not checked by any property, each with an explanation of why.

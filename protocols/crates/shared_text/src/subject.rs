@@ -42,6 +42,11 @@ macro_rules! subject {
             const MUTANTS: &'static [&'static str] = MUTANTS;
             const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
+            fn fault_model_for(cluster: &Cluster<$config>) -> FaultModel {
+                let periods = cluster.configs().iter().map(|config| config.anti_entropy);
+                periods.fold(Self::FAULT_MODEL, |model, period| model.settles_within(30, period))
+            }
+
             fn quorum(_: &Cluster<$config>) -> usize {
                 1
             }

@@ -47,6 +47,12 @@ impl Subject for SwimSubject {
         let reason = "neither the probing node nor its target can be a helper";
         review.at_most("helpers", |config| config.helpers, others, reason);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.settles_within(60, config.period).settles_within(4, config.suspicion)
+        })
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -9,7 +9,7 @@ use super::checks::UniqueFileAndAttemptIds;
 use super::flaw::Flaw;
 use super::released::MUTANTS;
 use super::wire::{Message, Timer};
-use super::{LinearHistory, NoMissingFiles, Node, STORE};
+use super::{Config, LinearHistory, NoMissingFiles, Node, STORE};
 
 /// A table with optimistic commits.
 #[derive(Clone, Copy, Debug)]
@@ -51,6 +51,10 @@ impl Subject for TableCommitsSubject {
         .varies(&[("clean", &["10ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
+
+    fn review(review: &mut ConfigDiagnostics<'_, Config>) {
+        review.needs_nodes(3, "a query engine needs a catalogue and a store");
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

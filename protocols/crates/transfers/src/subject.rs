@@ -46,6 +46,13 @@ impl Subject for TransfersSubject {
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.first_node_decides("shards", |config| config.shards);
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster
+            .configs()
+            .iter()
+            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.election_timeout))
+    }
 }
 
 /// Generates a random transaction on distinct accounts. The amount can be as large as an account's opening balance, so

@@ -39,6 +39,12 @@ impl Subject for TwoPhaseCommitSubject {
     fn alike(cluster: &Cluster<Config>, one: NodeId, other: NodeId) -> bool {
         ![one, other].contains(&COORDINATOR) && cluster.config(one) == cluster.config(other)
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.waits_for(config.vote_timeout).waits_for(config.retry)
+        })
+    }
 }
 
 const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = OperationTable {

@@ -9,8 +9,9 @@ pub fn below(bound: u32, draw: &mut KeyedRng) -> u32 {
     u32::try_from(draw.below(bound.max(1).into())).expect("the value is less than a u32 bound")
 }
 
-/// Picks a random node, excluding the first `spared` nodes.
+/// Picks a random node, excluding the first `spared` nodes. If the cluster has no others, returns its last node.
 pub fn node_after(spared: u32, scope: ArgumentLimits, draw: &mut KeyedRng) -> NodeId {
+    let spared = spared.min(scope.nodes.saturating_sub(1));
     NodeId(spared + below(scope.nodes.saturating_sub(spared), draw))
 }
 
