@@ -9,7 +9,6 @@ swarm:
   extends: all
   node_count: [2, 3, 4, 6]
   # With a slower disk, this load would exceed the capacity of the service even without faults.
-  disk: { fsync: ~ }
   faults: { disk_slow: ~ }
 expect:
   sometimes: [opened, spared, tried_again, closed_again, late, paid_before]

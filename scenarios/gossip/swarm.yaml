@@ -12,4 +12,6 @@ swarm:
   config:
     grace: [15s]     # longer than any partition
 expect:
+  # These hold although the mix has requests that need not complete in general.
+  eventually: { reply: 5s, same_copies: 18s, rumours_end: 18s }
   sometimes: [outdated, buried, asked_again, lost_interest, missed, tombstone_dropped]

@@ -10,4 +10,6 @@ swarm:
   extends: all
   node_count: [3, 4, 6]
 expect:
+  # These hold although the mix has requests that need not complete in general.
+  eventually: { reply: 5s, settled: 18s }
   sometimes: [moved, busy, on_its_way, sent_again, asked_again]

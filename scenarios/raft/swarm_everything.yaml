@@ -14,8 +14,7 @@ swarm:
   majority_remains: ~
   faults: { crash: { for_ever: 0% }, disk_rots: ~ }
 expect:
-  always: [all, state_is_durable, replies_are_fresh, timers_are_set]
-  eventually: { same_log: 18s, no_change_pending: 18s }
+  eventually: { same_log: 18s, no_change_pending: 18s, reply: ~, stable_leader: ~ }
   sometimes:
     - leader_deposed
     - log_truncated

@@ -9,4 +9,6 @@ clients:
   mix: { put: 30%, get: 25%, get nearby: 25%, put async: 5%, put both: 10%, move: 3%, split: 2% }
 swarm: all
 expect:
+  # These hold although the mix has requests that need not complete in general.
+  eventually: { reply: 5s, replicated: 18s }
   sometimes: [read_nearby, too_old, moved, handed_over, divided]

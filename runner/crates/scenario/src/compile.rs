@@ -51,11 +51,13 @@ use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
 pub(super) use self::config::merged;
-use self::diagnostics::{Diagnostics, section};
+use self::diagnostics::Diagnostics;
+pub(crate) use self::diagnostics::{given, section};
 use self::expect::FaultFreePhase;
 pub(super) use self::kinds::KINDS;
 pub use self::kinds::{FaultOperandKind, FaultTypeDefinition};
 pub use self::roles::InitialRoles;
+pub(crate) use self::topology::MAX_NODES;
 use self::topology::Topology;
 use super::config_variations::ConfigVariations;
 use super::de;
@@ -63,7 +65,7 @@ use super::error::ScenarioDiagnostic;
 use super::schema::ScenarioDocument;
 use super::suggestion::{set_at, write};
 use super::{CompiledScenario, ScenarioSettings};
-use crate::swarm_all;
+use crate::swarm_all::{self, Preset};
 use crate::tactics::SwarmRandomizer;
 use crate::unvaried::unvaried;
 use crate::vocabulary::ProtocolVocabulary;
@@ -79,13 +81,17 @@ pub(super) fn scenario(
     let vocabulary = &ProtocolVocabulary::new(facts);
 
     // 1. Expand shorthands and deserialize the document.
-    let (written, expanded) = (tree, swarm_all::expanded(tree, facts));
-    let tree = expanded.as_ref().unwrap_or(written);
+    let written = tree;
+    let preset = Preset::apply(written, facts, terms, |tree, terms| {
+        config::ConfigReader { terms, flaws: &vocabulary.flaws }.preview(text, tree)
+    })?;
+    let tree = preset.as_ref().map_or(written, |preset| &preset.tree);
+    let mut configured = facts.clone();
+    configured.fault_model = preset.as_ref().map_or(facts.fault_model, |preset| preset.model);
+    let facts = &configured;
     let arranged = roles::arranged(text, tree, vocabulary, terms);
     let tree = arranged.as_ref().unwrap_or(tree);
-    if let Some(problem) =
-        swarm::unknown_name(tree).or_else(|| swarm::missing_workload(written, facts))
-    {
+    if let Some(problem) = swarm::unknown_name(tree) {
         return Err(vec![problem]);
     }
     let mut problems = Vec::new();
@@ -246,8 +252,8 @@ pub(super) fn scenario(
     // Such a warning can arise when a protocol lowers a default value to suit a small cluster.
     let defaults = swarm_all::requested(written).map(|word| word.span.clone());
     diagnostics.warnings.retain(|warning| defaults.is_none() || warning.span != defaults);
-    let warnings =
-        diagnostics.warnings.iter().map(|warning| warning.with_line_number(text)).collect();
+    let warnings = diagnostics.warnings.iter().map(|warning| warning.with_line_number(text));
+    let warnings = warnings.chain(preset.iter().flat_map(|it| it.warnings.clone())).collect();
     let outline = ScenarioSettings {
         about,
         names,
@@ -264,7 +270,7 @@ pub(super) fn scenario(
     };
     let configs = configs.clone();
     let tactics = || SwarmRandomizer::new(written, facts, &outline.expect, !spared.is_empty());
-    let tactics = expanded.is_some().then(tactics);
+    let tactics = preset.is_some().then(tactics);
     let unvaried = unvaried(tree, facts, &outline, tactics.as_ref());
     let compiled = CompiledScenario {
         outline,
@@ -284,6 +290,7 @@ pub(super) fn scenario(
         warnings,
         unvaried,
         tactics,
+        preset,
     };
     Ok((compiled, diagnostics.warnings))
 }

@@ -18,7 +18,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 use super::compile::{FaultTypeDefinition, merged};
 use super::config_variations::ConfigVariations;
 use super::schedule_entry::{ScheduleEntryFields, step_name};
-use super::{swarm_all, yaml};
+use super::{CompiledScenario, yaml};
 use sim_text::names::NodeNames;
 
 /// Rewrites the scenario in `text` so that it explicitly lists the faults and settings that were randomly generated for
@@ -28,13 +28,16 @@ use sim_text::names::NodeNames;
 /// If the text is not a valid scenario.
 pub fn explicit(
     text: &str,
-    (names, facts): (&NodeNames, &ProtocolMetadata),
-    (base, world): (&EnvironmentSettings, &EnvironmentSettings),
+    (scenario, facts): (&CompiledScenario, &ProtocolMetadata),
+    world: &EnvironmentSettings,
     seed: u64,
     decisions: &[ScheduleEntryFields],
 ) -> String {
-    let tree = yaml::parse(text).expect("the text has been parsed before");
-    let tree = swarm_all::expanded(&tree, facts).unwrap_or(tree);
+    let (names, base) = (&scenario.outline.names, &scenario.outline.world);
+    let tree = match &scenario.preset {
+        Some(preset) => preset.tree.clone(),
+        None => yaml::parse(text).expect("the text has been parsed before"),
+    };
     let drawn_config = ConfigVariations::of(&tree).drawn(seed);
     let mut builder = ScenarioBuilder { tree, names, world };
     let about = builder.get("about").and_then(Node::text).map(|about| scalar(about.trim()));
@@ -273,6 +276,7 @@ impl ScenarioBuilder<'_> {
             && new_pace
         {
             clients.set("think", Some(delay(think)));
+            clients.set("rate", None);
         }
         if was.until != is.until {
             clients.set("until", Some(scalar(is.until.since(Time::ZERO).to_string())));

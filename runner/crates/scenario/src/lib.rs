@@ -83,6 +83,7 @@ pub use self::source::files_below;
 pub use self::source::{ScenarioSource, Source};
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
+use self::swarm_all::Preset;
 use self::tactics::SwarmRandomizer;
 use sim_text::names::NodeNames;
 use sim_text::suggest;
@@ -141,6 +142,8 @@ pub struct CompiledScenario {
     pub unvaried: Vec<String>,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
     pub(crate) tactics: Option<SwarmRandomizer>,
+    /// The defaults of `swarm: all`, if the scenario uses it.
+    pub(crate) preset: Option<Preset>,
 }
 
 /// The parts of a scenario that do not depend on the protocol's types.
@@ -337,8 +340,16 @@ impl CompiledScenario {
             (Some(swarm), None) => swarm.draw(base, &keys),
             (None, _) => base.clone(),
         };
+        if let Some(preset) = &self.preset {
+            preset.adjust(base, &mut world);
+        }
         world.seat_twins();
         world
+    }
+
+    /// Returns the keys that `swarm: all` would vary if the scenario did not set them.
+    pub fn pinned(&self) -> &[String] {
+        self.preset.as_ref().map_or(&[], |preset| &preset.pinned)
     }
 
     /// Returns the node configs to use for the run with the given seed.
@@ -477,6 +488,9 @@ fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
 
 /// Parses and compiles a scenario for the protocol `S`.
 ///
+/// For `swarm: all`, the result holds the preset's ranges, faults and properties. A `Catalogue` makes further choices for
+/// each seed, so it draws different runs from the same scenario.
+///
 /// # Errors
 ///
 /// Returns all errors in the scenario.
@@ -491,13 +505,9 @@ where
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
     let has_extra_checks = answered_within.is_some() || !measured.is_empty();
-    if *traffic != TrafficLimits::default()
-        || has_extra_checks
-        || waits
-        || compiled.tactics.is_some()
-    {
+    if *traffic != TrafficLimits::default() || has_extra_checks || waits {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured`, `queue` or `swarm: all`";
+             `measured` or `queue`";
         return Err(
             source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
         );

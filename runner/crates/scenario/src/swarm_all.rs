@@ -1,17 +1,33 @@
 //! Implements `swarm: all`, a preset that randomly injects every fault that the protocol's [`FaultModel`] tolerates.
 //!
-//! The preset is expanded into ordinary scenario keys before compilation. Values that the author writes take
-//! precedence, so any default can be overridden with the usual syntax, or removed with `~`.
+//! A range under `swarm` takes precedence over a top-level value, which takes precedence over the preset. A written
+//! value replaces only its own default, and `~` removes one.
+//!
+//! The defaults are computed from the typed scenario and the model of the configured cluster. They are then added as
+//! ordinary keys, because the standalone scenario of a run must repeat it even after the defaults have changed.
+
+mod adjustments;
+mod model;
+mod properties;
+mod ranges;
+mod timing;
 
 use std::ops::Range;
 
-use sim_core::adversary::ByzantineBehaviour;
-use sim_core::check::builtin;
-use sim_core::engine::{PropertyKind, ProtocolMetadata};
-use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
-use sim_core::swarm::{OutageTarget, PartitionShape};
+use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::subject::FaultModel;
 use sim_core::time::Duration;
+use sim_core::world::EnvironmentSettings;
 use sim_yaml::{Node, Value, list, map, scalar};
+
+use self::model::ConfiguredModel;
+use self::properties::DefaultProperties;
+use self::ranges::DefaultRanges;
+use self::timing::Timing;
+use crate::compile::{given, section};
+use crate::error::ScenarioDiagnostic;
+use crate::schema::ScenarioDocument;
+use crate::{NodeConfigs, de};
 
 /// The name of the preset that injects every tolerated fault.
 pub(crate) const ALL: &str = "all";
@@ -30,42 +46,188 @@ pub(crate) fn requested(tree: &Node) -> Option<&Node> {
     Some(swarm.get(EXTENDS).unwrap_or(swarm)).filter(|word| word.text() == Some(ALL))
 }
 
-/// Returns a copy of the scenario with the defaults of `swarm: all` filled in, or `None` if it does not use that
-/// preset.
-pub(crate) fn expanded(tree: &Node, facts: &ProtocolMetadata) -> Option<Node> {
-    let span = &requested(tree)?.span;
-    let defaults = SwarmDefaultsBuilder { written: tree, facts, model: &facts.fault_model };
-    let mut expanded = tree.clone();
-    if tree.get("swarm").is_some_and(|swarm| swarm.text().is_some()) {
-        expanded.set("swarm", None);
-    }
-    overlay(&mut expanded, &with_span(defaults.scenario(), span));
-    let swarm = expanded.get_mut("swarm")?;
-    // Triggered faults can crash, pause or isolate any number of nodes, so leave them out by default if the scenario
-    // restricts those kinds of faults.
-    let is_unbounded =
-        |kind| at(swarm, &["faults", kind, "at_most"]).and_then(Node::text) == Some("any");
-    let allows_traps = is_unbounded("crash")
-        && is_unbounded("pause")
-        && at(swarm, &["faults", "partition"]).is_some();
-    if !allows_traps
-        && at(tree, &["swarm", "faults", "traps"]).is_none()
-        && let Some(faults) = swarm.get_mut("faults")
-    {
-        faults.set("traps", None);
-    }
-    Some(expanded)
+/// The result of applying `swarm: all` to a scenario.
+#[derive(Clone, Debug)]
+pub(crate) struct Preset {
+    /// The scenario with the defaults filled in.
+    pub(crate) tree: Node,
+    /// The model of the configured cluster. Its latency is the unit of the faults' times.
+    pub(crate) model: FaultModel,
+    /// The keys that the preset would vary if the scenario did not set them.
+    pub(crate) pinned: Vec<String>,
+    /// The warnings for the verdict.
+    pub(crate) warnings: Vec<String>,
+    /// Whether clients wait for their replies in runs that check liveness, despite a `rate`.
+    closes_the_loop: bool,
+    /// Whether the settings of regions and links take precedence over those that a seed draws.
+    keeps_written_links: bool,
 }
 
-/// Returns the keys that the scenario leaves out, and for which `swarm: all` has no default with this protocol.
-pub(crate) fn missing_keys(tree: &Node, facts: &ProtocolMetadata) -> Vec<&'static str> {
-    if !facts.fault_model.needs_workload {
-        return Vec::new();
+impl Preset {
+    /// Applies the preset, or returns `None` if the scenario does not use it. `configs` parses the protocol's configs in
+    /// a scenario, including those that it varies.
+    pub(crate) fn apply(
+        written: &Node,
+        facts: &ProtocolMetadata,
+        terms: &mut dyn ValueStore,
+        configs: impl FnOnce(&Node, &mut dyn ValueStore) -> Vec<NodeConfigs<ConfigId>>,
+    ) -> Result<Option<Self>, Vec<ScenarioDiagnostic>> {
+        let Some(Node { span, .. }) = requested(written) else { return Ok(None) };
+        let mut tree = written.clone();
+        if written.get("swarm").is_some_and(|swarm| swarm.text().is_some()) {
+            tree.set("swarm", None);
+        }
+        // An invalid value counts as absent here, and is reported when the result is compiled.
+        let mut problems = Vec::new();
+        let document = &de::read::<ScenarioDocument>(&tree, &mut problems).ok_or(problems)?;
+        let mut configured = tree.clone();
+        overlay(&mut configured, &map_of([("config", config(&facts.fault_model))]));
+        let model = ConfiguredModel::new(document, &configs(&configured, terms), facts, terms);
+        let inputs = Inputs { written, document, facts, model };
+        inputs.require_workload(span)?;
+        Ok(Some(inputs.fill(tree, span)))
     }
-    let defaults = SwarmDefaultsBuilder { written: tree, facts, model: &facts.fault_model };
-    let mix =
-        (defaults.has_clients() && defaults.lacks(&["clients", "mix"])).then_some("clients.mix");
-    mix.into_iter().chain(defaults.names_no_property().then_some("expect.always")).collect()
+
+    /// Adapts the environment that a seed has drawn from `base`.
+    pub(crate) fn adjust(&self, base: &EnvironmentSettings, world: &mut EnvironmentSettings) {
+        if self.closes_the_loop {
+            adjustments::close_the_loop(world);
+        }
+        if self.keeps_written_links {
+            adjustments::keep_written_links(base, world);
+        }
+    }
+}
+
+/// Everything that the defaults depend on.
+struct Inputs<'a> {
+    /// The scenario as YAML, for what `document` does not hold: the protocol's settings, and the keys that are `~`.
+    written: &'a Node,
+    document: &'a ScenarioDocument,
+    facts: &'a ProtocolMetadata,
+    model: ConfiguredModel,
+}
+
+impl Inputs<'_> {
+    fn fill(&self, mut tree: Node, span: &Range<usize>) -> Preset {
+        let (document, model) = (self.document, &self.model.faults);
+        let properties = DefaultProperties::new(self);
+        let timing = Timing::new(document, model, &properties);
+        let (swarm, mut pinned) = DefaultRanges::build(self, &timing);
+        let defaults = map_of([
+            ("nodes", Some(scalar(self.model.sizes[0].to_string()))),
+            ("config", config(model)),
+            ("network", Some(map([("latency", range(model.latency, 1, 10))]))),
+            ("disk", Some(map([("fsync", time(self.disk_time(2)))]))),
+            ("clients", self.has_clients().then(|| self.clients(&timing))),
+            ("swarm", Some(swarm)),
+            ("run", Some(map([("chaos", time(timing.chaos)), ("calm", time(timing.calm))]))),
+            ("expect", Some(properties.expect(&timing))),
+        ]);
+        overlay(&mut tree, &with_span(defaults, span));
+        if let Some(expect) = tree.get_mut("expect") {
+            properties.complete(expect, self);
+        }
+
+        let mut warnings = properties.warnings;
+        let calm = section(&document.run).and_then(|run| given(&run.calm));
+        if let Some(calm) = calm.filter(|calm| !calm.is_zero() && *calm < timing.calm)
+            && let Some(run) = tree.get_mut("run")
+        {
+            run.set("calm", Some(with_span(time(timing.calm), span)));
+            warnings.push(format!(
+                "`run.calm: {calm}` is too short for the default liveness limits, so {} is used; \
+                 to keep it, set or remove the limits under `expect.eventually`",
+                timing.calm
+            ));
+        }
+        let closes_the_loop = !properties.is_explicit
+            && at(&tree, &["expect", "eventually"]).is_some()
+            && section(&document.clients).is_some_and(|clients| clients.rate.is_some());
+        if closes_the_loop {
+            pinned.push("clients.rate (a closed loop in runs that check liveness)".into());
+        }
+        let ranges = section(&document.swarm);
+        let keeps_written_links = section(&document.network)
+            .is_some_and(|network| network.links.is_some() || network.regions.is_some())
+            && ranges.is_none_or(|ranges| {
+                let network = section(&ranges.network);
+                ranges.priorities.is_none() && network.is_none_or(|it| it.latency.is_none())
+            });
+        if keeps_written_links {
+            pinned.push("the settings of links and regions".into());
+        }
+        let model = model.latency_up_to(timing.fault_unit);
+        Preset { tree, model, pinned, warnings, closes_the_loop, keeps_written_links }
+    }
+
+    /// Fails if the scenario leaves out a workload that the protocol has no default for.
+    fn require_workload(&self, span: &Range<usize>) -> Result<(), Vec<ScenarioDiagnostic>> {
+        let lacks_mix = section(&self.document.clients).is_none_or(|it| it.mix.is_none());
+        let lacks_properties = section(&self.document.expect).is_none_or(|it| {
+            it.always.is_none() && it.eventually.is_none() && it.violated.is_none()
+        });
+        let keys = match (self.has_clients() && lacks_mix, lacks_properties) {
+            _ if !self.model.faults.needs_workload => return Ok(()),
+            (false, false) => return Ok(()),
+            (true, false) => "`clients.mix`",
+            (false, true) => "`expect.always`",
+            (true, true) => "`clients.mix` and `expect.always`",
+        };
+        let message =
+            "`swarm: all` cannot tell which operations and properties these nodes support";
+        let help = format!("add {keys}; `sim list {}` shows the choices", self.facts.name);
+        Err(vec![ScenarioDiagnostic::at(span.clone(), message).help(help)])
+    }
+
+    /// Whether the scenario sets this key, or a section around it, to `~`.
+    fn removes(&self, path: &[&str]) -> bool {
+        let mut nodes = (1..=path.len()).filter_map(|length| at(self.written, &path[..length]));
+        nodes.any(|node| node.value == Value::Null)
+    }
+
+    /// Returns `hundredths` percent of the model's latency, but at most `hundredths` milliseconds, because a slow network
+    /// does not imply slow disks.
+    fn disk_time(&self, hundredths: u64) -> Duration {
+        percent(self.model.faults.latency, hundredths).min(Duration::from_millis(hundredths))
+    }
+
+    /// Returns whether clients should send random requests. If the scenario has a `script`, they only do so if it also
+    /// has a `clients` section and no script line is assigned to a client with `by`.
+    fn has_clients(&self) -> bool {
+        let ScenarioDocument { clients, script, .. } = self.document;
+        if clients.is_some() {
+            let mut lines = section(script).into_iter().flatten();
+            return lines.all(|line| line.value.as_ref().is_none_or(|line| line.by.is_none()));
+        }
+        script.is_none() && !self.removes(&["clients"]) && !self.facts.operations.is_empty()
+    }
+
+    /// Builds the default `clients` section.
+    fn clients(&self, timing: &Timing) -> Node {
+        let written = section(&self.document.clients);
+        let sent = self.facts.operations.iter().enumerate().filter(|it| self.model.sends(it.1));
+        let mix =
+            map(sent.map(|(index, name)| (*name, scalar(weight(self.facts, index).to_string()))));
+        let needs_mix = written.is_none_or(|it| it.mix.is_none()) && !mix.entries().is_empty();
+        map_of([
+            ("count", Some(scalar("4"))),
+            (
+                "think",
+                written.is_none_or(|it| it.rate.is_none()).then(|| range(timing.unit, 10, 100)),
+            ),
+            ("timeout", Some(time(timing.timeout))),
+            ("retry", Some(time(percent(timing.unit, 200)))),
+            ("mix", needs_mix.then_some(mix)),
+            ("until", Some(time(timing.chaos.saturating_add(timing.clients_stop)))),
+        ])
+    }
+}
+
+/// Builds the default `config` section, if the model has one.
+fn config(model: &FaultModel) -> Option<Node> {
+    let entries = model.config.iter().map(|(key, value)| (*key, scalar(*value)));
+    (!model.config.is_empty()).then(|| map(entries))
 }
 
 /// Follows the keys in `path` through nested YAML maps, and returns the value that they lead to.
@@ -110,306 +272,16 @@ fn words<T: ToString>(words: impl IntoIterator<Item = T>) -> Node {
     list(words.into_iter().map(|word| scalar(word.to_string())).collect())
 }
 
+fn time(length: Duration) -> Node {
+    scalar(length.to_string())
+}
+
+/// Builds a range of durations from two percentages of `unit`. With the default unit, they are milliseconds.
+fn range(unit: Duration, from: u64, to: u64) -> Node {
+    scalar(format!("{}..{}", percent(unit, from), percent(unit, to)))
+}
+
 /// Scales a duration by a percentage.
 pub(crate) const fn percent(length: Duration, percent: u64) -> Duration {
     Duration::from_nanos((length.as_nanos() / 100).saturating_mul(percent))
 }
-
-/// Computes the default scenario keys that `swarm: all` stands for, based on the protocol's fault model.
-struct SwarmDefaultsBuilder<'a> {
-    written: &'a Node,
-    facts: &'a ProtocolMetadata,
-    model: &'a FaultModel,
-}
-
-impl SwarmDefaultsBuilder<'_> {
-    fn scenario(&self) -> Node {
-        let (chaos, calm) = self.phases();
-        let run = map([("chaos", scalar(chaos.to_string())), ("calm", scalar(calm.to_string()))]);
-        let config = map(self.model.config.iter().map(|(key, value)| (*key, scalar(*value))));
-        let nodes = self.model.sizes.first().copied().unwrap_or(USUAL_NODES);
-        map_of([
-            ("nodes", Some(scalar(nodes.to_string()))),
-            ("config", (!config.entries().is_empty()).then_some(config)),
-            ("network", Some(map([("latency", self.range(1, 10))]))),
-            ("disk", Some(map([("fsync", scalar(self.disk_time(2).to_string()))]))),
-            ("clients", self.has_clients().then(|| self.clients(chaos, calm))),
-            ("swarm", Some(self.swarm())),
-            ("run", Some(run)),
-            ("expect", self.names_no_property().then(|| self.expect(calm))),
-        ])
-    }
-
-    fn names_no_property(&self) -> bool {
-        ["always", "eventually", "violated"].iter().all(|key| self.lacks(&["expect", key]))
-    }
-
-    fn lacks(&self, path: &[&str]) -> bool {
-        at(self.written, path).is_none()
-    }
-
-    /// Returns `hundredths` percent of the latency in the protocol's fault model. The default latency is 100 ms, so by
-    /// default the result is `hundredths` milliseconds.
-    const fn time(&self, hundredths: u64) -> Duration {
-        percent(self.model.latency, hundredths)
-    }
-
-    fn range(&self, from: u64, to: u64) -> Node {
-        scalar(format!("{}..{}", self.time(from), self.time(to)))
-    }
-
-    /// Like `time`, but never longer than `hundredths` milliseconds, because a slow network does not imply slow disks.
-    fn disk_time(&self, hundredths: u64) -> Duration {
-        self.time(hundredths).min(Duration::from_millis(hundredths))
-    }
-
-    fn timeout(&self) -> Duration {
-        self.model.timeout.unwrap_or_else(|| self.time(2_000))
-    }
-
-    fn phases(&self) -> (Duration, Duration) {
-        let written = |key| at(self.written, &["run", key])?.text()?.parse().ok();
-        let recovery = self.model.recovery.unwrap_or_else(|| self.time(5_000).max(self.timeout()));
-        let calm = written("calm").unwrap_or_else(|| percent(recovery, 400));
-        (written("chaos").unwrap_or_else(|| self.time(10_000)), calm)
-    }
-
-    /// Returns whether clients should send random requests. If the scenario has a `script`, they only do so if it also
-    /// has a `clients` section and no script line is assigned to a client with `by`.
-    fn has_clients(&self) -> bool {
-        let is_scripted = || {
-            let lines = self.written.get("script").map_or(&[][..], Node::items);
-            lines.iter().any(|line| line.get("by").is_some())
-        };
-        match self.written.get("clients") {
-            Some(clients) => clients.value != Value::Null && !is_scripted(),
-            None => self.lacks(&["script"]) && !self.facts.operations.is_empty(),
-        }
-    }
-
-    /// Builds the default `clients` section.
-    ///
-    /// `calm` is the length of the fault-free phase at the end of a run. The cluster is given the first quarter of this
-    /// phase to recover. Clients keep sending requests for a short while after that, and these must be answered. The
-    /// clients then stop, so that the cluster has time to settle.
-    fn clients(&self, chaos: Duration, calm: Duration) -> Node {
-        let length = |length: Duration| Some(scalar(length.to_string()));
-        let weighted = |(index, name): (usize, &&'static str)| {
-            let weight = weight(self.facts, index);
-            (!self.model.unanswered.contains(name)).then(|| (*name, scalar(weight.to_string())))
-        };
-        let mix = map(self.facts.operations.iter().enumerate().filter_map(weighted));
-        map_of([
-            ("count", Some(scalar("4"))),
-            ("think", self.lacks(&["clients", "rate"]).then(|| self.range(10, 100))),
-            ("timeout", length(self.timeout())),
-            ("retry", length(self.time(200))),
-            ("mix", (self.lacks(&["clients", "mix"]) && !mix.entries().is_empty()).then_some(mix)),
-            ("until", length(chaos.saturating_add(percent(calm, 35)))),
-        ])
-    }
-
-    fn expect(&self, calm: Duration) -> Node {
-        let is_guaranteed = |name: &str| !self.model.unguaranteed.contains(&name);
-        let (mut always, mut goals) = (vec![ALL.to_owned()], Vec::new());
-        if self.has_clients() && is_guaranteed(builtin::REPLY) {
-            goals.push((builtin::REPLY, scalar(percent(calm, 25).to_string())));
-        }
-        for property in &self.facts.properties {
-            match (property.tense == PropertyKind::Eventually, is_guaranteed(property.name)) {
-                // Give `converges` a shorter time limit than the other properties. Its limit is measured from the last
-                // request rather than the last fault, and must still expire before the run ends.
-                (true, true) if property.name == "converges" => {
-                    goals.push((property.name, scalar(percent(calm, 55).to_string())));
-                }
-                (true, true) => goals.push((property.name, scalar(percent(calm, 90).to_string()))),
-                (false, false) => always.push(format!("not {}", property.name)),
-                (false, true) if builtin::EARLY_WARNINGS.contains(&property.name) => {
-                    always.push(property.name.to_owned());
-                }
-                _ => {}
-            }
-        }
-        let eventually = (!goals.is_empty()).then(|| map(goals));
-        map_of([("always", Some(words(always))), ("eventually", eventually)])
-    }
-
-    /// Returns `value` if the protocol tolerates this kind of fault.
-    fn if_tolerated(&self, hazard: FaultClass, value: Node) -> Option<Node> {
-        self.model.tolerates(hazard).then_some(value)
-    }
-
-    fn swarm(&self) -> Node {
-        let network = map_of([
-            ("latency", Some(self.range(1, 100))),
-            ("loss", self.if_tolerated(FaultClass::MessageLoss, scalar("0%..20%"))),
-            ("duplicate", self.if_tolerated(FaultClass::Duplication, scalar("0%..20%"))),
-            ("reorder", self.if_tolerated(FaultClass::Reordering, scalar("0%..30%"))),
-        ]);
-        let disk = map_of([
-            ("fsync", Some(scalar(format!("0s..{}", self.disk_time(20))))),
-            ("lose_unsynced", self.if_tolerated(FaultClass::Restarts, scalar("0%..100%"))),
-            ("torn_write", self.if_tolerated(FaultClass::Restarts, scalar("0%..50%"))),
-        ]);
-        let clock = map_of([
-            ("skew", self.if_tolerated(FaultClass::ClockSkew, self.range(0, 2_000))),
-            ("drift", self.if_tolerated(FaultClass::ClockDrift, scalar("0ppm..200ppm"))),
-        ]);
-        // `majority_remains` disables a minority of nodes by crashing, pausing or isolating them, so it requires all
-        // three kinds of faults.
-        let remains = self.model.deaths == PermanentCrashTolerance::Minority
-            && [FaultClass::Partitions, FaultClass::Pauses]
-                .iter()
-                .all(|hazard| self.model.tolerates(*hazard))
-            && ["partition", "pause", "crash"].iter().all(|kind| self.keeps_fault(kind));
-        map_of([
-            ("keep_each", Some(scalar("70%"))),
-            ("node_count", Some(words(self.sizes()))),
-            ("network", Some(network)),
-            ("disk", Some(disk)),
-            ("clock", Some(clock)),
-            ("clients", self.has_clients().then(|| self.workloads())),
-            ("config", Some(self.settings())),
-            ("majority_remains", remains.then(|| scalar("25%"))),
-            ("faults", Some(self.faults())),
-        ])
-    }
-
-    /// Whether this kind of fault is still enabled, meaning that the scenario has not removed it with `~`.
-    fn keeps_fault(&self, kind: &str) -> bool {
-        let is_removed =
-            |path| at(self.written, path).is_some_and(|node| node.value == Value::Null);
-        !is_removed(&["swarm", "faults"]) && !is_removed(&["swarm", "faults", kind])
-    }
-
-    /// Returns the cluster sizes to choose from. Sizes smaller than the scenario's node list are excluded, because the
-    /// scenario may refer to any of the listed nodes.
-    fn sizes(&self) -> Vec<u32> {
-        let written = self.written.get("nodes").and_then(|nodes| match nodes.text() {
-            Some(count) => count.replace('_', "").parse().ok(),
-            None => u32::try_from(nodes.items().len()).ok(),
-        });
-        let least =
-            written.filter(|count| *count > 0).or_else(|| self.model.sizes.first().copied());
-        let least = least.unwrap_or(USUAL_NODES);
-        if self.model.sizes.is_empty() {
-            return (least..=least.saturating_add(2)).collect();
-        }
-        let larger = self.model.sizes.iter().copied().filter(|size| *size > least);
-        std::iter::once(least).chain(larger).collect()
-    }
-
-    /// Builds `swarm.clients`, which varies the workload settings that the scenario does not set itself.
-    fn workloads(&self) -> Node {
-        let is_free = |key| self.lacks(&["clients", key]);
-        map_of([
-            ("think", (is_free("think") && is_free("rate")).then(|| self.range(5, 200))),
-            ("keys", is_free("keys").then(|| words([1, 2, 3, 10, 30]))),
-            // Restrict each run to a random subset of the operations only if nodes start quickly. Some subsets test
-            // very little, such as writes without any reads, and runs with a slow startup are too expensive to waste on
-            // them.
-            ("mix", self.model.startup.is_zero().then(|| scalar("some"))),
-        ])
-    }
-
-    /// Builds `swarm.config`, which varies the protocol settings that the scenario does not set itself.
-    fn settings(&self) -> Node {
-        let free = self.model.settings.iter().filter(|(key, _)| self.lacks(&["config", key]));
-        map(free.map(|(key, values)| (*key, words(*values))))
-    }
-
-    fn faults(&self) -> Node {
-        let fault = |every: (u64, u64), lasting: (u64, u64), more: Vec<(&str, Node)>| {
-            let every = ("every", self.range(every.0, every.1));
-            map([every, ("lasting", self.range(lasting.0, lasting.1))].into_iter().chain(more))
-        };
-        let any = || ("at_most", scalar("any"));
-        let (often, seldom) = ((500, 4_000), (1_000, 5_000));
-        let shapes = ("shape", words(PartitionShape::ALL.map(|(name, _)| name)));
-        let swizzle = ("swizzle", scalar("50%"));
-        let slow = ("fsync", self.range(20, 200));
-        let rots = map([("every", self.range(500, 5_000)), ("at_most", scalar("minority"))]);
-        let traps = map([
-            ("at", scalar("messages")),
-            ("count", scalar("3")),
-            ("after", self.range(0, 50)),
-            ("lasting", self.range(10, 400)),
-        ]);
-        map_of([
-            (
-                "partition",
-                self.if_tolerated(FaultClass::Partitions, fault(often, (50, 3_000), vec![shapes])),
-            ),
-            ("crash", self.crashes()),
-            (
-                "pause",
-                self.if_tolerated(FaultClass::Pauses, fault(often, (10, 1_500), vec![any()])),
-            ),
-            (
-                "clog",
-                self.if_tolerated(
-                    FaultClass::LongDelays,
-                    fault(seldom, (50, 2_000), vec![swizzle]),
-                ),
-            ),
-            (
-                "clock_stops",
-                self.if_tolerated(
-                    FaultClass::StoppedClocks,
-                    fault(seldom, (10, 1_000), vec![any()]),
-                ),
-            ),
-            (
-                "disk_fails",
-                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
-            ),
-            (
-                "disk_full",
-                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
-            ),
-            (
-                "disk_slow",
-                self.if_tolerated(
-                    FaultClass::SlowDisks,
-                    fault(seldom, (100, 1_000), vec![any(), slow]),
-                ),
-            ),
-            ("disk_rots", self.if_tolerated(FaultClass::DiskCorruption, rots)),
-            ("corrupt", self.if_tolerated(FaultClass::Byzantine, self.byzantine())),
-            ("buggify", (!self.facts.sites.is_empty()).then(|| scalar(ALL))),
-            ("traps", (!self.facts.messages.is_empty()).then_some(traps)),
-        ])
-    }
-
-    fn crashes(&self) -> Option<Node> {
-        let minority_may_die = self.model.deaths == PermanentCrashTolerance::Minority;
-        let (at_most, for_ever) =
-            match (self.model.tolerates(FaultClass::Restarts), minority_may_die) {
-                (true, true) => ("any", "5%"),
-                (true, false) => ("any", "0%"),
-                (false, true) => ("minority", "100%"),
-                (false, false) => return None,
-            };
-        Some(map([
-            ("every", self.range(300, 4_000)),
-            ("lasting", self.range(10, 2_000)),
-            ("at_most", scalar(at_most)),
-            ("aim", words(OutageTarget::ALL.map(|(name, _)| name))),
-            ("mid_step", scalar("50%")),
-            ("for_ever", scalar(for_ever)),
-        ]))
-    }
-
-    fn byzantine(&self) -> Node {
-        let forgeries = self.facts.forgeries.iter().map(|[name, _]| *name);
-        let how = ByzantineBehaviour::PLAIN
-            .map(ByzantineBehaviour::name)
-            .into_iter()
-            .chain(["late"])
-            .chain(forgeries);
-        map([("at_most", scalar("f")), ("how", words(how)), ("late", self.range(10, 2_000))])
-    }
-}
-
-/// The cluster size to use if neither the scenario nor the protocol specifies one.
-const USUAL_NODES: u32 = 3;

@@ -2,16 +2,49 @@
 //! test.
 
 use sim_core::fault::{Fault, FaultKind, FaultTargets};
-use sim_core::id::MachineId;
-use sim_core::world::EnvironmentSettings;
+use sim_core::id::{MachineId, NodeId};
+use sim_core::world::{Endpoint, EnvironmentSettings};
 
 /// Removes the `spared` nodes from all generated faults, and drops any fault that has no targets left.
 pub(super) fn spare(world: &mut EnvironmentSettings, planned: &[Fault], spared: &[MachineId]) {
     let mut planned = planned.iter().peekable();
+    let spared: Vec<MachineId> = spared.iter().copied().filter(|it| it.0 < world.nodes).collect();
+    let mut disables_minority = false;
     world.faults.retain_mut(|fault| {
-        planned.next_if(|planned| *planned == fault).is_some()
-            || remove_exempt_targets(&mut fault.kind, spared)
+        if planned.next_if(|planned| *planned == fault).is_some() {
+            return true;
+        }
+        if fault.until.is_none() && fault.at == world.chaos {
+            disables_minority = true;
+            return spare_from_permanent_fault(&mut fault.kind, &spared);
+        }
+        remove_exempt_targets(&mut fault.kind, &spared)
     });
+    if disables_minority && !world.core.is_empty() {
+        world.core.extend(spared.iter().map(|seat| NodeId(seat.0)));
+        world.core.sort_unstable();
+        world.core.dedup();
+    }
+}
+
+/// Puts the `spared` nodes on the side of the majority that must make progress. A failed node that could still reach one
+/// of them might disrupt the cluster forever. Returns whether the fault still affects anything.
+fn spare_from_permanent_fault(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
+    let (failed, working) = match kind {
+        FaultKind::Cut { from, to } => (from, to),
+        FaultKind::Partition { groups } if groups.len() == 2 => {
+            let (failed, working) = groups.split_at_mut(1);
+            (&mut failed[0], &mut working[0])
+        }
+        _ => return remove_exempt_targets(kind, spared),
+    };
+    for end in spared.iter().map(|&seat| Endpoint::Seat(seat)) {
+        failed.retain(|other| *other != end);
+        if !working.contains(&end) {
+            working.push(end);
+        }
+    }
+    !failed.is_empty()
 }
 
 /// Removes the nodes in `spared` from a fault's targets. Returns whether the fault still affects anything.
@@ -36,7 +69,6 @@ fn remove_exempt_targets(kind: &mut FaultKind, spared: &[MachineId]) -> bool {
 mod tests {
     use super::*;
     use sim_core::time::Time;
-    use sim_core::world::Endpoint;
 
     #[test]
     fn generated_faults_skip_spared_nodes() {

@@ -51,6 +51,16 @@ pub trait PreparedScenario: Send + Sync {
     fn runs_natively(&self) -> bool {
         !self.config_usage().native_programs.is_empty()
     }
+    /// The keys that `swarm: all` would vary if the scenario did not set them.
+    #[doc(hidden)]
+    fn pinned(&self) -> &[String] {
+        &[]
+    }
+    /// Describes the cluster size and the protocol settings that a seed draws, if they vary.
+    #[doc(hidden)]
+    fn drawn(&self, _seed: u64) -> Option<String> {
+        None
+    }
     /// The range of seeds that the scenario runs by default.
     fn seeds(&self) -> Range<u64>;
     /// The properties, coverage points and measurements that the scenario expects.

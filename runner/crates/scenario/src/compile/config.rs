@@ -29,6 +29,16 @@ impl ConfigReader<'_> {
         self.configs_with(diagnostics, tree, tree.get("config"), upgrades)
     }
 
+    /// Parses the scenario's configs, and then those for each single value under `swarm.config`. Invalid ones are left
+    /// out, and are reported when the scenario is compiled.
+    pub(super) fn preview(&mut self, text: &str, tree: &Node) -> Vec<NodeConfigs<ConfigId>> {
+        let (ignored, written) = (&mut Diagnostics::discarded(text), tree.get("config"));
+        let varied = ConfigVariations::of(tree).single_overrides();
+        let varied = varied.iter().take(MAX_COMBINATIONS).map(|it| Some(merged(written, it)));
+        let all = std::iter::once(written.cloned()).chain(varied);
+        all.filter_map(|config| self.configs_with(ignored, tree, config.as_ref(), &[])).collect()
+    }
+
     /// Parses all the configs in the scenario, using `cluster` in place of its top-level `config` section.
     fn configs_with(
         &mut self,

@@ -34,7 +34,18 @@ pub(super) struct SpannedStr<'a> {
     literal: bool,
 }
 
-impl Diagnostics<'_> {
+impl<'a> Diagnostics<'a> {
+    /// Creates a collector for an early pass, whose errors a later pass reports.
+    pub(super) const fn discarded(text: &'a str) -> Self {
+        Self {
+            text,
+            problems: Vec::new(),
+            warnings: Vec::new(),
+            chaos: None,
+            embedded_messages: &[],
+        }
+    }
+
     /// Records an error and a suggested fix.
     pub(super) fn error(
         &mut self,
@@ -188,12 +199,12 @@ impl<'a> SpannedStr<'a> {
 }
 
 /// Returns a field's value, if it is present and valid.
-pub(super) fn given<T: Copy>(field: &OptionalField<T>) -> Option<T> {
+pub(crate) fn given<T: Copy>(field: &OptionalField<T>) -> Option<T> {
     field.as_ref().and_then(|at| at.value)
 }
 
 /// Returns a reference to a field's value, if it is present and valid.
-pub(super) fn section<T>(field: &OptionalField<T>) -> Option<&T> {
+pub(crate) fn section<T>(field: &OptionalField<T>) -> Option<&T> {
     field.as_ref().and_then(|at| at.value.as_ref())
 }
 

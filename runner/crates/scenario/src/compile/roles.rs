@@ -82,13 +82,7 @@ pub(super) fn arranged(
     let wanted: Vec<Option<&str>> = named(tree).iter().map(|role| (*role)?.text()).collect();
     wanted.iter().flatten().next()?;
     // Discard errors here. They are reported later, when the reordered scenario is compiled.
-    let mut diagnostics = Diagnostics {
-        text,
-        problems: Vec::new(),
-        warnings: Vec::new(),
-        chaos: None,
-        embedded_messages: &[],
-    };
+    let mut diagnostics = Diagnostics::discarded(text);
     let mut reader = ConfigReader { terms: &mut *terms, flaws: &vocabulary.flaws };
     let configs = reader.configs(&mut diagnostics, tree, &[])?;
     let InitialRoles(given) =

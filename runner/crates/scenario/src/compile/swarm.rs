@@ -1,7 +1,6 @@
 //! Compiles the `swarm` section, which defines the ranges from which each run's settings are randomly chosen.
 
 use sim_core::chance::Probability;
-use sim_core::engine::ProtocolMetadata;
 use sim_core::swarm::{
     AffectedNodeLimit, ByzantineSettings, DataLossSettings, DiskFaultSettings, LinkStallSettings,
     MessagePrioritySettings, OutageSettings, OutageTarget, PartitionSettings, PartitionShape, Span,
@@ -20,7 +19,7 @@ use crate::schema::{
 };
 use crate::shape::keys_of;
 use crate::suggestion::{did_you_mean, remove_at, set, set_at, write};
-use crate::swarm_all::{self, ALL, EXTENDS};
+use crate::swarm_all::{ALL, EXTENDS};
 
 pub(super) fn swarm(
     diagnostics: &mut Diagnostics<'_>,
@@ -86,22 +85,6 @@ pub(super) fn unknown_name(tree: &Node) -> Option<ScenarioDiagnostic> {
     let name = word.text().filter(|name| *name != ALL)?;
     let help = write(ALL).because("it generates every kind of fault that the protocol tolerates");
     Some(ScenarioDiagnostic::at(word.span.clone(), format!("unknown swarm `{name}`")).help(help))
-}
-
-/// Returns an error if the scenario uses `swarm: all`, but leaves out a workload that the protocol has no default for.
-pub(super) fn missing_workload(
-    tree: &Node,
-    facts: &ProtocolMetadata,
-) -> Option<ScenarioDiagnostic> {
-    let word = swarm_all::requested(tree)?;
-    let keys = swarm_all::missing_keys(tree, facts);
-    if keys.is_empty() {
-        return None;
-    }
-    let message = "`swarm: all` cannot tell which operations and properties these nodes support";
-    let help =
-        format!("add `{}`; `sim list {}` shows the choices", keys.join("` and `"), facts.name);
-    Some(ScenarioDiagnostic::at(word.span.clone(), message).help(help))
 }
 
 fn keep_each(

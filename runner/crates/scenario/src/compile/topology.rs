@@ -608,6 +608,6 @@ fn client_number(word: &str) -> Option<u32> {
     number.then(|| digits.parse().unwrap_or(u32::MAX))
 }
 
-const MAX_NODES: u32 = 100_000;
+pub(crate) const MAX_NODES: u32 = 100_000;
 pub(super) const MAX_CLIENTS: u32 = 10_000;
 const LONGEST_NAME: usize = 20;

@@ -73,6 +73,19 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.config_usage.clone()
     }
 
+    fn pinned(&self) -> &[String] {
+        self.scenario.pinned()
+    }
+
+    fn drawn(&self, seed: u64) -> Option<String> {
+        let sizes = &self.outline().swarm.as_ref()?.node_count;
+        let size = sim_text::words::many(self.world_of(seed).nodes.into(), "node");
+        match self.outline().knobs.said(seed).as_str() {
+            "" => (sizes.len() > 1).then_some(size),
+            settings => Some(format!("{size}, {settings}")),
+        }
+    }
+
     fn seeds(&self) -> Range<u64> {
         self.outline().seeds.clone()
     }
@@ -108,9 +121,8 @@ impl PreparedScenario for RunnableScenario {
 
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {
         let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
-        let worlds = (&self.outline().world, &self.world_of(seed));
-        let words = (self.names(), &self.facts);
-        sim_scenario::explicit(text, words, worlds, seed, entries)
+        let world = self.world_of(seed);
+        sim_scenario::explicit(text, (&self.scenario, &self.facts), &world, seed, entries)
     }
 
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
@@ -120,8 +132,8 @@ impl PreparedScenario for RunnableScenario {
             matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
         let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
-        let worlds = (&self.outline().world, &self.world_of(seed));
-        sim_scenario::explicit(text, (self.names(), &self.facts), worlds, seed, &entries)
+        let world = self.world_of(seed);
+        sim_scenario::explicit(text, (&self.scenario, &self.facts), &world, seed, &entries)
     }
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {

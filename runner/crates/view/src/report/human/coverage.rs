@@ -57,7 +57,8 @@ pub(super) fn untested(report: &SweepReport<'_>) -> Vec<String> {
     if report.summary.ran == 0 || !ScenarioSource::new(report.name, report.text).has_swarm() {
         return Vec::new();
     }
-    let mut lines = paragraph("not varied", report.prepared.unvaried());
+    let mut lines = paragraph("pinned", report.prepared.pinned());
+    lines.extend(paragraph("not varied", report.prepared.unvaried()));
     lines.extend(by_category("never seen", never_seen(report.summary)));
     lines
 }

@@ -36,6 +36,9 @@ pub(super) fn failures(report: &SweepReport<'_>, session: &ExecutionDetails<'_>)
             [] => lines.extend(example(shown)),
             by_cause => lines.extend(failure_groups(by_cause)),
         }
+        if let Some(drawn) = report.prepared.drawn(shown.seed) {
+            lines.extend(wrapped(&format!("  seed {} has {drawn}", shown.seed), WIDTH));
+        }
         lines.push(format!("  {}", session.replay(report, shown.seed)));
     }
     lines

@@ -1,0 +1,188 @@
+//! Chooses the properties that `swarm: all` adds to `expect`, and explains which ones it leaves out.
+
+use sim_core::check::builtin;
+use sim_core::engine::PropertyKind;
+use sim_core::subject::FaultClass;
+use sim_core::time::Duration;
+use sim_text::suggest;
+use sim_yaml::{Node, Value, map, scalar};
+
+use super::timing::Timing;
+use super::{ALL, Inputs, at, map_of, words};
+use crate::compile::{given, section};
+use crate::schema::{PercentOrWeight, ScenarioDocument};
+
+/// The properties that are checked without being named in the scenario.
+#[derive(Default)]
+pub(super) struct DefaultProperties {
+    /// The entries to add to `expect.always`.
+    always: Vec<String>,
+    /// The unguaranteed invariants that the scenario names beside `all`.
+    opted_in: Vec<&'static str>,
+    /// The liveness properties that get a default time limit.
+    pub(super) liveness: Vec<&'static str>,
+    /// The liveness properties whose time limit counts from the last request.
+    pub(super) undone_by_requests: Vec<&'static str>,
+    /// Whether the scenario lists all of its properties itself.
+    pub(super) is_explicit: bool,
+    /// The warnings about defaults that are not checked.
+    pub(super) warnings: Vec<String>,
+}
+
+/// Returns the time limits under `expect.eventually`.
+pub(super) fn written_limits(
+    document: &ScenarioDocument,
+) -> impl Iterator<Item = (&str, Duration)> {
+    let limits = section(&document.expect).and_then(|expect| section(&expect.eventually));
+    let limits = limits.into_iter().flat_map(|limits| &limits.0);
+    limits.filter_map(|(name, limit)| Some((name.value.as_deref()?, limit.value?)))
+}
+
+impl DefaultProperties {
+    pub(super) fn new(inputs: &Inputs<'_>) -> Self {
+        let Inputs { document, facts, model, .. } = inputs;
+        let expect = section(&document.expect);
+        let lists = [expect.map(|it| &it.always), expect.map(|it| &it.violated)];
+        let [always, violated] = lists.map(|list| -> Option<Vec<&str>> {
+            Some(section(list?)?.0.iter().filter_map(|name| name.value.as_deref()).collect())
+        });
+        let has_all = always.as_ref().is_some_and(|names| names.contains(&ALL));
+        // A scenario that expects a violation gets no defaults, because one of them could stop the run first.
+        let is_explicit =
+            (always.is_some() && !has_all) || violated.is_some() || model.faults.needs_workload;
+        let is_named = |name: &str| {
+            let mut entries = always.iter().chain(&violated).flatten();
+            entries.any(|entry| entry.strip_prefix("not ").unwrap_or(entry).trim() == name)
+                || written_limits(document).any(|(written, _)| written == name)
+        };
+        let (mut invariants, mut liveness) = (Vec::new(), Vec::new());
+        liveness.extend(inputs.has_clients().then_some(builtin::REPLY));
+        for property in facts.properties.iter().filter(|_| !model.faults.needs_workload) {
+            match property.tense {
+                PropertyKind::Eventually => liveness.push(property.name),
+                PropertyKind::EachStep | PropertyKind::History => invariants.push(property.name),
+            }
+        }
+        let undone_by_requests = model.undone_by_requests.clone();
+        let mut defaults = Self { undone_by_requests, is_explicit, ..Self::default() };
+        let is_early = |name: &str| builtin::EARLY_WARNINGS.contains(&name);
+        if !is_explicit {
+            let is_opt_in = |name: &&str| !model.guarantees(name) && !is_early(name);
+            defaults.opted_in = invariants.iter().copied().filter(is_opt_in).collect();
+        }
+        let keeps_invariants = !inputs.removes(&["expect", "always"]);
+        invariants.retain(|name| keeps_invariants && !is_named(name));
+        liveness.retain(|name| !inputs.removes(&["expect", "eventually", name]) && !is_named(name));
+
+        if is_explicit {
+            invariants.retain(|name| !has_all || is_early(name));
+            let left_out = invariants.into_iter().chain(liveness).filter(|it| model.guarantees(it));
+            defaults.warn(left_out, "`expect` lists its own properties");
+            return defaults;
+        }
+        let is_lost =
+            |name: &&str| !model.guarantees(name) && !facts.fault_model.unguaranteed.contains(name);
+        let lost = invariants.iter().chain(&liveness).copied().filter(is_lost);
+        defaults.warn(lost, "the protocol guarantees less in this configuration");
+
+        defaults.always.extend((keeps_invariants && !has_all).then(|| ALL.to_owned()));
+        for name in invariants {
+            if !model.guarantees(name) {
+                defaults.always.push(format!("not {name}"));
+            } else if is_early(name) {
+                defaults.always.push(name.to_owned());
+            }
+        }
+        liveness.retain(|name| model.guarantees(name));
+        defaults.liveness = liveness;
+        defaults.fit_to_workload(inputs);
+        defaults
+    }
+
+    /// Leaves out the liveness properties that a correct protocol may violate under the scenario's workload.
+    fn fit_to_workload(&mut self, inputs: &Inputs<'_>) {
+        let Inputs { document, facts, model, .. } = inputs;
+        let clients = section(&document.clients);
+        let sent: Vec<&str> = match clients.and_then(|clients| section(&clients.mix)) {
+            Some(mix) => {
+                let sent = mix.0.iter().filter(|(_, share)| share.value.is_some_and(is_positive));
+                sent.filter_map(|(name, _)| name.value.as_deref()).collect()
+            }
+            None => facts.operations.iter().copied().filter(|name| model.sends(name)).collect(),
+        };
+        if let Some(name) = sent.iter().find(|name| model.may_not_answer(name)) {
+            self.leave_out(|_| true, &format!("`{name}` requests need not complete"));
+        }
+        if let Some(name) = sent.iter().find(|name| model.may_refuse(name)) {
+            self.leave_out(|it| it == builtin::REPLY, &format!("`{name}` requests are refused"));
+        }
+        let until = clients.and_then(|clients| given(&clients.until));
+        if until.is_some_and(|until| until <= Timing::chaos(document, &model.faults)) {
+            let needs_requests = !model.faults.tolerates(FaultClass::SilentClients);
+            let reason = "the clients stop before the faults do";
+            self.leave_out(|it| needs_requests || it == builtin::REPLY, reason);
+        }
+    }
+
+    fn leave_out(&mut self, is_affected: impl Fn(&str) -> bool, reason: &str) {
+        let left_out: Vec<&str> = self.liveness.extract_if(.., |name| is_affected(name)).collect();
+        self.warn(left_out.into_iter(), reason);
+    }
+
+    fn warn(&mut self, left_out: impl Iterator<Item = &'static str>, reason: &str) {
+        let names: Vec<&str> = left_out.collect();
+        if !names.is_empty() {
+            let names = suggest::list(names, "or");
+            self.warnings.push(format!("{reason}, so `swarm: all` does not check {names}"));
+        }
+    }
+
+    /// Returns the defaults for `expect`, which [`complete`](Self::complete) must follow up.
+    pub(super) fn expect(&self, timing: &Timing) -> Node {
+        let limit = |&name: &&'static str| match name {
+            builtin::REPLY => (name, timing.reply),
+            _ if self.undone_by_requests.contains(&name) => (name, timing.quiet),
+            _ => (name, timing.settled),
+        };
+        let limits = self.liveness.iter().map(limit);
+        map_of([
+            ("always", (!self.always.is_empty()).then(|| words(&self.always))),
+            ("eventually", Some(map(limits.map(|(name, time)| (name, scalar(time.to_string())))))),
+        ])
+    }
+
+    /// Extends a written `always: all` with the defaults, and drops the limits that the scenario removes with `~`.
+    pub(super) fn complete(&self, expect: &mut Node, inputs: &Inputs<'_>) {
+        let written = at(inputs.written, &["expect", "always"]).filter(|_| !self.is_explicit);
+        if let Some(written) = written.filter(|it| it.text().is_some() || !it.items().is_empty()) {
+            let mut entries = match written.items() {
+                [] => vec![written.clone()],
+                entries => entries.to_vec(),
+            };
+            entries.retain(|entry| entry.text().is_none_or(|name| !self.opted_in.contains(&name)));
+            entries.extend(self.always.iter().map(scalar));
+            expect.set("always", Some(Node { value: Value::List(entries), ..written.clone() }));
+        }
+        if let Some(Node { value: Value::Map(limits), .. }) = expect.get_mut("eventually") {
+            // An unknown name stays, so that it is reported.
+            let is_known = |name: &str| {
+                name == builtin::REPLY || inputs.facts.properties.iter().any(|it| it.name == name)
+            };
+            limits.retain(|(name, limit)| {
+                limit.value != Value::Null
+                    || limit.span.is_empty()
+                    || !name.text().is_some_and(is_known)
+            });
+            if limits.is_empty() {
+                expect.set("eventually", None);
+            }
+        }
+    }
+}
+
+const fn is_positive(share: PercentOrWeight) -> bool {
+    match share {
+        PercentOrWeight::Percent(share) => !share.is_never(),
+        PercentOrWeight::Weight(weight) => weight > 0,
+    }
+}
