@@ -15,12 +15,14 @@ mod flaws;
 mod index;
 mod loader;
 mod mistakes;
+mod one_step;
 #[path = "../register/mod.rs"]
 mod register;
 mod remedies;
 mod roles;
 mod stories;
 mod swarm_all;
+mod swarm_defaults;
 mod transcripts;
 
 use std::fs;

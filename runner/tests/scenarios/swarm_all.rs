@@ -9,25 +9,25 @@ use sim_runner::summary::{SweepSummary, SweepVerdict};
 use crate::as_scenario::check;
 use crate::fingerprints::run;
 
-fn source(protocol: &str, overrides: &[&str]) -> ScenarioSource {
+pub(crate) fn source(protocol: &str, overrides: &[&str]) -> ScenarioSource {
     let overrides: Vec<String> = overrides.iter().map(ToString::to_string).collect();
     let source = ScenarioSource::new("all.yaml", format!("protocol: {protocol}\nswarm: all\n"));
     source.with_overrides(&overrides).unwrap_or_else(|errors| panic!("{errors}"))
 }
 
-fn sweep(source: &ScenarioSource, seeds: u64) -> SweepSummary {
+pub(crate) fn sweep(source: &ScenarioSource, seeds: u64) -> SweepSummary {
     let prepared = Catalogue::standard().prepare(source);
     run(&*prepared.unwrap_or_else(|errors| panic!("{errors}")), 0..seeds, 1, true)
 }
 
 /// Returns the text of the concrete scenario that is generated for each seed in `0..seeds`. The scenarios are not run.
-fn written(source: &ScenarioSource, seeds: u64) -> Vec<String> {
+pub(crate) fn written(source: &ScenarioSource, seeds: u64) -> Vec<String> {
     let prepared = Catalogue::standard().prepare(source);
     let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
     (0..seeds).map(|seed| prepared.as_scenario(&source.text, seed, None)).collect()
 }
 
-fn count(texts: &[String], part: &str) -> usize {
+pub(crate) fn count(texts: &[String], part: &str) -> usize {
     texts.iter().filter(|text| text.contains(part)).count()
 }
 
@@ -39,7 +39,7 @@ fn crashes(texts: &[String]) -> Vec<&str> {
     entries.filter(|entry| entry.contains("crash: ") && !entry.contains("when:")).collect()
 }
 
-fn error(source: &ScenarioSource) -> String {
+pub(crate) fn error(source: &ScenarioSource) -> String {
     Catalogue::standard().prepare(source).err().expect("an error").to_string()
 }
 
@@ -101,9 +101,9 @@ fn a_removed_kind_of_fault_never_occurs() {
 #[test]
 fn what_the_scenario_writes_is_kept() {
     let fixed =
-        ["nodes=[P, Q, R, S, T]", "config.max_batch=5", "clients.keys=7", "clients.rate=9/s"];
+        ["nodes=[P, Q, R, S, T]", "config.max_batch=5", "clients.keys=7", "clients.think=9ms"];
     let texts = written(&source("raft", &fixed), 50);
-    for part in [" T", "max_batch: 5", "keys: 7", "rate: 9/s"] {
+    for part in [" T", "max_batch: 5", "keys: 7", "think: 9ms"] {
         assert_eq!(count(&texts, part), 50, "{part}");
     }
     assert!((1..50).contains(&count(&texts, "pre_vote: true")), "other settings still vary");
@@ -169,13 +169,14 @@ fn what_a_swarm_never_varies_is_listed() {
 }
 
 #[test]
-fn early_warnings_are_checked_only_where_they_are_named() {
+fn early_warnings_are_checked_unless_they_are_excluded() {
     let violated = |protocol, overrides: &[&str]| -> Vec<&str> {
         sweep(&source(protocol, overrides), 2_000).failures.into_keys().collect()
     };
     let flaw = "config.flaw=vote_not_durable";
     assert_eq!(violated("raft", &[flaw]), ["state_is_durable"]);
-    assert_eq!(violated("raft", &[flaw, "expect.always=all"]), ["one_vote_per_term"]);
+    let without = "expect.always=[all, not state_is_durable]";
+    assert_eq!(violated("raft", &[flaw, without]), ["one_vote_per_term"]);
     assert_eq!(violated("paxos", &["config.flaw=stale_promises_counted"]), ["replies_are_fresh"]);
 }
 
