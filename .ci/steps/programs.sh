@@ -125,6 +125,10 @@ step_linux() {
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
     with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored
+    with_oldest_rust cargo test --workspace --lib real_ext4 -- --ignored 2>&1 | tee "$scratch/ext4.log"
+    if grep -q SKIPPED "$scratch/ext4.log"; then
+        skip "the comparison with a real ext4: this machine does not allow mounting an image"
+    fi
 
     local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
     mkdir -p "$scratch/linux"

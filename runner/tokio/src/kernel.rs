@@ -22,6 +22,7 @@ use sim_core::hash::content;
 use sim_core::process::{Node, Program, SyncError};
 use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
+use sim_os::Disk;
 use sim_os::net::NetworkStack;
 use slab::Slab;
 
@@ -149,7 +150,7 @@ impl Kernel {
         BOOTED.set(number);
         let salt = node.choose(u64::MAX);
         let nodes = 1 + node.peers().len() as u32;
-        let disk: Vec<FileOperation> = node.recover().records().collect();
+        let (mount_point, files) = (node.mount_point(), node.recover().records().collect());
         let libc_state = LibcState::new(content(&(salt, "answers")), (node.now(), node.wall()));
         let name = hosts.get(node.me().index()).map(|name| format!("`{name}`"));
         let escape_monitor = SimulationEscapeMonitor::new(
@@ -171,7 +172,9 @@ impl Kernel {
             driver: NetworkDriver::new(NetworkStack::new(node.me(), nodes, hosts, salt)),
             #[cfg(unix)]
             placeholder_streams: RefCell::default(),
-            files: LazyCell::new(Box::new(move || Box::new(crate::fs::mount(&disk, date).into()))),
+            files: LazyCell::new(Box::new(move || {
+                Box::new(crate::fs::mount(&Disk::with_files(mount_point, files), date).into())
+            })),
             libc_state,
             spawned: Cell::new(0),
             alive: Cell::new(0),

@@ -21,15 +21,18 @@ pub(crate) mod system;
 mod threads;
 pub(crate) mod time;
 pub(crate) mod timers;
+mod xattrs;
 
 use libc::{
     AT_EMPTY_PATH, AT_FDCWD, AT_REMOVEDIR, AT_SYMLINK_NOFOLLOW, O_CREAT, O_TRUNC, O_WRONLY,
 };
 use nix::errno::Errno;
-use sim_os::{FileHandle, FileSystem};
+use sim_os::{FileHandle, FileSystem, SyncScope};
 use syscalls::Sysno;
 
 use self::io::IoBuffers;
+use self::status::FileTimes;
+use self::xattrs::XattrTarget;
 use crate::abi::{MICROSECOND, MILLISECOND, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
@@ -84,9 +87,10 @@ impl Guest {
             Sysno::preadv2 => self.read(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
             Sysno::pwritev2 => self.write(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
             Sysno::lseek => self.seek(a, b, c),
-            Sysno::fsync | Sysno::fdatasync => self.sync(self.handle(a)?),
+            Sysno::fsync => self.sync(self.opened(a)?, SyncScope::ALL),
+            Sysno::fdatasync => self.sync(self.opened(a)?, SyncScope::DATA),
             Sysno::sync => self.sync_with(FileSystem::sync_all),
-            Sysno::syncfs => self.handle(a).and_then(|_| self.sync_with(FileSystem::sync_all)),
+            Sysno::syncfs => self.opened(a).and_then(|_| self.sync_with(FileSystem::sync_all)),
             Sysno::ftruncate => self.truncate_descriptor(a, b),
             Sysno::fallocate => self.allocate(a, b, c, d),
             // Treat these calls as no-ops, since they are only performance hints. Despite its name, `sync_file_range`
@@ -127,6 +131,8 @@ impl Guest {
             Sysno::renameat2 => self.rename([a, b, c, d], e as u32),
             Sysno::link => self.link([cwd, a, cwd, b], 0),
             Sysno::linkat => self.link([a, b, c, d], int(e)),
+            Sysno::symlink => self.symlink(a, cwd, b),
+            Sysno::symlinkat => self.symlink(a, b, c),
             Sysno::truncate => self.truncate_path(a, b),
             Sysno::readlink => self.read_link(cwd, a, b, c),
             Sysno::readlinkat => self.read_link(a, b, c, d),
@@ -147,9 +153,27 @@ impl Guest {
             Sysno::fchmodat => self.lookup(a, b, 0).and_then(|ino| self.chmod(ino, c)),
             Sysno::fchmod => self.chmod(self.file(a)?, b),
             Sysno::chown => self.lookup(cwd, a, 0).and_then(|_| status::chown(b, c)),
+            Sysno::lchown => {
+                self.lookup(cwd, a, AT_SYMLINK_NOFOLLOW).and_then(|_| status::chown(b, c))
+            }
             Sysno::fchownat => self.lookup(a, b, int(e)).and_then(|_| status::chown(c, d)),
             Sysno::fchown => self.handle(a).and_then(|_| status::chown(b, c)),
-            Sysno::utimensat => self.set_times(a, b, c, int(d)),
+            Sysno::utimensat => self.set_times(a, b, FileTimes::Nanos(c), int(d)),
+            Sysno::futimesat => self.set_times(a, b, FileTimes::Micros(c), 0),
+            Sysno::utimes => self.set_times(cwd, a, FileTimes::Micros(b), 0),
+            Sysno::utime => self.set_times(cwd, a, FileTimes::Seconds(b), 0),
+            Sysno::getxattr => self.get_xattr(XattrTarget::Path(a), [b, c, d]),
+            Sysno::lgetxattr => self.get_xattr(XattrTarget::Link(a), [b, c, d]),
+            Sysno::fgetxattr => self.get_xattr(XattrTarget::Descriptor(a), [b, c, d]),
+            Sysno::setxattr => self.set_xattr(XattrTarget::Path(a), [b, c, d, e]),
+            Sysno::lsetxattr => self.set_xattr(XattrTarget::Link(a), [b, c, d, e]),
+            Sysno::fsetxattr => self.set_xattr(XattrTarget::Descriptor(a), [b, c, d, e]),
+            Sysno::listxattr => self.list_xattrs(XattrTarget::Path(a), b, c),
+            Sysno::llistxattr => self.list_xattrs(XattrTarget::Link(a), b, c),
+            Sysno::flistxattr => self.list_xattrs(XattrTarget::Descriptor(a), b, c),
+            Sysno::removexattr => self.remove_xattr(XattrTarget::Path(a), b),
+            Sysno::lremovexattr => self.remove_xattr(XattrTarget::Link(a), b),
+            Sysno::fremovexattr => self.remove_xattr(XattrTarget::Descriptor(a), b),
             Sysno::umask => Ok(std::mem::replace(&mut self.process.umask, a as u32 & 0o777).into()),
 
             Sysno::socket => self.socket(int(a), int(b), int(c)),

@@ -10,7 +10,7 @@ use rand_chacha::rand_core::Rng as _;
 use sim_core::files::FileOperation;
 use sim_core::{NodeId, Time};
 use sim_os::net::{NetworkStack, Packet};
-use sim_os::{DescriptorTable, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
+use sim_os::{DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
 
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::time::GuestClock;
@@ -109,6 +109,16 @@ impl Guest {
         image: HostFileSystemView,
         options: GuestOptions,
         disk: &[FileOperation],
+        random: ChaCha8Rng,
+    ) -> Result<Self, Termination> {
+        Self::on_disk(image, options, &Disk::with_files(None, disk.into()), random)
+    }
+
+    /// Like [`boot`](Self::boot), with a disk that outlives the guest.
+    pub fn on_disk(
+        image: HostFileSystemView,
+        options: GuestOptions,
+        disk: &Disk,
         mut random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
         let image = Arc::new(image);
@@ -145,7 +155,8 @@ impl Guest {
             threads: BTreeMap::new(),
             current: INIT,
             last_tid: FIRST_PID - 1,
-        })
+        }
+        .resume(disk))
     }
 
     /// Loads a program into a new process in its own session, without running it yet.
@@ -215,18 +226,14 @@ impl Guest {
 }
 
 /// Populates a new file system with its initial files, and returns the inode of the home directory.
-fn mount(
-    fs: &mut FileSystem,
-    options: &GuestOptions,
-    disk: &[FileOperation],
-) -> sim_os::Result<InodeId> {
+fn mount(fs: &mut FileSystem, options: &GuestOptions, disk: &Disk) -> sim_os::Result<InodeId> {
     image::install_builtins(fs, options)?;
     let home = fs.resolve(InodeId::ROOT, image::HOME, true)?;
     if options.is_server {
         fs.equip_for_server();
         fs.set_permissions(home, 0o700)?;
     }
-    fs.mount(disk)?;
+    fs.mount_disk(disk)?;
     Ok(home)
 }
 

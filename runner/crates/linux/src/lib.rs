@@ -39,6 +39,7 @@ mod image;
 mod loader;
 mod notices;
 mod process;
+mod restart;
 mod scheduler;
 mod shared_memory;
 mod sockets;

@@ -123,19 +123,26 @@ impl Guest {
 
     /// Marks the files mapped in a range as writable, if `protection` allows writing.
     pub(crate) fn note_protection(&self, start: u64, length: u64, protection: i32) {
-        for ino in self.mapped_files(start, length) {
+        for (ino, _) in self.mapped_ranges(start, length) {
             self.shared_memory.files[&ino]
                 .is_writable
                 .fetch_or(protection & libc::PROT_WRITE != 0, Ordering::Relaxed);
         }
     }
 
-    /// Returns the files that the current process has mapped as shared within this range.
-    pub(crate) fn mapped_files(&self, start: u64, length: u64) -> Vec<InodeId> {
+    /// Returns the parts of files that the current process has mapped as shared within this range.
+    pub(crate) fn mapped_ranges(&self, start: u64, length: u64) -> Vec<(InodeId, Range<u64>)> {
         let memory = self.process.memory.borrow();
         let files =
             memory.shared_within(start, length).filter_map(|range| match range.first.backing {
-                MemoryBacking::File(ino) => Some(ino),
+                MemoryBacking::File(ino) => {
+                    let offset = |address: u64| {
+                        range
+                            .location_of(address.clamp(range.addresses.start, range.addresses.end))
+                            .offset
+                    };
+                    Some((ino, offset(start)..offset(start.saturating_add(length))))
+                }
                 _ => None,
             });
         files.collect()

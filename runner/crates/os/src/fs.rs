@@ -4,24 +4,32 @@
 //! `store`). Files in a [`ReadOnlyImage`] get an inode when they are first looked up. [`BuiltinFsEntry`] entries, such
 //! as devices, are installed by the front end.
 
+mod contents;
 mod image;
+mod mount;
 mod names;
 mod paths;
 mod shared;
 mod store;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use sim_core::files::{FileOperation, SparseFileContents};
+use sim_core::files::SparseFileContents;
 
 pub use self::image::{BuiltinFsEntry, Device, EmptyImage, ImageEntry, ReadOnlyImage};
 pub use self::shared::SharedPages;
-use self::store::DiskUsage;
+pub use self::store::SyncScope;
+use self::store::Unsynced;
+use crate::disk::{Attributes, Request, Sequence};
 use crate::journal::EffectLog;
-use crate::{Errno, OpenFlags, ResourceLimit, Result, START_DATE};
+use crate::{Disk, Errno, OpenFlags, ResourceLimit, Result, START_DATE};
 
-/// An inode number. Numbers are never reused.
+/// The inodes that programs create have numbers above this one, and keep them across restarts. Fixed inodes are numbered
+/// from 1, in the order in which they are looked up.
+const LAST_FIXED_INO: u64 = 1 << 30;
+
+/// An inode number. Numbers are not reused while the machine is up.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct InodeId(u64);
 
@@ -97,10 +105,10 @@ pub struct OpenOptions {
 /// Durability and resource settings for a file system.
 #[derive(Clone, Copy, Debug)]
 pub struct FileSystemSettings {
-    /// Whether syncing a file also makes its directory entry durable. Common Linux file systems do this (Pillai et al.
-    /// 2014, table 1), but POSIX requires a sync of the directory.
+    /// Whether the disk behaves like ext4, where syncing a new file also makes its name durable. Otherwise it gives only
+    /// the guarantees of POSIX, which requires a sync of the directory.
     pub sync_covers_names: bool,
-    /// Whether directories are stored on the disk. If not, empty directories do not survive a crash.
+    /// Whether creating or removing a directory is an [`Effect`](crate::Effect) of its own, and so appears in traces.
     pub stores_directories: bool,
     /// Whether to enforce the [`ResourceLimit`]s that stop external programs from exhausting `sim`'s resources. There
     /// is no point in enforcing them on code that runs inside the `sim` process, which could bypass them anyway.
@@ -111,9 +119,15 @@ pub struct FileSystemSettings {
 pub struct FileSystem {
     inodes: BTreeMap<InodeId, Inode>,
     last_ino: u64,
-    /// The name prefixes that are in use on the simulated disk. Each directory stores its entries under its own prefix,
-    /// as described in the `store` module.
-    keys: BTreeSet<String>,
+    last_fixed_ino: u64,
+    disk: Disk,
+    /// The last change of any kind, the last change to a name, and the last change that a sync has asked to commit.
+    last_change: Sequence,
+    last_name: Sequence,
+    committed: Sequence,
+    has_refused_space: bool,
+    /// The directory `/dev/shm`, if the front end has installed it.
+    shared_memory: Option<InodeId>,
     image: Arc<dyn ReadOnlyImage>,
     settings: FileSystemSettings,
     disk_usage: DiskUsage,
@@ -122,25 +136,45 @@ pub struct FileSystem {
     pub(crate) journal: EffectLog,
 }
 
+/// The current disk usage, which is checked against the resource limits.
+#[derive(Default)]
+struct DiskUsage {
+    /// The total size of all files in bytes, excluding sparse holes.
+    bytes: u64,
+    /// The number of files and directories.
+    entries: u64,
+}
+
 struct Inode {
     body: InodeData,
-    permissions: u32,
-    modified: u64,
+    attributes: Attributes,
     /// The inode's hard links, as `(directory, name)` pairs.
     links: Vec<(InodeId, String)>,
     /// The number of open files and processes that refer to the inode.
     references: u32,
-    /// Whether the inode is built in or comes from the read-only image. Such an inode cannot be renamed, unlinked or
-    /// modified.
-    is_fixed: bool,
-    /// The inode's name on the simulated disk.
-    stored_as: Option<String>,
-    /// The number of bytes in [`DiskUsage`] that are due to unsynced changes to this inode.
-    unsynced: u64,
+    location: Location,
+    /// Whether the inode was created with `O_TMPFILE`, and can still be given its first name.
+    is_linkable: bool,
+    unsynced: Unsynced,
+}
+
+impl Inode {
+    fn is_fixed(&self) -> bool {
+        self.location == Location::Fixed
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Location {
+    /// Built in, or from the read-only image. Such an inode cannot be renamed, unlinked or modified.
+    Fixed,
+    Disk,
+    /// Under `/dev/shm`.
+    Memory,
 }
 
 enum InodeData {
-    File(SparseFileContents),
+    File(Arc<SparseFileContents>),
     ImageFile {
         path: String,
         length: u64,
@@ -148,18 +182,21 @@ enum InodeData {
     Directory(Directory),
     Symlink(String),
     Device(Device),
-    /// A Unix socket file. After a crash, it becomes an empty regular file.
+    /// A Unix socket file.
     Socket,
 }
 
 struct Directory {
     entries: BTreeMap<String, InodeId>,
-    /// The prefix of the on-disk names of this directory's entries. The `store` module describes the encoding.
-    key: String,
-    /// Whether the read-only image may contain entries of this directory that are not yet in `entries`. If so, `key` is
-    /// the directory's path in the image.
-    is_in_image: bool,
+    /// If the read-only image may have entries that are not yet in `entries`, what their paths start with.
+    image_prefix: Option<String>,
     is_writable: bool,
+}
+
+impl Directory {
+    const fn empty(is_writable: bool) -> InodeData {
+        InodeData::Directory(Self { entries: BTreeMap::new(), image_prefix: None, is_writable })
+    }
 }
 
 impl FileSystem {
@@ -168,8 +205,14 @@ impl FileSystem {
     pub fn new(image: Arc<dyn ReadOnlyImage>, settings: FileSystemSettings) -> Self {
         let mut fs = Self {
             inodes: BTreeMap::new(),
-            last_ino: 0,
-            keys: BTreeSet::new(),
+            last_ino: LAST_FIXED_INO,
+            last_fixed_ino: 0,
+            disk: Disk::default(),
+            last_change: 0,
+            last_name: 0,
+            committed: 0,
+            has_refused_space: false,
+            shared_memory: None,
             image,
             settings,
             disk_usage: DiskUsage::default(),
@@ -178,11 +221,10 @@ impl FileSystem {
         };
         let root = Directory {
             entries: BTreeMap::new(),
-            key: String::new(),
-            is_in_image: true,
+            image_prefix: Some(String::new()),
             is_writable: true,
         };
-        fs.add_inode(InodeData::Directory(root), 0o755, true);
+        fs.add_inode(InodeData::Directory(root), 0o755, Location::Fixed);
         fs.retain(InodeId::ROOT);
         fs
     }
@@ -194,7 +236,7 @@ impl FileSystem {
 
     /// Configures the file system for a real server, such as a database. Call this before mounting.
     ///
-    /// This increases the disk's capacity. It also makes files that are recovered after a crash accessible only to
+    /// This increases the disk's capacity. It also makes the files that it starts with accessible only to
     /// their owner, because databases refuse to use data that other users can read.
     pub const fn equip_for_server(&mut self) {
         self.journal.usage.is_server = true;
@@ -228,7 +270,7 @@ impl FileSystem {
             InodeData::Device(_) => (FileKind::Device, 0, names),
             InodeData::Socket => (FileKind::Socket, 0, names),
         };
-        let Inode { permissions, modified, .. } = *inode;
+        let Attributes { permissions, modified, .. } = inode.attributes;
         Metadata { kind, number: ino.0, permissions, links, length, modified }
     }
 
@@ -239,7 +281,7 @@ impl FileSystem {
         match &inode.body {
             InodeData::Directory(directory) => directory.is_writable,
             InodeData::Device(_) => true,
-            _ => !inode.is_fixed,
+            _ => !inode.is_fixed(),
         }
     }
 
@@ -260,16 +302,57 @@ impl FileSystem {
         }
     }
 
-    /// Changes the permission bits of a file. The change is lost in a crash.
-    pub fn set_permissions(&mut self, ino: InodeId, permissions: u32) -> Result<()> {
-        self.writable(ino)?.permissions = permissions;
-        Ok(())
+    /// Whether a file or directory belongs to `/dev/shm`, and so is never written to the disk.
+    #[must_use]
+    pub fn is_in_memory(&self, ino: InodeId) -> bool {
+        self.inodes[&ino].location == Location::Memory || self.shared_memory == Some(ino)
     }
 
-    /// Sets the modification time to `date`, or to the current time if `date` is `None`. The change is lost in a crash.
+    /// Changes the permission bits of a file.
+    pub fn set_permissions(&mut self, ino: InodeId, permissions: u32) -> Result<()> {
+        self.writable(ino)?.attributes.permissions = permissions;
+        self.store_attributes(ino)
+    }
+
+    /// Sets the modification time to `date`, or to the current time if `date` is `None`.
     pub fn set_modified(&mut self, ino: InodeId, date: Option<u64>) -> Result<()> {
-        self.writable(ino)?.modified = date.unwrap_or(self.journal.date);
-        Ok(())
+        self.writable(ino)?.attributes.modified = date.unwrap_or(self.journal.date);
+        self.store_attributes(ino)
+    }
+
+    /// Sets the access time to `date`, or to the current time if `date` is `None`. As with `noatime`, reads leave it
+    /// unchanged.
+    pub fn set_accessed(&mut self, ino: InodeId, date: Option<u64>) -> Result<()> {
+        self.writable(ino)?.attributes.accessed = date.unwrap_or(self.journal.date);
+        self.store_attributes(ino)
+    }
+
+    /// Returns the times of the last access, modification and change of status, in nanoseconds since 1970.
+    #[must_use]
+    pub fn times(&self, ino: InodeId) -> [u64; 3] {
+        let Attributes { accessed, modified, changed, .. } = self.inodes[&ino].attributes;
+        [accessed, modified, changed]
+    }
+
+    /// Returns a file's extended attributes by name.
+    #[must_use]
+    pub fn extended_attributes(&self, ino: InodeId) -> &BTreeMap<String, Vec<u8>> {
+        &self.inodes[&ino].attributes.extended
+    }
+
+    /// Sets an extended attribute, or removes it if `value` is `None`.
+    pub fn set_extended_attribute(
+        &mut self,
+        ino: InodeId,
+        name: &str,
+        value: Option<Vec<u8>>,
+    ) -> Result<()> {
+        let extended = &mut self.writable(ino)?.attributes.extended;
+        match value {
+            Some(value) => extended.insert(name.into(), value),
+            None => extended.remove(name),
+        };
+        self.store_attributes(ino)
     }
 
     /// Reads up to `max_len` bytes from a file, starting at `offset`.
@@ -291,39 +374,6 @@ impl FileSystem {
         }
     }
 
-    pub(crate) fn write(&mut self, ino: InodeId, offset: u64, bytes: &[u8]) -> Result<()> {
-        self.contents(ino)?;
-        if bytes.is_empty() {
-            return Ok(());
-        }
-        let at = checked_length(offset.saturating_add(bytes.len() as u64))? - bytes.len();
-        self.change(ino, |contents| contents.write(at, bytes))?;
-        if let Some(pages) = self.shared.get(&ino) {
-            pages.write(offset, bytes);
-        }
-        self.store_change(ino, |file| FileOperation::Write { file, at, bytes: bytes.to_vec() })
-    }
-
-    /// Changes the length of a file. Extending a file adds a sparse hole, which takes no disk space.
-    pub fn truncate(&mut self, ino: InodeId, length: u64) -> Result<()> {
-        let length = checked_length(length)?;
-        self.change(ino, |contents| contents.set_len(length))?;
-        if let Some(pages) = self.shared.get(&ino) {
-            pages.set_len(length as u64);
-        }
-        self.store_change(ino, |file| FileOperation::Truncate { file, length })
-    }
-
-    fn change(&mut self, ino: InodeId, change: impl FnOnce(&mut SparseFileContents)) -> Result<()> {
-        let contents = self.contents(ino)?;
-        let old = contents.allocated() as u64;
-        change(contents);
-        let new = contents.allocated() as u64;
-        self.disk_usage.bytes = self.disk_usage.bytes - old + new;
-        self.journal.usage.check(ResourceLimit::DiskBytes, self.disk_usage.bytes)?;
-        self.set_modified(ino, None)
-    }
-
     /// Increments an inode's reference count, so that it stays alive even after its last hard link is removed.
     pub fn retain(&mut self, ino: InodeId) {
         self.inode_mut(ino).references += 1;
@@ -342,24 +392,42 @@ impl FileSystem {
         }
     }
 
-    fn add_inode(&mut self, body: InodeData, permissions: u32, is_fixed: bool) -> InodeId {
-        if let InodeData::Directory(directory) = &body {
-            self.keys.insert(directory.key.clone());
+    fn add_inode(&mut self, body: InodeData, permissions: u32, location: Location) -> InodeId {
+        let (last, date) = match location {
+            Location::Fixed => (&mut self.last_fixed_ino, START_DATE),
+            Location::Disk | Location::Memory => (&mut self.last_ino, self.journal.date),
+        };
+        *last += 1;
+        let ino = InodeId(*last);
+        let mut attributes = Attributes { permissions, accessed: date, ..Attributes::default() };
+        attributes.touch(date);
+        self.insert_inode(ino, body, attributes, location);
+        ino
+    }
+
+    fn insert_inode(
+        &mut self,
+        ino: InodeId,
+        body: InodeData,
+        attributes: Attributes,
+        location: Location,
+    ) {
+        if location != Location::Fixed {
+            self.disk_usage.entries += 1;
+            if let InodeData::File(contents) = &body {
+                self.disk_usage.bytes += contents.allocated() as u64;
+            }
         }
-        self.last_ino += 1;
         let inode = Inode {
             body,
-            permissions,
-            modified: if is_fixed { START_DATE } else { self.journal.date },
+            attributes,
             links: Vec::new(),
             references: 0,
-            is_fixed,
-            stored_as: None,
-            unsynced: 0,
+            location,
+            is_linkable: false,
+            unsynced: Unsynced::default(),
         };
-        self.disk_usage.entries += u64::from(!is_fixed);
-        self.inodes.insert(InodeId(self.last_ino), inode);
-        InodeId(self.last_ino)
+        self.inodes.insert(ino, inode);
     }
 
     fn free_if_unused(&mut self, ino: InodeId) {
@@ -367,11 +435,14 @@ impl FileSystem {
         if inode.references > 0 || !inode.links.is_empty() {
             return;
         }
-        if !inode.is_fixed {
+        if !inode.is_fixed() {
             self.disk_usage.entries -= 1;
             if let InodeData::File(contents) = &inode.body {
                 self.disk_usage.bytes -= contents.allocated() as u64;
             }
+        }
+        if inode.location == Location::Disk {
+            self.submit(Request::Release(ino), None);
         }
         self.inodes.remove(&ino);
     }
@@ -384,14 +455,6 @@ impl FileSystem {
         if self.is_writable(ino) { Ok(self.inode_mut(ino)) } else { Err(Errno::RoFs.into()) }
     }
 
-    fn contents(&mut self, ino: InodeId) -> Result<&mut SparseFileContents> {
-        match &mut self.writable(ino)?.body {
-            InodeData::File(contents) => Ok(contents),
-            InodeData::Directory(_) => Err(Errno::IsDir.into()),
-            _ => Err(Errno::Inval.into()),
-        }
-    }
-
     fn directory(&self, ino: InodeId) -> Result<&Directory> {
         match &self.inodes[&ino].body {
             InodeData::Directory(directory) => Ok(directory),
@@ -400,16 +463,7 @@ impl FileSystem {
     }
 }
 
-/// Checks a file length against ext4's maximum of 2³² - 1 blocks.
-fn checked_length(length: u64) -> Result<usize> {
-    let fits = usize::try_from(length).ok().filter(|_| length <= 4_096 * u64::from(u32::MAX));
-    Ok(fits.ok_or(Errno::FBig)?)
-}
-
 /// Converts a file offset to `usize`.
 fn index(offset: u64) -> usize {
     usize::try_from(offset).expect("the offset is within the contents")
 }
-
-#[cfg(test)]
-mod tests;

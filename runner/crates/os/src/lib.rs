@@ -14,6 +14,8 @@
 //! | open file description, with its position and flags | [`FileHandle`] | the machine |
 //! | file or directory | [`InodeId`] | the machine's [`FileSystem`] |
 //!
+//! What survives a killed process or a power cut is decided by the machine's [`Disk`].
+//!
 //! A node's sockets belong to a [`net::NetworkStack`], which also never blocks. To give a socket a descriptor, the
 //! front end registers it as an [external file](Machine::external).
 //!
@@ -23,6 +25,7 @@
 
 mod console;
 mod descriptors;
+mod disk;
 mod error;
 mod external;
 mod fs;
@@ -33,17 +36,19 @@ mod machine;
 pub mod net;
 mod pipe;
 mod poll;
+mod syncs;
 
 pub use self::descriptors::DescriptorTable;
+pub use self::disk::{Disk, Snapshot};
 pub use self::error::{Errno, Error, Result};
 pub use self::fs::{
     BuiltinFsEntry, Device, DirEntry, EmptyImage, FileKind, FileSystem, FileSystemSettings,
-    ImageEntry, InodeId, Metadata, OpenOptions, ReadOnlyImage, SharedPages,
+    ImageEntry, InodeId, Metadata, OpenOptions, ReadOnlyImage, SharedPages, SyncScope,
 };
 pub use self::journal::{Effect, SyncTicket};
 pub use self::limits::ResourceLimit;
 pub use self::locks::{LockMode, LockOwner, RecordLock};
-pub use self::machine::{FileHandle, Machine, OpenFlags, SeekOrigin};
+pub use self::machine::{FileHandle, Machine, OpenFlags, OpenMode, SeekOrigin};
 pub use self::poll::{PollInterest, Readiness, TriggerMode};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.

@@ -1,10 +1,12 @@
 //! Defines every kind of open file, and the operations that are common to all of them.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::Rng as _;
 use sim_core::Time;
+use sim_core::hash::content;
 
 use crate::console::{ConsoleLineBuffers, OutputStream};
 use crate::external::ExternalFile;
@@ -39,6 +41,18 @@ pub struct OpenFlags {
     pub synchronous: bool,
 }
 
+/// The flags of an open file that most front ends do not have.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct OpenMode {
+    /// `O_DSYNC` without `O_SYNC`.
+    pub syncs_data_only: bool,
+    /// `O_DIRECT`: transfers must be aligned. It makes nothing durable, because the device has a volatile cache.
+    pub is_direct: bool,
+    /// `O_PATH`: the handle only identifies the file.
+    pub is_path: bool,
+}
+
 /// The position that a seek is relative to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SeekOrigin {
@@ -54,6 +68,10 @@ pub enum SeekOrigin {
 pub(crate) struct OpenFileDescription {
     pub(crate) object: KernelObject,
     flags: OpenFlags,
+    pub(crate) mode: OpenMode,
+    pub(crate) last_write: Range<u64>,
+    /// The file's count of write errors when it was opened or last synced.
+    pub(crate) reported_errors: u64,
     references: u32,
 }
 
@@ -105,9 +123,11 @@ pub struct Machine {
     pub(crate) pipes: BTreeMap<PipeId, Pipe>,
     /// The last number given to a handle or a pipe. Numbers are never reused.
     last_id: u64,
-    last_ticket: u64,
+    pub(crate) last_ticket: u64,
+    /// The file that each unfinished sync is for.
+    pub(crate) syncing: BTreeMap<SyncTicket, FileHandle>,
     /// The results of completed syncs that have not yet been retrieved with `finish_sync`.
-    finished_syncs: BTreeMap<SyncTicket, bool>,
+    pub(crate) finished_syncs: BTreeMap<SyncTicket, bool>,
     pub(crate) changes: u64,
 }
 
@@ -126,6 +146,7 @@ impl Machine {
             pipes: BTreeMap::from([(INPUT, Pipe::default())]),
             last_id: INPUT,
             last_ticket: 0,
+            syncing: BTreeMap::new(),
             finished_syncs: BTreeMap::new(),
             changes: 0,
         }
@@ -178,6 +199,11 @@ impl Machine {
     /// Opens a path, relative to a directory.
     pub fn open(&mut self, base: InodeId, path: &str, options: OpenOptions) -> Result<FileHandle> {
         let ino = self.fs.open(base, path, options)?;
+        Ok(self.open_inode(ino, options.flags))
+    }
+
+    /// Opens an inode, without checking that it allows the access in `flags`.
+    pub fn open_inode(&mut self, ino: InodeId, flags: OpenFlags) -> FileHandle {
         let object = match self.fs.device(ino) {
             Some(device) => KernelObject::Device(device),
             None => {
@@ -185,7 +211,9 @@ impl Machine {
                 KernelObject::File { ino, position: 0, listing: Vec::new(), lock: None }
             }
         };
-        Ok(self.add(object, options.flags))
+        let handle = self.add(object, flags);
+        self.description_mut(handle).reported_errors = self.fs.write_errors(ino);
+        handle
     }
 
     pub(crate) fn standard_streams(&mut self) -> [FileHandle; 3] {
@@ -273,7 +301,15 @@ impl Machine {
     pub(crate) fn add(&mut self, object: KernelObject, flags: OpenFlags) -> FileHandle {
         self.last_id += 1;
         let handle = FileHandle(self.last_id);
-        self.descriptions.insert(handle, OpenFileDescription { object, flags, references: 1 });
+        let description = OpenFileDescription {
+            object,
+            flags,
+            mode: OpenMode::default(),
+            last_write: 0..0,
+            reported_errors: 0,
+            references: 1,
+        };
+        self.descriptions.insert(handle, description);
         handle
     }
 
@@ -377,7 +413,19 @@ impl Machine {
         if !self.flags(handle).write {
             return Err(Errno::BadF.into());
         }
-        self.fs.write(ino, offset, bytes)
+        self.fs.write(ino, offset, bytes)?;
+        self.description_mut(handle).last_write = offset..offset + bytes.len() as u64;
+        Ok(())
+    }
+
+    /// Returns whether the disk has room for a write of `length` bytes at `offset`, or at the current position. See
+    /// [`FileSystem::claim_space`].
+    pub fn claim_space(&mut self, handle: FileHandle, offset: Option<u64>, length: usize) -> bool {
+        let OpenFileDescription { object, flags, .. } = self.description(handle);
+        let &KernelObject::File { ino, position, .. } = object else { return true };
+        let start =
+            if flags.append { self.fs.metadata(ino).length } else { offset.unwrap_or(position) };
+        !flags.write || self.fs.claim_space(ino, start..start.saturating_add(length as u64))
     }
 
     /// Changes the position of an open file, and returns the new position.
@@ -406,6 +454,8 @@ impl Machine {
     /// Returns a directory's entries, starting at index `from`. A call with `from` set to 0 takes a snapshot of the
     /// directory, and later calls read from that snapshot. This ensures that no entry is skipped if entries are removed
     /// during iteration.
+    ///
+    /// As on ext4, the entries of a writable directory are ordered by a hash of their names, which depends on the seed.
     pub fn list(&mut self, handle: FileHandle, from: u64) -> Result<&[DirEntry]> {
         let description = self.descriptions.get_mut(&handle).expect("the handle is valid");
         let KernelObject::File { ino, listing, .. } = &mut description.object else {
@@ -413,28 +463,13 @@ impl Machine {
         };
         if from == 0 || listing.is_empty() {
             *listing = self.fs.list(*ino)?;
+            if self.fs.is_writable(*ino) {
+                let mut disk = self.fs.disk().state();
+                let seed = *disk.hash_seed.get_or_insert_with(|| content(&self.random.get_seed()));
+                listing[2..].sort_by_cached_key(|entry| content(&(seed, &entry.name)));
+            }
         }
         Ok(listing.get(usize::try_from(from).unwrap_or(usize::MAX)..).unwrap_or_default())
-    }
-
-    /// Starts syncing a file or directory. [`finish_sync`](Self::finish_sync) returns the result.
-    pub fn sync(&mut self, handle: FileHandle) -> Result<SyncTicket> {
-        self.fs.sync(self.ino(handle).ok_or(Errno::Inval)?)?;
-        Ok(self.barrier())
-    }
-
-    /// Returns a ticket that completes when all syncs requested so far have finished.
-    pub fn barrier(&mut self) -> SyncTicket {
-        self.last_ticket += 1;
-        let ticket = SyncTicket(self.last_ticket);
-        self.journal().effects.push(Effect::Barrier(ticket));
-        ticket
-    }
-
-    /// Takes the result of a sync, or fails with [`Errno::Again`] if it is still in progress.
-    pub fn finish_sync(&mut self, ticket: SyncTicket) -> Result<()> {
-        let is_durable = self.finished_syncs.remove(&ticket).ok_or(Errno::Again)?;
-        if is_durable { Ok(()) } else { Err(Errno::Io.into()) }
     }
 
     /// Shuts down a socket for reading, writing or both.
@@ -519,6 +554,17 @@ impl Machine {
     /// Returns a mutable reference to the flags of an open file.
     pub fn flags_mut(&mut self, handle: FileHandle) -> &mut OpenFlags {
         &mut self.description_mut(handle).flags
+    }
+
+    /// The further flags of an open file.
+    #[must_use]
+    pub fn mode(&self, handle: FileHandle) -> OpenMode {
+        self.description(handle).mode
+    }
+
+    /// Returns a mutable reference to the further flags of an open file.
+    pub fn mode_mut(&mut self, handle: FileHandle) -> &mut OpenMode {
+        &mut self.description_mut(handle).mode
     }
 
     /// Returns the inode, if the handle refers to a regular file or directory.

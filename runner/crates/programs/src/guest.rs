@@ -10,8 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use serde::Deserialize;
 use sim_core::Time;
-use sim_core::files::FileOperation;
-use sim_os::{BuiltinFsEntry, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
+use sim_os::{BuiltinFsEntry, Disk, Effect, FileSystem, FileSystemSettings, Machine, SyncTicket};
 
 use crate::config::{Config, FsyncSemantics, ProgramOptions};
 use crate::limits::WasmLimit;
@@ -87,10 +86,10 @@ impl WasiProcess {
         program: &WasiModule,
         config: &Config,
         options: &ProgramOptions,
-        disk: &[FileOperation],
+        disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Self, Termination> {
-        // Do not store directories on the disk. Doing so would add disk writes, and failures that were saved by earlier
+        // Keep directories out of the trace. They would change the fingerprint, and failures that were saved by earlier
         // versions of `sim` would no longer replay.
         let settings = FileSystemSettings {
             sync_covers_names: options.fsync == FsyncSemantics::Ext4,
@@ -99,7 +98,7 @@ impl WasiProcess {
         };
         let packed = &program.packed;
         let mut fs = FileSystem::new(packed.files.clone(), settings);
-        fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount(disk)).map_err(
+        fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount_disk(disk)).map_err(
             |error| match error {
                 sim_os::Error::Limit(limit) => Termination::from(limit),
                 sim_os::Error::Errno(errno) => unreachable!("mounting cannot fail with {errno:?}"),

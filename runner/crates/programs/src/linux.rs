@@ -4,9 +4,8 @@ use std::path::Path;
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
-use sim_core::files::FileOperation;
 use sim_linux::{Command, Guest, JobId};
-use sim_os::{Effect, SyncTicket};
+use sim_os::{Disk, Effect, SyncTicket};
 
 use crate::config::{FsyncSemantics, ProgramOptions};
 use crate::log::LogExcerpt;
@@ -38,7 +37,7 @@ impl Executable {
         name: &str,
         arguments: &[String],
         options: &ProgramOptions,
-        disk: &[FileOperation],
+        disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         let machine = sim_linux::GuestOptions {
@@ -48,7 +47,7 @@ impl Executable {
             ..sim_linux::GuestOptions::default()
         };
         let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
-        let mut guest = Guest::boot(image, machine, disk, random)?;
+        let mut guest = Guest::on_disk(image, machine, disk, random)?;
         let job = guest.spawn(&Command {
             executable: self.0.clone(),
             arguments: arguments.into(),
@@ -105,6 +104,10 @@ impl RunningProgram for LinuxProcess {
             }
         }
         effects
+    }
+
+    fn kill(&mut self) {
+        self.guest.kill_all();
     }
 
     fn deadline(&self) -> Option<Time> {

@@ -9,7 +9,7 @@ use sim_core::check::fail_node;
 use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
-use sim_os::{Effect, SyncTicket};
+use sim_os::{Disk, Effect, SyncTicket};
 
 use crate::config::Config;
 use crate::envelope::{Envelope, client, envelope};
@@ -175,7 +175,7 @@ impl Protocol for Node {
             self.process = NodeBackend::Reference(Box::new(reference));
             return;
         };
-        let disk = std::mem::take(&mut self.recovered);
+        let disk = Disk::with_files(cx.mount_point(), std::mem::take(&mut self.recovered));
         match program.start(self.name(), &self.config, &disk, cx.entropy()) {
             Ok(running) => self.process = NodeBackend::Program(running),
             Err(end) => self.end(&end),
@@ -184,6 +184,13 @@ impl Protocol for Node {
         self.handshake = Handshake::new(self.name(), &nodes, self.config.topology);
         let first = self.handshake.next(cx.now());
         self.deliver(cx, first);
+    }
+
+    fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
+        if let NodeBackend::Program(program) = &mut self.process {
+            program.kill();
+        }
+        Vec::new()
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, message: Message) {

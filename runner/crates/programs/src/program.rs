@@ -6,8 +6,8 @@ use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use serde::de::{Deserialize, Deserializer, Error};
-use sim_core::files::FileOperation;
 use sim_core::hash::content;
+use sim_os::Disk;
 use wasmi::{ExternType, FuncType, Module};
 
 use crate::config::{Config, ProgramOptions};
@@ -127,7 +127,7 @@ impl Program {
         &self,
         node: &str,
         config: &Config,
-        disk: &[FileOperation],
+        disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         match &self.loaded.code {

@@ -30,6 +30,9 @@ pub(crate) trait RunningProgram: fmt::Debug {
     /// a timeout.
     fn deadline(&self) -> Option<Time>;
 
+    /// Ends the program while its machine stays up.
+    fn kill(&mut self) {}
+
     /// Returns an excerpt of the program's log to include in a failure message.
     fn log(&mut self) -> LogExcerpt;
 }

@@ -310,7 +310,7 @@ pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
     ("fd_seek", "iIii", WasiState::fd_seek),
     ("fd_tell", "ii", WasiState::fd_tell),
     ("fd_sync", "i", WasiState::fd_sync),
-    ("fd_datasync", "i", WasiState::fd_sync),
+    ("fd_datasync", "i", WasiState::fd_datasync),
     ("fd_advise", "iIIi", |_, _, _| Ok(OK)),
     ("fd_allocate", "iII", |_, _, _| Ok(errno::NOTSUP)),
     ("fd_renumber", "ii", |_, _, _| Ok(errno::NOTSUP)),

@@ -28,7 +28,10 @@ impl BlockingFile {
         match open(None) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let file = Self(open(Some(0o644))?);
-                file.flush(|fs, _| fs.sync(InodeId::ROOT));
+                file.flush(|fs, _| {
+                    fs.sync_directories();
+                    Ok(())
+                });
                 Ok(file)
             }
             found => found.map(Self),

@@ -7,18 +7,16 @@ use std::{fmt, io};
 
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
-use sim_core::files::FileOperation;
 use sim_os::{
-    BuiltinFsEntry, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId, Machine,
-    OpenOptions,
+    BuiltinFsEntry, Disk, Effect, EmptyImage, Errno, FileSystem, FileSystemSettings, InodeId,
+    Machine, OpenOptions,
 };
 
 use crate::error::io_error;
 use crate::kernel::{Kernel, ResourceHandle, with};
 
-/// Rebuilds a node's file system from the operations stored on its disk. All files get `date` as their modification
-/// time.
-pub(crate) fn mount(disk: &[FileOperation], date: SystemTime) -> Machine {
+/// Loads a node's file system from its disk, at the time `date`.
+pub(crate) fn mount(disk: &Disk, date: SystemTime) -> Machine {
     let settings = FileSystemSettings {
         sync_covers_names: false,
         stores_directories: true,
@@ -26,7 +24,7 @@ pub(crate) fn mount(disk: &[FileOperation], date: SystemTime) -> Machine {
     };
     let mut fs = FileSystem::new(Arc::new(EmptyImage), settings);
     fs.set_date(nanos(date));
-    let mounted = fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount(disk));
+    let mounted = fs.install("tmp", BuiltinFsEntry::Directory).and_then(|()| fs.mount_disk(disk));
     mounted.expect("only a limit can make mounting fail");
     // A fixed seed is fine, because this generator is only used for the random device, and this file system has no such
     // device.

@@ -6,7 +6,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 use std::time::SystemTime;
 
-use sim_os::{FileSystem, SeekOrigin};
+use sim_os::{FileKind, FileSystem, SeekOrigin, SyncScope};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf, SeekFrom};
 
 use super::disk::{OpenFile, nanos};
@@ -59,8 +59,15 @@ impl File {
         OpenOptions::new()
     }
 
-    fn start_sync(&self) -> io::Result<PendingSync> {
-        self.open.inode(FileSystem::sync).map_err(io_error)?;
+    fn start_sync(&self, scope: SyncScope) -> io::Result<PendingSync> {
+        let sync = |fs: &mut FileSystem, ino| {
+            if fs.metadata(ino).kind != FileKind::Directory {
+                return fs.sync_part(ino, scope);
+            }
+            fs.sync_directories();
+            Ok(())
+        };
+        self.open.inode(sync).map_err(io_error)?;
         // The sync future is not `Send`, so store it in the simulated kernel and return a handle to it.
         Ok(self.open.owner.with(|kernel, _| {
             let done = kernel.machine.sync();
@@ -74,15 +81,15 @@ impl File {
     ///
     /// Returns an error if the disk fails. Earlier writes may then be lost, even if the sync is retried and succeeds.
     pub async fn sync_all(&self) -> io::Result<()> {
-        self.start_sync()?.await
+        self.start_sync(SyncScope::ALL)?.await
     }
 
-    /// Makes the file's contents durable. In a simulation, this is the same as [`sync_all`](Self::sync_all).
+    /// Makes the file's contents durable. Unlike [`sync_all`](Self::sync_all), it need not cover other metadata.
     ///
     /// # Errors
     /// See [`sync_all`](Self::sync_all).
     pub async fn sync_data(&self) -> io::Result<()> {
-        self.sync_all().await
+        self.start_sync(SyncScope::DATA)?.await
     }
 
     /// Truncates the file, or extends it with zeros.
@@ -248,11 +255,15 @@ impl AsyncWrite for File {
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
         ready!(self.as_mut().poll_flush(cx))?;
+        if !self.open.call(|machine, file| Ok(machine.claim_space(file, None, bytes.len())))? {
+            return Poll::Ready(Err(io::ErrorKind::StorageFull.into()));
+        }
         let (length, flags) = self
             .open
             .call(|machine, file| Ok((machine.write(file, bytes)?, machine.flags(file))))?;
         if flags.synchronous {
-            self.syncing = Some(self.start_sync()?);
+            let scope = self.open.call(|machine, file| Ok(machine.last_write(file)))?;
+            self.syncing = Some(self.start_sync(scope)?);
         }
         Poll::Ready(Ok(length))
     }

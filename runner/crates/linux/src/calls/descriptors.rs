@@ -108,7 +108,12 @@ impl Guest {
             }
             libc::F_GETFL => Ok(self.status_flags(handle) as u64),
             libc::F_SETFL => {
-                check_flags(int(argument), !(libc::O_ASYNC | libc::O_DIRECT))?;
+                check_flags(int(argument), !libc::O_ASYNC)?;
+                // On a pipe, `O_DIRECT` selects packet mode.
+                if self.machine.ino(handle).is_none() {
+                    check_flags(int(argument), !libc::O_DIRECT)?;
+                }
+                self.machine.mode_mut(handle).is_direct = int(argument) & libc::O_DIRECT != 0;
                 let flags = self.machine.flags_mut(handle);
                 flags.nonblocking = int(argument) & O_NONBLOCK != 0;
                 flags.append = int(argument) & O_APPEND != 0;
@@ -122,13 +127,15 @@ impl Guest {
     }
 
     fn status_flags(&self, handle: FileHandle) -> i32 {
-        let flags = self.machine.flags(handle);
+        let (flags, mode) = (self.machine.flags(handle), self.machine.mode(handle));
         let bits = [
             (flags.write && !flags.read, libc::O_WRONLY),
             (flags.write && flags.read, libc::O_RDWR),
             (flags.append, O_APPEND),
             (flags.nonblocking, O_NONBLOCK),
-            (flags.synchronous, libc::O_SYNC),
+            (flags.synchronous, if mode.syncs_data_only { libc::O_DSYNC } else { libc::O_SYNC }),
+            (mode.is_direct, libc::O_DIRECT),
+            (mode.is_path, libc::O_PATH),
             (self.machine.ino(handle).is_some(), O_LARGEFILE),
         ];
         bits.into_iter().filter(|(is_set, _)| *is_set).map(|(_, bit)| bit).sum()

@@ -2,7 +2,12 @@
 
 use std::net::SocketAddrV4;
 
-use sim_os::{Errno, Error, FileHandle, FileKind, FileSystem, ResourceLimit, SeekOrigin};
+use libc::{FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE};
+use sim_core::files::SECTOR;
+use sim_os::{
+    Errno, Error, FileHandle, FileKind, FileSystem, Machine, ResourceLimit, SeekOrigin, SyncScope,
+    SyncTicket,
+};
 
 use crate::abi::{field, int};
 use crate::guest::Guest;
@@ -65,6 +70,7 @@ impl Guest {
         to: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult {
+        self.check_alignment(handle, to, options)?;
         let buffers = self.buffers(to)?;
         let room = buffers.iter().map(|(_, length)| length).sum();
         let bytes = match self.try_read(handle, room, options) {
@@ -128,6 +134,7 @@ impl Guest {
         options: TransferOptions,
     ) -> SyscallResult {
         if self.thread().call.ticket.is_none() {
+            self.check_alignment(handle, from, options)?;
             let result = self.write_rest(handle, from, options);
             // If some bytes were written before an error or a signal, report the partial write instead.
             let is_partial = self.thread().call.written > 0
@@ -141,7 +148,7 @@ impl Guest {
             && self.machine.flags(handle).synchronous
             && self.machine.ino(handle).is_some()
         {
-            self.sync(handle)?;
+            self.sync(handle, self.machine.last_write(handle))?;
         }
         Ok(self.transferred(written))
     }
@@ -183,6 +190,9 @@ impl Guest {
         bytes: &[u8],
         options: TransferOptions,
     ) -> SyscallResult<usize> {
+        if !self.machine.claim_space(handle, options.offset, bytes.len()) {
+            return fail(libc::ENOSPC);
+        }
         match options.offset {
             // On Linux, `O_APPEND` overrides the offset; see the BUGS section of pwrite(2).
             Some(offset) => {
@@ -243,20 +253,46 @@ impl Guest {
         Ok(shortened.collect())
     }
 
-    pub(super) fn sync(&mut self, handle: FileHandle) -> SyscallResult {
-        let Some(ino) = self.machine.ino(handle) else { return fail(libc::EINVAL) };
-        self.sync_with(|fs| fs.sync(ino))
+    /// With `O_DIRECT`, the offset and the buffers must be aligned to the device's sectors; see open(2).
+    fn check_alignment(
+        &mut self,
+        handle: FileHandle,
+        buffers: IoBuffers,
+        options: TransferOptions,
+    ) -> SyscallResult<()> {
+        if !self.machine.mode(handle).is_direct || self.machine.ino(handle).is_none() {
+            return Ok(());
+        }
+        let offset = options.offset.unwrap_or(self.machine.seek(handle, SeekOrigin::Current, 0)?);
+        // A short read leaves the position at the end of the file, where the next read must still return 0.
+        let is_at_end = offset == self.machine.metadata(handle).length;
+        let buffers = self.buffers(buffers)?.into_iter().filter(|(_, length)| *length > 0);
+        let mut bounds = buffers
+            .flat_map(|(address, length)| [address, length as u64])
+            .chain((!is_at_end).then_some(offset));
+        if bounds.all(|it| it.is_multiple_of(SECTOR as u64)) { Ok(()) } else { fail(libc::EINVAL) }
     }
 
-    /// Starts disk syncs by calling `request_syncs`, and blocks until they complete. A blocked system call is retried,
-    /// so the syncs are requested only on its first attempt.
+    pub(super) fn sync(&mut self, handle: FileHandle, scope: SyncScope) -> SyscallResult {
+        self.await_sync(|machine| machine.sync_part(handle, scope))
+    }
+
+    /// Starts disk syncs by calling `request_syncs`, and blocks until they complete.
     pub(super) fn sync_with(
         &mut self,
         request_syncs: impl FnOnce(&mut FileSystem) -> sim_os::Result<()>,
     ) -> SyscallResult {
+        self.await_sync(|machine| request_syncs(machine.fs()).map(|()| machine.barrier()))
+    }
+
+    /// A blocked system call is retried, so `start` is only called on its first attempt.
+    fn await_sync(
+        &mut self,
+        start: impl FnOnce(&mut Machine) -> sim_os::Result<SyncTicket>,
+    ) -> SyscallResult {
         let ticket = match self.thread().call.ticket {
             Some(ticket) => ticket,
-            None => request_syncs(self.machine.fs()).map(|()| self.machine.barrier())?,
+            None => start(&mut self.machine)?,
         };
         self.thread_mut().call.ticket = Some(ticket);
         match self.machine.finish_sync(ticket) {
@@ -265,13 +301,16 @@ impl Guest {
             }
             result => {
                 self.machine.charge(ResourceLimit::WakeUps, 1)?;
+                if result.is_err() && self.machine.fs().disk().is_full() {
+                    return fail(libc::ENOSPC);
+                }
                 Ok(result.map(|()| 0)?)
             }
         }
     }
 
     pub(super) fn seek(&mut self, descriptor: u64, distance: u64, whence: u64) -> SyscallResult {
-        let handle = self.handle(descriptor)?;
+        let handle = self.opened(descriptor)?;
         let length = self.machine.metadata(handle).length;
         let (from, distance) = match int(whence) {
             libc::SEEK_SET => (SeekOrigin::Start, distance),
@@ -287,7 +326,7 @@ impl Guest {
     }
 
     pub(super) fn truncate_descriptor(&mut self, descriptor: u64, length: u64) -> SyscallResult {
-        self.machine.truncate(self.handle(descriptor)?, non_negative(length)?)?;
+        self.machine.truncate(self.opened(descriptor)?, non_negative(length)?)?;
         Ok(0)
     }
 
@@ -300,15 +339,29 @@ impl Guest {
     ) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let end = non_negative(offset)? + non_negative(length)?;
-        match int(mode) {
-            _ if length == 0 => fail(libc::EINVAL),
-            _ if !self.machine.flags(handle).write => fail(libc::EBADF),
-            0 if end > self.machine.metadata(handle).length => {
-                self.truncate_descriptor(descriptor, end)
+        let (action, keeps_size) =
+            (int(mode) & !FALLOC_FL_KEEP_SIZE, int(mode) & FALLOC_FL_KEEP_SIZE != 0);
+        let ino = match action {
+            _ if length == 0 => return fail(libc::EINVAL),
+            _ if !self.machine.flags(handle).write => return fail(libc::EBADF),
+            FALLOC_FL_PUNCH_HOLE if !keeps_size => return fail(libc::EOPNOTSUPP),
+            0 | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE => self.file(descriptor)?,
+            _ => return unsupported(format!("with the mode {mode:#x}")),
+        };
+        let fs = self.machine.fs();
+        if action != FALLOC_FL_PUNCH_HOLE {
+            if !fs.claim_space(ino, offset..end) {
+                return fail(libc::ENOSPC);
             }
-            0 | libc::FALLOC_FL_KEEP_SIZE => Ok(0),
-            mode => unsupported(format!("with the mode {mode:#x}")),
+            fs.reserve(ino, end)?;
         }
+        if action != 0 {
+            fs.zero(ino, offset..end)?;
+        }
+        if !keeps_size && end > fs.metadata(ino).length {
+            fs.truncate(ino, end)?;
+        }
+        Ok(0)
     }
 }
 

@@ -185,11 +185,15 @@ impl Guest {
     pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> SyscallResult {
         // Forward the call to the real kernel, so that it validates the arguments.
         self.change_memory(Sysno::msync, start, length, flags)?;
-        let files = self.mapped_files(start, length);
+        let files = self.mapped_ranges(start, length);
         if int(flags) & libc::MS_SYNC == 0 || files.is_empty() {
             return Ok(0);
         }
-        self.sync_with(|fs| files.into_iter().try_for_each(|ino| fs.sync(ino)))
+        self.sync_with(|fs| {
+            files
+                .into_iter()
+                .try_for_each(|(ino, bytes)| fs.sync_part(ino, sim_os::SyncScope::data(bytes)))
+        })
     }
 
     pub(super) fn madvise(&mut self, start: u64, length: u64, advice: i32) -> SyscallResult {

@@ -1,10 +1,10 @@
 //! System calls that open, create, rename, remove and list files and directories.
 
 use libc::{
-    O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME, O_NOCTTY,
-    O_NOFOLLOW, O_NONBLOCK, O_SYNC, O_TRUNC,
+    O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME,
+    O_NOCTTY, O_NOFOLLOW, O_NONBLOCK, O_PATH, O_SYNC, O_TMPFILE, O_TRUNC,
 };
-use sim_os::{BuiltinFsEntry, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
+use sim_os::{BuiltinFsEntry, FileHandle, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
@@ -18,6 +18,7 @@ const OPEN_FLAGS: i32 = O_ACCMODE
     | O_APPEND
     | O_CLOEXEC
     | O_CREAT
+    | O_DIRECT
     | O_DIRECTORY
     | O_EXCL
     | O_LARGEFILE
@@ -25,7 +26,9 @@ const OPEN_FLAGS: i32 = O_ACCMODE
     | O_NOCTTY
     | O_NOFOLLOW
     | O_NONBLOCK
+    | O_PATH
     | O_SYNC
+    | O_TMPFILE
     | O_TRUNC;
 
 /// Returns the descriptor that a path such as `/dev/stdout` or `/dev/fd/5` refers to, or `None` for an ordinary path.
@@ -81,9 +84,24 @@ impl Guest {
         address: u64,
         flags: i32,
     ) -> SyscallResult<InodeId> {
-        check_flags(flags, libc::AT_SYMLINK_NOFOLLOW)?;
+        check_flags(flags, libc::AT_SYMLINK_NOFOLLOW | libc::AT_EMPTY_PATH)?;
         let (base, path) = self.path(directory, address)?;
-        Ok(self.machine.fs().resolve(base, &path, flags == 0)?)
+        if path.is_empty() && flags & libc::AT_EMPTY_PATH != 0 {
+            return Ok(base);
+        }
+        let follows = flags & libc::AT_SYMLINK_NOFOLLOW == 0;
+        // A link in `/proc/self/fd` leads to the open file, even if that has no name.
+        let open = named_descriptor(&path).and_then(|it| self.machine.ino(self.handle(it).ok()?));
+        match open {
+            Some(ino) if follows => Ok(ino),
+            _ => Ok(self.machine.fs().resolve(base, &path, follows)?),
+        }
+    }
+
+    /// Looks up a descriptor for a call that uses the file itself, which `O_PATH` does not allow.
+    pub(super) fn opened(&self, descriptor: u64) -> SyscallResult<FileHandle> {
+        let handle = self.handle(descriptor)?;
+        if self.machine.mode(handle).is_path { fail(libc::EBADF) } else { Ok(handle) }
     }
 
     /// Returns the inode for a descriptor that is expected to refer to a directory. Fails with `ENOTDIR` if the
@@ -95,7 +113,7 @@ impl Guest {
     /// Returns the inode of the file or directory that `descriptor` refers to. Fails with `EINVAL` for any other kind
     /// of descriptor.
     pub(super) fn file(&self, descriptor: u64) -> SyscallResult<InodeId> {
-        self.machine.ino(self.handle(descriptor)?).map_or(fail(libc::EINVAL), Ok)
+        self.machine.ino(self.opened(descriptor)?).map_or(fail(libc::EINVAL), Ok)
     }
 
     pub(super) const fn permissions(&self, mode: u64) -> u32 {
@@ -121,10 +139,6 @@ impl Guest {
                 None => return self.duplicate(descriptor, 0, flags & O_CLOEXEC != 0),
             }
         }
-        // `O_TMPFILE` is not simulated. Some real file systems lack it too, so programs have a fallback for this error.
-        if flags & libc::O_TMPFILE == libc::O_TMPFILE {
-            return fail(libc::EOPNOTSUPP);
-        }
         check_flags(flags, OPEN_FLAGS)?;
         let has = |flag: i32| flags & flag != 0;
         let options = OpenOptions {
@@ -141,8 +155,35 @@ impl Guest {
             directory: has(O_DIRECTORY),
             no_follow: has(O_NOFOLLOW),
         };
-        let handle = self.machine.open(base, &path, options)?;
+        let fs = self.machine.fs();
+        let handle = if has(O_PATH) {
+            let ino = fs.resolve(base, &path, !options.no_follow)?;
+            if options.directory && fs.metadata(ino).kind != FileKind::Directory {
+                return fail(libc::ENOTDIR);
+            }
+            self.machine.open_inode(ino, OpenFlags::default())
+        } else if has(O_TMPFILE & !O_DIRECTORY) {
+            if !options.flags.write || !options.directory || has(O_CREAT) {
+                return fail(libc::EINVAL);
+            }
+            let (parent, permissions) = (fs.resolve(base, &path, true)?, self.permissions(mode));
+            let ino = self.machine.fs().create_unnamed(parent, permissions, !options.exclusive)?;
+            self.machine.open_inode(ino, options.flags)
+        } else {
+            self.machine.open(base, &path, options)?
+        };
+        let mode = self.machine.mode_mut(handle);
+        mode.is_path = has(O_PATH);
+        mode.is_direct = has(O_DIRECT);
+        mode.syncs_data_only = flags & O_SYNC == O_DSYNC;
         self.add_descriptor(handle, flags)
+    }
+
+    pub(super) fn symlink(&mut self, target: u64, directory: u64, path: u64) -> SyscallResult {
+        let (target, (base, path)) =
+            (self.tracee.read_string(target)?, self.path(directory, path)?);
+        self.machine.fs().create_symlink(base, &path, &target)?;
+        Ok(0)
     }
 
     pub(super) fn make_directory(&mut self, directory: u64, path: u64, mode: u64) -> SyscallResult {
@@ -169,9 +210,10 @@ impl Guest {
     }
 
     pub(super) fn link(&mut self, paths: [u64; 4], flags: i32) -> SyscallResult {
-        check_flags(flags, libc::AT_SYMLINK_FOLLOW)?;
-        let lookup_flags = if flags == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 };
-        let ino = self.lookup(paths[0], paths[1], lookup_flags)?;
+        check_flags(flags, libc::AT_SYMLINK_FOLLOW | libc::AT_EMPTY_PATH)?;
+        let no_follow =
+            if flags & libc::AT_SYMLINK_FOLLOW == 0 { libc::AT_SYMLINK_NOFOLLOW } else { 0 };
+        let ino = self.lookup(paths[0], paths[1], no_follow | (flags & libc::AT_EMPTY_PATH))?;
         let (base, path) = self.path(paths[2], paths[3])?;
         self.machine.fs().link(ino, base, &path)?;
         Ok(0)
@@ -193,7 +235,8 @@ impl Guest {
         if int(size) <= 0 {
             return fail(libc::EINVAL);
         }
-        let ino = self.lookup(directory, path, libc::AT_SYMLINK_NOFOLLOW)?;
+        let empty_path = if int(directory) == libc::AT_FDCWD { 0 } else { libc::AT_EMPTY_PATH };
+        let ino = self.lookup(directory, path, libc::AT_SYMLINK_NOFOLLOW | empty_path)?;
         let target = self.machine.fs().link_target(ino)?.as_bytes();
         let target = &target[..target.len().min(int(size) as usize)];
         self.tracee.write(buffer, target)?;
@@ -229,7 +272,7 @@ impl Guest {
         size: u64,
     ) -> SyscallResult {
         self.directory(descriptor)?;
-        let handle = self.handle(descriptor)?;
+        let handle = self.opened(descriptor)?;
         let mut position = self.machine.seek(handle, SeekOrigin::Current, 0)?;
         let mut records = Vec::new();
         for entry in self.machine.list(handle, position)? {

@@ -1,7 +1,7 @@
 //! System calls for System V shared memory. PostgreSQL uses a shared memory segment to detect whether a previous server
 //! instance is still running.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use libc::{IPC_CREAT, IPC_EXCL, IPC_PRIVATE};
 use sim_os::SharedPages as _;
@@ -19,7 +19,7 @@ use crate::thread::Tid;
 /// A System V shared memory segment, as created by `shmget`.
 #[derive(Clone)]
 pub(crate) struct SharedMemorySegment {
-    pages: Rc<MemfdPages>,
+    pages: Arc<MemfdPages>,
     key: i32,
     size: u64,
     permissions: u32,
@@ -39,7 +39,7 @@ impl Guest {
             None if key != IPC_PRIVATE && flags & IPC_CREAT == 0 => fail(libc::ENOENT),
             None if !(1..=MEMORY).contains(&size) => fail(libc::EINVAL),
             None => {
-                let pages = Rc::new(MemfdPages::new()?);
+                let pages = Arc::new(MemfdPages::new()?);
                 pages.set_len(size.next_multiple_of(PAGE));
                 let (permissions, creator) = (flags.cast_unsigned() & 0o777, self.process.pid);
                 shared.last_number += 1;

@@ -3,9 +3,20 @@
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
 use sim_os::{FileKind, InodeId, Metadata, ResourceLimit};
 
-use crate::abi::{CStructBuilder, PAGE, int};
+use crate::abi::{CStructBuilder, MICROSECOND, PAGE, SECOND, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallResult, fail};
+
+/// The address of an access time and a modification time, or 0 for the current time.
+#[derive(Clone, Copy)]
+pub(super) enum FileTimes {
+    /// A `utimbuf`.
+    Seconds(u64),
+    /// Two of `timeval`.
+    Micros(u64),
+    /// Two of `timespec`.
+    Nanos(u64),
+}
 
 /// Returns the file type bits of `st_mode` for this kind of file.
 pub(super) const fn file_type(kind: FileKind) -> u32 {
@@ -36,23 +47,25 @@ impl Guest {
         flags: i32,
     ) -> SyscallResult {
         let is_empty = |path: u64| path == 0 || self.tracee.read(path, 1).is_ok_and(|it| it == [0]);
-        let metadata = match path.filter(|path| flags & AT_EMPTY_PATH == 0 || !is_empty(*path)) {
-            Some(address) => {
-                let ino =
-                    self.lookup(descriptor, address, flags & !(AT_EMPTY_PATH | AT_NO_AUTOMOUNT))?;
-                self.machine.fs().metadata(ino)
-            }
+        let ino = match path.filter(|path| flags & AT_EMPTY_PATH == 0 || !is_empty(*path)) {
+            Some(address) => Some(self.lookup(descriptor, address, flags & !AT_NO_AUTOMOUNT)?),
             None if path.is_some() && int(descriptor) == libc::AT_FDCWD => {
-                self.machine.fs().metadata(self.process.directory)
+                Some(self.process.directory)
             }
+            None => self.machine.ino(self.handle(descriptor)?),
+        };
+        let Metadata { kind, number, permissions, links, length, modified } = match ino {
+            Some(ino) => self.machine.fs().metadata(ino),
             None => self.machine.metadata(self.handle(descriptor)?),
         };
-        let Metadata { kind, number, permissions, links, length, modified } = metadata;
-        let device = 1;
+        let fs = self.machine.fs();
+        let times = ino.map_or([modified; 3], |ino| fs.times(ino));
+        let allocated = ino.map_or(0, |ino| fs.allocated(ino));
+        let device = 1 + u64::from(ino.is_some_and(|ino| fs.is_in_memory(ino)));
         let stat = CStructBuilder::default().words([device, number, links]);
         let stat = stat.u32(file_type(kind) | permissions).u32(USER).u32(USER).pad_to(48);
-        let stat = stat.words([length, PAGE, length.next_multiple_of(PAGE) / 512]);
-        let stat = stat.time(modified, 1).time(modified, 1).time(modified, 1);
+        let stat = stat.words([length, PAGE, allocated.next_multiple_of(PAGE) / 512]);
+        let stat = times.into_iter().fold(stat, |stat, time| stat.time(time, 1));
         self.tracee.write(to, &stat.pad_to(size_of::<libc::stat>()).0)?;
         Ok(0)
     }
@@ -60,8 +73,8 @@ impl Guest {
     pub(super) fn statfs(&mut self, to: u64) -> SyscallResult {
         const EXT4: u64 = 0xef53;
         let (blocks, files) = (self.machine.fs().capacity() / PAGE, ResourceLimit::Files.maximum());
-        let (id, longest_name) = (0, 255);
-        let fields = [EXT4, PAGE, blocks, blocks, blocks, files, files, id, longest_name, PAGE];
+        let (free, id, longest_name) = (self.machine.fs().free_space() / PAGE, 0, 255);
+        let fields = [EXT4, PAGE, blocks, free, free, files, files, id, longest_name, PAGE];
         self.tracee
             .put(to, CStructBuilder::default().words(fields).pad_to(size_of::<libc::statfs>()))
     }
@@ -81,27 +94,43 @@ impl Guest {
         Ok(0)
     }
 
-    /// Implements `utimensat`. Only the modification time is stored.
+    /// Implements `utimensat` and its predecessors.
     pub(super) fn set_times(
         &mut self,
         directory: u64,
         path: u64,
-        times: u64,
+        times: FileTimes,
         flags: i32,
     ) -> SyscallResult {
         let ino =
             if path == 0 { self.file(directory)? } else { self.lookup(directory, path, flags)? };
-        let nanos = if times == 0 {
-            libc::UTIME_NOW
-        } else {
-            self.tracee.read_words::<4>(times)?[3].cast_signed()
-        };
-        let date = match nanos {
-            libc::UTIME_OMIT => return Ok(0),
-            libc::UTIME_NOW => None,
-            _ => self.tracee.read_time(times + 16, 1)?,
-        };
-        self.machine.fs().set_modified(ino, date)?;
+        let (accessed, modified) = (self.file_time(times, 0)?, self.file_time(times, 1)?);
+        if accessed.is_some() {
+            self.machine.fs().set_accessed(ino, accessed)?;
+        }
+        if modified.is_some() {
+            self.machine.fs().set_modified(ino, modified)?;
+        }
         Ok(0)
+    }
+
+    /// Reads one of the two times. Returns `None` if it is to stay unchanged.
+    fn file_time(&self, times: FileTimes, index: u64) -> SyscallResult<Option<u64>> {
+        let now = Ok(Some(self.clock.date()));
+        match times {
+            FileTimes::Seconds(0) | FileTimes::Micros(0) | FileTimes::Nanos(0) => now,
+            FileTimes::Seconds(at) => {
+                let [seconds] = self.tracee.read_words(at + 8 * index)?;
+                Ok(Some(seconds.saturating_mul(SECOND)))
+            }
+            FileTimes::Micros(at) => self.tracee.read_time(at + 16 * index, MICROSECOND),
+            FileTimes::Nanos(at) => {
+                match self.tracee.read_words::<2>(at + 16 * index)?[1].cast_signed() {
+                    libc::UTIME_OMIT => Ok(None),
+                    libc::UTIME_NOW => now,
+                    _ => self.tracee.read_time(at + 16 * index, 1),
+                }
+            }
+        }
     }
 }

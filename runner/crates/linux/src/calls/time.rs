@@ -8,7 +8,7 @@ use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, fail};
 use crate::thread::WaitCondition;
 
-/// The machine's uptime at the start of a run. It is not 0, because some runtimes treat a time of 0 as unset.
+/// The machine's uptime when its first program starts. It is not 0, because some runtimes treat a time of 0 as unset.
 const UPTIME: u64 = 1_000 * SECOND;
 
 /// The number of clock ticks per second. The `times` system call reports its results in these ticks.
@@ -22,16 +22,22 @@ pub(crate) struct GuestClock {
     pub(crate) now: u64,
     /// The difference between the wall-clock time and the monotonic time, in nanoseconds, modulo 2^64.
     wall_offset: u64,
+    /// The node's monotonic time when the machine was switched on.
+    pub(crate) booted_at: Option<u64>,
 }
 
 impl GuestClock {
     pub(crate) fn set(&mut self, monotonic: Time, wall: Time) {
         self.now = self.now.max(monotonic.as_nanos());
+        self.booted_at.get_or_insert(self.now);
         self.wall_offset = wall.as_nanos().wrapping_sub(monotonic.as_nanos());
     }
 
     pub(crate) const fn monotonic(&self) -> u64 {
-        UPTIME + self.now
+        match self.booted_at {
+            Some(booted_at) => UPTIME + (self.now - booted_at),
+            None => UPTIME,
+        }
     }
 
     pub(crate) const fn date(&self) -> u64 {

@@ -41,7 +41,8 @@ macro_rules! programs {
 }
 
 programs!(
-    files, names, streams, threads, signals, memory, process, children, sockets, sharing, events
+    files, names, links, streams, threads, signals, memory, process, children, sockets, sharing,
+    events
 );
 
 #[test]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use sim_core::files::SparseFileContents;
 
-use super::{Directory, FileSystem, InodeData, InodeId};
+use super::{Directory, FileSystem, InodeData, InodeId, Location};
 use crate::{Errno, Result};
 
 /// A read-only directory tree that is shared by all runs. Paths have no leading slash, and the empty path refers to the
@@ -93,9 +93,7 @@ impl FileSystem {
         for name in parents.split_terminator('/') {
             parent = match self.child(parent, name)? {
                 Some(child) => child,
-                None => {
-                    self.add_fixed(parent, name, self.subdirectory(parent, name, false)?, 0o755)
-                }
+                None => self.add_fixed(parent, name, Directory::empty(false), 0o755),
             };
         }
         if let Some(old) = self.child(parent, name)? {
@@ -109,9 +107,9 @@ impl FileSystem {
             BuiltinFsEntry::File(bytes) => {
                 let mut contents = SparseFileContents::default();
                 contents.write(0, &bytes);
-                (InodeData::File(contents), 0o444)
+                (InodeData::File(contents.into()), 0o444)
             }
-            BuiltinFsEntry::Directory => (self.subdirectory(parent, name, true)?, 0o755),
+            BuiltinFsEntry::Directory => (Directory::empty(true), 0o755),
             BuiltinFsEntry::Symlink(target) => (InodeData::Symlink(target), 0o777),
             BuiltinFsEntry::Device(device) => (InodeData::Device(device), 0o666),
         };
@@ -119,14 +117,30 @@ impl FileSystem {
         Ok(())
     }
 
+    /// Removes a built-in entry and everything under it, if it exists.
+    pub fn uninstall(&mut self, path: &str) {
+        if let Ok(resolved) = self.locate(InodeId::ROOT, path, false) {
+            self.remove_fixed(resolved.parent, &resolved.name);
+        }
+    }
+
+    fn remove_fixed(&mut self, parent: InodeId, name: &str) {
+        let entry = self.directory(parent).ok().and_then(|it| it.entries.get(name).copied());
+        let Some(ino) = entry.filter(|ino| !self.is_writable(*ino)) else { return };
+        let children = self.directory(ino).map(|it| it.entries.clone()).unwrap_or_default();
+        children.keys().for_each(|child| self.remove_fixed(ino, child));
+        if self.directory(ino).ok().is_none_or(|it| it.entries.is_empty()) {
+            self.detach(parent, name);
+            self.free_if_unused(ino);
+        }
+    }
+
     /// Looks up a name in a directory, loading the entry from the image if necessary.
     pub(super) fn child(&mut self, parent: InodeId, name: &str) -> Result<Option<InodeId>> {
         let directory = self.directory(parent)?;
         let known = directory.entries.get(name).copied();
-        if known.is_some() || !directory.is_in_image {
-            return Ok(known);
-        }
-        let path = format!("{}{name}", directory.key);
+        let (None, Some(prefix)) = (known, &directory.image_prefix) else { return Ok(known) };
+        let path = format!("{prefix}{name}");
         Ok(self.image.entry(&path).map(|entry| match entry {
             ImageEntry::File { length, modified, is_executable } => {
                 let permissions = if is_executable { 0o755 } else { 0o644 };
@@ -136,12 +150,12 @@ impl FileSystem {
                     InodeData::ImageFile { path, length },
                     permissions,
                 );
-                self.inode_mut(ino).modified = modified;
+                self.inode_mut(ino).attributes.touch(modified);
                 ino
             }
             ImageEntry::Directory { is_writable } => {
-                let (entries, key) = (BTreeMap::new(), path + "/");
-                let directory = Directory { entries, key, is_in_image: true, is_writable };
+                let (entries, image_prefix) = (BTreeMap::new(), Some(path + "/"));
+                let directory = Directory { entries, image_prefix, is_writable };
                 self.add_fixed(parent, name, InodeData::Directory(directory), 0o755)
             }
             ImageEntry::Symlink(target) => {
@@ -153,8 +167,8 @@ impl FileSystem {
     /// Loads all of a directory's entries from the image.
     pub(super) fn load_children(&mut self, parent: InodeId) -> Result<()> {
         let directory = self.directory(parent)?;
-        if directory.is_in_image {
-            let mut names = self.image.list(directory.key.trim_end_matches('/'));
+        if let Some(prefix) = &directory.image_prefix {
+            let mut names = self.image.list(prefix.trim_end_matches('/'));
             // Sort the names, so that inode numbers do not depend on the order in which the host lists the directory.
             names.sort_unstable();
             for name in names {
@@ -171,7 +185,7 @@ impl FileSystem {
         body: InodeData,
         permissions: u32,
     ) -> InodeId {
-        let ino = self.add_inode(body, permissions, true);
+        let ino = self.add_inode(body, permissions, Location::Fixed);
         self.attach(parent, name, ino);
         ino
     }

@@ -1,11 +1,10 @@
 //! Creates, links, renames and removes files and directories. Errors are checked in the same order as on Linux.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use sim_core::files::SparseFileContents;
-
-use super::paths::ResolvedPath;
-use super::{Directory, FileKind, FileSystem, InodeData, InodeId, OpenOptions};
+use super::paths::{LONGEST_PATH, ResolvedPath};
+use super::{Directory, FileKind, FileSystem, InodeData, InodeId, Location, OpenOptions};
+use crate::disk::Request;
 use crate::{Errno, ResourceLimit, Result};
 
 impl FileSystem {
@@ -20,11 +19,7 @@ impl FileSystem {
         match (resolved.ino, options.create) {
             (_, Some(_)) if resolved.wants_directory => return Err(Errno::IsDir.into()),
             (None, Some(permissions)) => {
-                return self.create(
-                    &resolved,
-                    InodeData::File(SparseFileContents::default()),
-                    permissions,
-                );
+                return self.create(&resolved, InodeData::File(Arc::default()), permissions);
             }
             (Some(_), _) if is_exclusive => return Err(Errno::Exist.into()),
             _ => {}
@@ -39,6 +34,11 @@ impl FileSystem {
             FileKind::Symlink => Err(Errno::Loop.into()),
             _ if changes && !self.is_writable(ino) => Err(Errno::RoFs.into()),
             _ if options.truncate && metadata.length > 0 => self.truncate(ino, 0).map(|()| ino),
+            FileKind::File if options.truncate => {
+                let date = self.journal.date;
+                self.inode_mut(ino).attributes.touch(date);
+                Ok(ino)
+            }
             _ => Ok(ino),
         }
     }
@@ -49,8 +49,31 @@ impl FileSystem {
         if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
         }
-        let body = self.subdirectory(resolved.parent, &resolved.name, true)?;
-        self.create(&resolved, body, permissions).map(drop)
+        self.create(&resolved, Directory::empty(true), permissions).map(drop)
+    }
+
+    /// Creates a symbolic link to `target`.
+    pub fn create_symlink(&mut self, base: InodeId, path: &str, target: &str) -> Result<()> {
+        let resolved = self.locate(base, path, false)?;
+        match resolved.ino {
+            _ if target.len() > LONGEST_PATH => Err(Errno::NameTooLong.into()),
+            Some(_) => Err(Errno::Exist.into()),
+            None if target.is_empty() || resolved.wants_directory => Err(Errno::NoEnt.into()),
+            None => self.create(&resolved, InodeData::Symlink(target.into()), 0o777).map(drop),
+        }
+    }
+
+    /// Creates a file without a name, like `O_TMPFILE`. The caller must open it.
+    pub fn create_unnamed(
+        &mut self,
+        directory: InodeId,
+        permissions: u32,
+        is_linkable: bool,
+    ) -> Result<InodeId> {
+        self.directory(directory)?;
+        let ino = self.create_inode(directory, InodeData::File(Arc::default()), permissions)?;
+        self.inode_mut(ino).is_linkable = is_linkable;
+        Ok(ino)
     }
 
     /// Creates a Unix socket file.
@@ -73,15 +96,17 @@ impl FileSystem {
         if resolved.ino.is_some() {
             return Err(Errno::Exist.into());
         }
-        self.check_parent(&resolved)?;
+        self.check_parent(resolved.parent)?;
         match &self.inodes[&ino] {
-            inode if resolved.wants_directory || inode.links.is_empty() => Err(Errno::NoEnt.into()),
-            inode if inode.is_fixed => Err(Errno::XDev.into()),
+            inode if resolved.wants_directory || (inode.links.is_empty() && !inode.is_linkable) => {
+                Err(Errno::NoEnt.into())
+            }
+            inode if inode.location != self.location_in(resolved.parent) => Err(Errno::XDev.into()),
             _ if self.directory(ino).is_ok() => Err(Errno::Perm.into()),
             _ => {
                 self.attach(resolved.parent, &resolved.name, ino);
-                self.set_modified(resolved.parent, None)?;
-                self.store_names(ino)
+                self.inode_mut(ino).is_linkable = false;
+                self.store_name(ino, None, Some(resolved.link()))
             }
         }
     }
@@ -117,6 +142,9 @@ impl FileSystem {
         replaces: bool,
     ) -> Result<()> {
         let (from, to) = (self.locate(from.0, from.1, false)?, self.locate(to.0, to.1, false)?);
+        if self.location_in(from.parent) != self.location_in(to.parent) {
+            return Err(Errno::XDev.into());
+        }
         if from.is_dot() || to.is_dot() {
             return Err(Errno::Busy.into());
         }
@@ -136,27 +164,15 @@ impl FileSystem {
             },
             None => {}
         }
-        self.check_parent(&to)?;
-        if [Some(ino), to.ino].into_iter().flatten().any(|ino| self.inodes[&ino].is_fixed) {
+        self.check_parent(to.parent)?;
+        if [Some(ino), to.ino].into_iter().flatten().any(|ino| self.inodes[&ino].is_fixed()) {
             return Err(Errno::RoFs.into());
         }
         self.detach(from.parent, &from.name);
         self.detach(to.parent, &to.name);
         self.attach(to.parent, &to.name, ino);
-        to.ino.into_iter().for_each(|old| self.release_key(old));
-        self.renew_key(ino, to.parent, &to.name)?;
-        self.store_if_emptied(from.parent)?;
-        self.set_modified(from.parent, None)?;
-        self.set_modified(to.parent, None)?;
-        self.store_names(ino)?;
-        let Some(old) = to.ino else { return Ok(()) };
-        // The rename may already have overwritten the destination file on disk. If so, clear that file's on-disk name
-        // so that the cleanup below does not try to remove it again.
-        if self.inodes[&old].stored_as == self.inodes[&ino].stored_as {
-            self.inode_mut(old).stored_as = None;
-        }
-        self.store_names(old)?;
-        self.free_if_unused(old);
+        self.store_name(ino, Some(from.link()), Some(to.link()))?;
+        to.ino.into_iter().for_each(|old| self.free_if_unused(old));
         Ok(())
     }
 
@@ -166,33 +182,50 @@ impl FileSystem {
         body: InodeData,
         permissions: u32,
     ) -> Result<InodeId> {
-        self.check_parent(resolved)?;
-        self.journal.usage.check(ResourceLimit::Files, self.disk_usage.entries + 1)?;
-        let ino = self.add_inode(body, permissions, false);
+        let ino = self.create_inode(resolved.parent, body, permissions)?;
         self.attach(resolved.parent, &resolved.name, ino);
-        self.set_modified(resolved.parent, None)?;
-        self.store_names(ino)?;
+        self.store_name(ino, None, Some(resolved.link()))?;
+        let unsynced = &mut self.inode_mut(ino).unsynced;
+        unsynced.layout = unsynced.metadata;
         Ok(ino)
     }
 
+    fn create_inode(
+        &mut self,
+        parent: InodeId,
+        body: InodeData,
+        permissions: u32,
+    ) -> Result<InodeId> {
+        self.check_parent(parent)?;
+        self.journal.usage.check(ResourceLimit::Files, self.disk_usage.entries + 1)?;
+        let location = self.location_in(parent);
+        let ino = self.add_inode(body, permissions, location);
+        if location == Location::Disk {
+            self.submit(Request::Create(ino, self.inodes[&ino].to_stored()), None);
+        }
+        Ok(ino)
+    }
+
+    /// Returns where the files that are created in a directory are kept.
+    fn location_in(&self, directory: InodeId) -> Location {
+        if self.is_in_memory(directory) { Location::Memory } else { Location::Disk }
+    }
+
     fn remove(&mut self, resolved: &ResolvedPath, ino: InodeId) -> Result<()> {
-        if self.inodes[&ino].is_fixed {
+        if self.inodes[&ino].is_fixed() {
             return Err(Errno::RoFs.into());
         }
         self.detach(resolved.parent, &resolved.name);
-        self.release_key(ino);
-        self.store_if_emptied(resolved.parent)?;
-        self.set_modified(resolved.parent, None)?;
-        self.store_names(ino)?;
+        self.store_name(ino, Some(resolved.link()), None)?;
         self.free_if_unused(ino);
         Ok(())
     }
 
     /// Checks that the parent directory still exists and is writable.
-    fn check_parent(&self, resolved: &ResolvedPath) -> Result<()> {
-        match self.metadata(resolved.parent).links {
+    fn check_parent(&self, parent: InodeId) -> Result<()> {
+        match self.metadata(parent).links {
             0 => Err(Errno::NoEnt.into()),
-            _ if !self.is_writable(resolved.parent) => Err(Errno::RoFs.into()),
+            _ if !self.is_writable(parent) => Err(Errno::RoFs.into()),
             _ => Ok(()),
         }
     }
@@ -203,22 +236,6 @@ impl FileSystem {
             directory = self.parent(directory);
         }
         directory == ancestor
-    }
-
-    /// Returns the inode data for a new, empty directory.
-    pub(super) fn subdirectory(
-        &self,
-        parent: InodeId,
-        name: &str,
-        is_writable: bool,
-    ) -> Result<InodeData> {
-        let key = self.unused_key(&self.directory(parent)?.key, name);
-        Ok(InodeData::Directory(Directory {
-            entries: BTreeMap::new(),
-            key,
-            is_in_image: false,
-            is_writable,
-        }))
     }
 
     pub(super) fn attach(&mut self, parent: InodeId, name: &str, ino: InodeId) {

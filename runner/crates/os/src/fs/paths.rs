@@ -4,7 +4,7 @@ use super::{DirEntry, FileSystem, InodeData, InodeId};
 use crate::{Errno, Result};
 
 /// Linux's `PATH_MAX`, `NAME_MAX` and `MAXSYMLINKS`.
-const LONGEST_PATH: usize = 4_095;
+pub(super) const LONGEST_PATH: usize = 4_095;
 const LONGEST_NAME: usize = 255;
 const MAX_SYMLINKS: u32 = 40;
 
@@ -20,6 +20,10 @@ pub(super) struct ResolvedPath {
 }
 
 impl ResolvedPath {
+    pub(super) fn link(&self) -> (InodeId, &str) {
+        (self.parent, &self.name)
+    }
+
     pub(super) fn is_dot(&self) -> bool {
         matches!(self.name.as_str(), "." | "..")
     }

@@ -12,8 +12,6 @@ use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
 use super::{FileSystem, InodeId, index};
 use crate::Result;
 
-pub(super) const PAGE: usize = 4_096;
-
 /// Shared memory that holds the contents of a mapped file.
 pub trait SharedPages: Send + Sync {
     /// Reads a range, which must be in bounds.
@@ -53,7 +51,10 @@ impl FileSystem {
 
     /// Writes back the final changes to a file that is no longer mapped.
     pub fn unshare(&mut self, ino: InodeId) -> Result<()> {
-        self.write_back(ino)?;
+        // If the mapping holds the last reference, nothing can read the changes.
+        if self.inodes[&ino].references > 1 || !self.inodes[&ino].links.is_empty() {
+            self.write_back(ino)?;
+        }
         self.shared.remove(&ino);
         self.release(ino);
         Ok(())
@@ -61,7 +62,7 @@ impl FileSystem {
 
     /// Writes the changes in all mapped files back to the disk's cache.
     pub fn write_back_all(&mut self) -> Result<()> {
-        let stored = self.shared.keys().filter(|ino| self.inodes[ino].stored_as.is_some());
+        let stored = self.shared.keys().filter(|ino| self.stored_name(**ino).is_some());
         stored.copied().collect::<Vec<_>>().into_iter().try_for_each(|ino| self.write_back(ino))
     }
 

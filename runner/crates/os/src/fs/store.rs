@@ -1,335 +1,248 @@
-//! Maps the file system onto the engine's simulated disk, which determines what data is lost in a crash.
-//!
-//! The simulated disk has no directories: it maps names to contents, and can rename one file atomically. Directories
-//! and hard links are therefore encoded in the names, in such a way that creating a link or renaming a directory is a
-//! single atomic rename on the disk.
-//!
-//! - Each directory has a *key*, which is the path at which it was created, such as `logs/`. The key cannot change
-//!   while the directory has entries.
-//! - A file's on-disk name is its directory's key followed by its file name, such as `logs/1`.
-//! - The on-disk name of a file with several hard links lists all of them, such as `logs/1 // latest`.
-//! - A directory is stored as an empty marker file named after its key. Renaming the directory prepends its new
-//!   location to the marker's name, as in `archive/ // logs/`, and does not rename its files.
-//!
-//! No path contains two slashes in a row, so the encoding is unambiguous.
+//! Sends the file system's changes and syncs to its [`Disk`](crate::Disk).
 
-use std::collections::BTreeMap;
+use std::ops::Range;
 
-use sim_core::files::{FileOperation, SparseFileContents};
+use sim_core::files::FileOperation;
 
-use super::shared::{PAGE, extents};
-use super::{Directory, FileSystem, Inode, InodeData, InodeId};
+use super::{FileKind, FileSystem, InodeId, Location};
+use crate::disk::{Change, CrashModel, Entry, Parent, Request, Sequence, SyncRequest, pages_of};
 use crate::{Effect, ResourceLimit, Result};
 
-const SEPARATOR: &str = " // ";
-
-/// Files in this directory are kept in memory and never written to the disk, provided that it was installed as a
-/// built-in directory.
-const IN_MEMORY: &str = "dev/shm/";
-
-/// The fixed number of bytes that each change counts towards the limits on written and unsynced bytes, on top of the
-/// size of its data and file names.
-const CHANGE_OVERHEAD: u64 = 64;
-
-/// The current disk usage, which is checked against the resource limits.
-#[derive(Default)]
-pub(super) struct DiskUsage {
-    /// The total size of all files in bytes, excluding sparse holes.
-    pub(super) bytes: u64,
-    /// The number of files and directories.
-    pub(super) entries: u64,
-    /// The total size of all unsynced changes. `unsynced_names` counts only the changes to directories. Writes to a
-    /// file that has since been removed still count, because they stay in the disk's cache.
-    unsynced: u64,
-    unsynced_names: u64,
+/// How much of a file a sync covers.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct SyncScope {
+    /// The sync covers the pages that overlap these bytes.
+    pub bytes: Range<u64>,
+    /// Whether it covers all metadata, and not only what is needed to read the data.
+    pub all_metadata: bool,
 }
 
-/// Writing to the disk.
+impl SyncScope {
+    /// The scope of `fsync`.
+    pub const ALL: Self = Self { bytes: 0..u64::MAX, all_metadata: true };
+    /// The scope of `fdatasync`.
+    pub const DATA: Self = Self::data(0..u64::MAX);
+
+    /// Returns the scope of `msync`, or of a write with `O_DSYNC`.
+    #[must_use]
+    pub const fn data(bytes: Range<u64>) -> Self {
+        Self { bytes, all_metadata: false }
+    }
+}
+
+/// The changes that a sync of an inode has to wait for, like ext4's `i_sync_tid` and `i_datasync_tid`.
+#[derive(Default)]
+pub(super) struct Unsynced {
+    /// The last change to any metadata.
+    pub(super) metadata: Sequence,
+    /// The last change to the length or the allocated blocks.
+    pub(super) layout: Sequence,
+    /// A range that contains all unsynced writes.
+    pub(super) bytes: Option<Range<usize>>,
+}
+
+/// Changes.
 impl FileSystem {
-    /// Writes a change to a file's contents to the disk. Changes to an unlinked file are skipped, because the file
-    /// cannot survive a crash.
-    pub(super) fn store_change(
+    /// Stores a change to a file's contents, and returns its position. An unlinked file is not stored.
+    pub(super) fn store_contents(
+        &mut self,
+        change: Change,
+        operation: impl FnOnce(String) -> FileOperation,
+    ) -> Result<Sequence> {
+        match self.stored_name(change.ino()) {
+            Some(name) => self.store(change, Some(operation(name))),
+            None => Ok(0),
+        }
+    }
+
+    pub(super) fn store_attributes(&mut self, ino: InodeId) -> Result<()> {
+        self.inode_mut(ino).attributes.changed = self.journal.date;
+        if self.stored_name(ino).is_some() {
+            let attributes = Box::new(self.inodes[&ino].attributes.clone());
+            self.inode_mut(ino).unsynced.metadata =
+                self.store(Change::Attributes { ino, attributes }, None)?;
+        }
+        Ok(())
+    }
+
+    /// Stores the atomic removal of the name `from` and addition of the name `to`.
+    pub(super) fn store_name(
         &mut self,
         ino: InodeId,
-        call: impl FnOnce(String) -> FileOperation,
+        from: Option<(InodeId, &str)>,
+        to: Option<(InodeId, &str)>,
     ) -> Result<()> {
-        let Some(name) = self.inodes[&ino].stored_as.clone() else { return Ok(()) };
-        self.inode_mut(ino).unsynced += self.emit(call(name))?;
-        Ok(())
-    }
-
-    /// Updates the inode's name on the disk after its links have changed.
-    pub(super) fn store_names(&mut self, ino: InodeId) -> Result<()> {
-        let new = self.encode(ino);
-        let call = match (std::mem::replace(&mut self.inode_mut(ino).stored_as, new.clone()), new) {
-            (None, Some(_)) => {
-                return self.store_change(ino, |file| FileOperation::Write {
-                    file,
-                    at: 0,
-                    bytes: Vec::new(),
-                });
-            }
-            (Some(from), Some(to)) if from != to => FileOperation::Rename { from, to },
-            (Some(file), None) => FileOperation::Remove { file },
-            _ => return Ok(()),
-        };
-        self.disk_usage.unsynced_names += self.emit(call)?;
-        Ok(())
-    }
-
-    /// Requests a sync of a file or directory. The data is durable once the next [`Effect::Barrier`] completes.
-    pub fn sync(&mut self, ino: InodeId) -> Result<()> {
-        self.write_back(ino)?;
+        let date = self.journal.date;
+        let parents = from.into_iter().chain(to).map(|(parent, _)| parent);
+        parents.clone().for_each(|parent| self.inode_mut(parent).attributes.touch(date));
+        self.inode_mut(ino).attributes.changed = date;
+        if self.inodes[&ino].location != Location::Disk {
+            return Ok(());
+        }
         let is_directory = self.directory(ino).is_ok();
-        if !is_directory && let Some(file) = self.inodes[&ino].stored_as.clone() {
-            self.emit(FileOperation::Sync { file })?;
-            self.disk_usage.unsynced -= std::mem::take(&mut self.inode_mut(ino).unsynced);
-        }
-        if is_directory || self.settings.sync_covers_names {
-            self.emit(FileOperation::SyncDirectory)?;
-            self.disk_usage.unsynced -= std::mem::take(&mut self.disk_usage.unsynced_names);
+        let suffix = if is_directory { "/" } else { "" };
+        let path = |(parent, name)| format!("{}{name}{suffix}", self.prefix(parent));
+        let operation = match (from.map(path), to.map(path)) {
+            (Some(from), Some(to)) => Some(FileOperation::Rename { from, to }),
+            _ if is_directory && !self.settings.stores_directories => None,
+            (Some(file), None) => Some(FileOperation::Remove { file }),
+            (None, file) => {
+                file.map(|file| FileOperation::Write { file, at: 0, bytes: Vec::new() })
+            }
+        };
+        let entry = |(parent, name)| Box::new(self.entry(parent, name));
+        let change = Change::Name { ino, from: from.map(entry), to: to.map(entry) };
+        self.last_name = self.store(change, operation)?;
+        for changed in parents.chain([ino]) {
+            self.inode_mut(changed).unsynced.metadata = self.last_name;
         }
         Ok(())
     }
 
-    /// Asks the disk to sync all files and directories.
+    fn store(&mut self, change: Change, operation: Option<FileOperation>) -> Result<Sequence> {
+        let request = Request::Change { change, date: self.journal.date };
+        let unsynced = self.disk.state().unsynced_bytes() + request.cost();
+        self.journal.usage.add(ResourceLimit::WrittenBytes, request.cost())?;
+        self.journal.usage.check(ResourceLimit::UnsyncedBytes, unsynced)?;
+        self.last_change = self.submit(request, operation);
+        Ok(self.last_change)
+    }
+
+    pub(super) fn submit(
+        &mut self,
+        request: Request,
+        operation: Option<FileOperation>,
+    ) -> Sequence {
+        let mut disk = self.disk.state();
+        disk.cache.model = self.model();
+        let sequence = disk.submit(request, operation.as_ref());
+        self.journal.effects.extend(operation.map(Effect::Disk));
+        sequence
+    }
+
+    pub(super) const fn model(&self) -> CrashModel {
+        if self.settings.sync_covers_names { CrashModel::Ext4 } else { CrashModel::Posix }
+    }
+
+    /// Returns the name of a file in traces, or `None` if changes to it cannot survive a crash.
+    pub(super) fn stored_name(&self, ino: InodeId) -> Option<String> {
+        let inode = Some(&self.inodes[&ino]).filter(|it| it.location == Location::Disk)?;
+        match inode.links.first() {
+            Some((parent, name)) => Some(self.prefix(*parent) + name),
+            None => inode.is_linkable.then(|| format!("#{}", ino.0)),
+        }
+    }
+
+    /// Returns what the paths of a directory's entries start with, such as `data/logs/`.
+    pub(super) fn prefix(&self, directory: InodeId) -> String {
+        let path = self.path_of(directory).unwrap_or_default() + "/";
+        path.trim_start_matches('/').into()
+    }
+
+    pub(super) fn entry(&self, directory: InodeId, name: &str) -> Entry {
+        (self.as_parent(directory), name.into())
+    }
+
+    fn as_parent(&self, directory: InodeId) -> Parent {
+        if self.inodes[&directory].is_fixed() {
+            Parent::Fixed(self.prefix(directory))
+        } else {
+            Parent::Stored(directory)
+        }
+    }
+}
+
+/// Syncs. Each takes effect when the next [`Effect::Barrier`] completes.
+impl FileSystem {
+    /// Requests an `fsync` of a file or directory.
+    pub fn sync(&mut self, ino: InodeId) -> Result<()> {
+        self.sync_part(ino, SyncScope::ALL)
+    }
+
+    /// Requests a sync of a part of a file. A directory is always synced as a whole.
+    pub fn sync_part(&mut self, ino: InodeId, scope: SyncScope) -> Result<()> {
+        if self.is_in_memory(ino) {
+            return Ok(());
+        }
+        if self.directory(ino).is_ok() {
+            self.sync_directory(ino);
+            return Ok(());
+        }
+        self.write_back(ino)?;
+        let commits = self.sync_file(ino, scope);
+        // The trace only says that the directory is synced if that is true of all names.
+        if self.model() == CrashModel::Ext4 && self.committed >= self.last_name {
+            self.sync_names(SyncRequest::Journal { last: commits, is_forced: false });
+        }
+        Ok(())
+    }
+
+    /// Requests a sync of all directories.
+    pub fn sync_directories(&mut self) {
+        match self.model() {
+            CrashModel::Ext4 => self.commit(self.last_name),
+            CrashModel::Posix => self.sync_names(SyncRequest::AllDirectories),
+        }
+    }
+
+    /// Requests a sync of all files and directories.
     pub fn sync_all(&mut self) -> Result<()> {
         self.write_back_all()?;
-        // Sync even the files that appear unchanged, because a process that was killed earlier may have left unsynced
-        // writes in the cache.
-        let is_file = |inode: &&mut Inode| matches!(inode.body, InodeData::File(_));
-        for inode in self.inodes.values_mut().filter(is_file) {
-            if let Some(file) = inode.stored_as.clone() {
-                self.disk_usage.unsynced -= std::mem::take(&mut inode.unsynced);
-                self.journal.effects.push(Effect::Disk(FileOperation::Sync { file }));
-            }
+        let files = self.inodes.keys().filter(|ino| self.metadata(**ino).kind == FileKind::File);
+        for ino in files.copied().collect::<Vec<_>>() {
+            self.sync_file(ino, SyncScope::ALL);
         }
-        self.sync(InodeId::ROOT)
-    }
-
-    /// Returns the disk calls that would recreate all stored files on an empty disk. Pages that contain only zeros are
-    /// left as sparse holes, because servers preallocate their logs with zeros.
-    #[must_use]
-    pub fn snapshot(&self) -> Vec<FileOperation> {
-        let mut calls = Vec::new();
-        for inode in self.inodes.values() {
-            let Some(name) = &inode.stored_as else { continue };
-            let mut sparse = SparseFileContents::default();
-            if let InodeData::File(contents) = &inode.body {
-                sparse.set_len(contents.len());
-                for (at, bytes) in extents(contents) {
-                    let pages = (at..).step_by(PAGE).zip(bytes.chunks(PAGE));
-                    let used = pages.filter(|(_, page)| page.iter().any(|byte| *byte != 0));
-                    used.for_each(|(at, page)| sparse.write(at, page));
-                }
-            }
-            calls.extend(sparse.calls(name));
-        }
-        calls
-    }
-
-    /// Sends an operation to the simulated disk, and returns the number of bytes that it adds to the total of unsynced
-    /// changes.
-    fn emit(&mut self, call: FileOperation) -> Result<u64> {
-        let size = match &call {
-            FileOperation::Write { file, bytes, .. } => Some(file.len() + bytes.len()),
-            FileOperation::Truncate { file, .. } | FileOperation::Remove { file } => {
-                Some(file.len())
-            }
-            FileOperation::Rename { from, to } => Some(from.len() + to.len()),
-            FileOperation::Sync { .. } | FileOperation::SyncDirectory => None,
-        };
-        let cost = size.map_or(0, |size| CHANGE_OVERHEAD + size as u64);
-        self.disk_usage.unsynced += cost;
-        self.journal.usage.add(ResourceLimit::WrittenBytes, cost)?;
-        self.journal.usage.check(ResourceLimit::UnsyncedBytes, self.disk_usage.unsynced)?;
-        self.journal.effects.push(Effect::Disk(call));
-        Ok(cost)
-    }
-
-    /// Returns the name under which an inode should be stored on the simulated disk.
-    fn encode(&self, ino: InodeId) -> Option<String> {
-        let inode = self.inodes.get(&ino).filter(|it| !it.is_fixed && !it.links.is_empty())?;
-        let locations = inode.links.iter().map(|(parent, name)| {
-            format!("{}{name}", self.directory(*parent).expect("a parent is a directory").key)
-        });
-        let locations = locations.collect::<Vec<_>>().join(SEPARATOR);
-        let is_built_in = |it: &Inode| {
-            it.is_fixed && matches!(&it.body, InodeData::Directory(it) if it.key == IN_MEMORY)
-        };
-        match &inode.body {
-            _ if locations.starts_with(IN_MEMORY) && self.inodes.values().any(is_built_in) => None,
-            InodeData::Directory(Directory { key, .. })
-                if key.strip_suffix('/') == Some(&locations) =>
-            {
-                self.settings.stores_directories.then(|| key.clone())
-            }
-            InodeData::Directory(Directory { key, .. }) => {
-                Some(format!("{locations}/{SEPARATOR}{key}"))
-            }
-            _ => Some(locations),
-        }
-    }
-
-    /// Writes a directory's marker file to the disk if the directory has just become empty. An earlier crash may have
-    /// lost the marker but kept the files, and the directory must not disappear along with its last file.
-    pub(super) fn store_if_emptied(&mut self, directory: InodeId) -> Result<()> {
-        if self.directory(directory)?.entries.is_empty() {
-            self.store_names(directory)
-        } else {
-            Ok(())
-        }
-    }
-
-    /// Releases the key (the on-disk name prefix) of an empty directory that was removed or renamed, so that the key
-    /// can be reused.
-    pub(super) fn release_key(&mut self, ino: InodeId) {
-        if let InodeData::Directory(directory) = &self.inodes[&ino].body {
-            self.keys.remove(&directory.key);
-        }
-    }
-
-    /// If a renamed directory is empty, changes its key (its on-disk name prefix) to match its new path. On-disk names
-    /// appear in traces, so they should match the real paths where possible.
-    pub(super) fn renew_key(&mut self, ino: InodeId, parent: InodeId, name: &str) -> Result<()> {
-        if self.directory(ino).is_ok_and(|directory| directory.entries.is_empty()) {
-            self.release_key(ino);
-            self.inode_mut(ino).body = self.subdirectory(parent, name, true)?;
-            self.keys.insert(self.directory(ino)?.key.clone());
-        }
+        self.commit(self.last_change);
         Ok(())
     }
 
-    /// Returns an unused on-disk name prefix for a new directory. This is normally its path. If a renamed directory
-    /// still uses that prefix, a NUL (which no file name can contain) and a number are appended.
-    pub(super) fn unused_key(&self, parent: &str, name: &str) -> String {
-        let numbered = (1_u64..).map(|number| format!("{parent}{name}\0{number}/"));
-        let mut keys = std::iter::once(format!("{parent}{name}/")).chain(numbered);
-        keys.find(|key| !self.keys.contains(key)).expect("only finitely many keys are in use")
-    }
-}
-
-/// The directories found so far while mounting a disk, indexed by their on-disk name prefix.
-#[derive(Default)]
-struct RecoveredDirectories<'a> {
-    /// The new location of each renamed directory.
-    moved: BTreeMap<&'a str, &'a str>,
-    /// The inode of each visited directory, or `None` if it is unreachable.
-    found: BTreeMap<&'a str, Option<InodeId>>,
-}
-
-/// Reading from the disk.
-impl FileSystem {
-    /// Loads the files that the engine recovered from the disk. Call this once, after installing the built-in entries.
-    ///
-    /// An arbitrary subset of the unsynced directory changes survives a crash, so two files can end up with the same
-    /// path. In that case, only one file keeps the path, and the disk is repaired much as `fsck` would repair it.
-    pub fn mount(&mut self, disk: &[FileOperation]) -> Result<()> {
-        let (markers, regular): (Vec<_>, Vec<_>) =
-            files(disk).into_iter().partition(|(name, _)| name.ends_with('/'));
-        let moves = markers.iter().filter_map(|(name, _)| name.split_once(SEPARATOR));
-        let moved = moves.map(|(location, key)| (key, location)).collect();
-        let mut directories = RecoveredDirectories { moved, ..RecoveredDirectories::default() };
-        let mut orphans = Vec::new();
-        for (name, _) in markers {
-            let key = name.split_once(SEPARATOR).map_or(name, |(_, key)| key);
-            match self.recover_directory(key, &mut directories) {
-                Some(ino) if self.inodes[&ino].stored_as.is_none() => {
-                    self.inode_mut(ino).stored_as = Some(name.into());
-                }
-                _ => orphans.push(name),
+    /// Returns the change up to which the sync commits the journal.
+    fn sync_file(&mut self, ino: InodeId, scope: SyncScope) -> Sequence {
+        let name = self.stored_name(ino);
+        let unsynced = &mut self.inode_mut(ino).unsynced;
+        let commits = unsynced.layout.max(if scope.all_metadata { unsynced.metadata } else { 0 });
+        if let Some(mut file) = name {
+            let [start, end] = [scope.bytes.start, scope.bytes.end]
+                .map(|it| usize::try_from(it).unwrap_or(usize::MAX));
+            let bytes = start..end.max(start);
+            let pages = pages_of(&bytes);
+            unsynced.bytes.take_if(|it| pages.start <= it.start && it.end <= pages.end);
+            if unsynced.bytes.is_some() {
+                file += &format!(", only bytes {pages:?}");
             }
+            self.submit(
+                Request::Sync(SyncRequest::File { ino, bytes, commits }),
+                Some(FileOperation::Sync { file }),
+            );
+            self.committed = self.committed.max(commits);
+        } else if self.model() == CrashModel::Ext4 && commits > self.committed {
+            self.commit(commits);
         }
-        let mut recovered = Vec::new();
-        for (name, contents) in regular {
-            self.disk_usage.bytes += contents.allocated() as u64;
-            let ino =
-                self.add_inode(InodeData::File(contents), self.recovered_permissions(0o644), false);
-            self.inode_mut(ino).stored_as = Some(name.into());
-            for (key, entry) in name.split(SEPARATOR).map(split) {
-                if let Some(parent) = self.recover_directory(key, &mut directories)
-                    && self.child(parent, entry)?.is_none()
-                {
-                    self.attach(parent, entry, ino);
-                }
-            }
-            recovered.push(ino);
-        }
-        for file in orphans {
-            self.disk_usage.unsynced_names +=
-                self.emit(FileOperation::Remove { file: file.into() })?;
-        }
-        // Remove unreachable files first, because another file may be about to take their name.
-        recovered.sort_by_key(|ino| !self.inodes[ino].links.is_empty());
-        let directories = directories.found.into_values().flatten();
-        recovered.extend(directories.filter(|ino| self.inodes[ino].stored_as.is_some()));
-        for ino in recovered {
-            self.store_names(ino)?;
-            self.free_if_unused(ino);
-        }
-        Ok(())
+        commits
     }
 
-    /// Returns the permissions to give an inode that was recovered from the disk. The simulated disk does not store
-    /// permissions.
-    const fn recovered_permissions(&self, usual: u32) -> u32 {
-        if self.journal.usage.is_server { usual & 0o700 } else { usual }
+    fn sync_directory(&mut self, ino: InodeId) {
+        if self.model() == CrashModel::Ext4 {
+            return self.commit(self.inodes[&ino].unsynced.metadata);
+        }
+        let link = |ino: &InodeId| self.inodes[ino].links.first();
+        let path = std::iter::successors(link(&ino), |(parent, _)| link(parent));
+        let path = path.map(|(parent, name)| self.entry(*parent, name)).collect();
+        self.sync_names(SyncRequest::Directory(self.as_parent(ino), path));
     }
 
-    fn recover_directory<'a>(
-        &mut self,
-        key: &'a str,
-        all: &mut RecoveredDirectories<'a>,
-    ) -> Option<InodeId> {
-        if key.is_empty() {
-            return Some(InodeId::ROOT);
-        }
-        if let Some(found) = all.found.get(key) {
-            return *found;
-        }
-        // The renames that survive a crash can form a cycle. Mark the directory as unreachable for now, so that the
-        // recursion terminates.
-        all.found.insert(key, None);
-        let (parent, name) = split(all.moved.get(key).unwrap_or(&key).strip_suffix('/')?);
-        let name = name.split('\0').next()?;
-        let parent = self.recover_directory(parent, all)?;
-        let ino = match self.child(parent, name).ok()? {
-            Some(fixed) => self.directory(fixed).is_ok_and(|it| it.key == key).then_some(fixed)?,
-            None => {
-                let (entries, key) = (BTreeMap::new(), key.into());
-                let directory = Directory { entries, key, is_in_image: false, is_writable: true };
-                let ino = self.add_inode(
-                    InodeData::Directory(directory),
-                    self.recovered_permissions(0o755),
-                    false,
-                );
-                self.attach(parent, name, ino);
-                ino
-            }
-        };
-        all.found.insert(key, Some(ino));
-        Some(ino)
+    fn commit(&mut self, last: Sequence) {
+        self.committed = self.committed.max(last);
+        self.sync_names(SyncRequest::Journal { last, is_forced: true });
     }
-}
 
-/// Rebuilds the contents of each file by replaying the calls that were recovered from the disk.
-fn files(disk: &[FileOperation]) -> BTreeMap<&str, SparseFileContents> {
-    let mut files: BTreeMap<&str, SparseFileContents> = BTreeMap::new();
-    for call in disk {
-        match call {
-            FileOperation::Write { file, at, bytes } => {
-                files.entry(file).or_default().write(*at, bytes)
-            }
-            FileOperation::Truncate { file, length } => {
-                files.entry(file).or_default().set_len(*length)
-            }
-            _ => unreachable!("the engine recovers files as writes and lengths"),
-        }
+    fn sync_names(&mut self, request: SyncRequest) {
+        self.submit(Request::Sync(request), Some(FileOperation::SyncDirectory));
     }
-    files
-}
 
-/// Splits a stored path into its directory's key and its file name.
-fn split(location: &str) -> (&str, &str) {
-    location.split_at(location.rfind('/').map_or(0, |slash| slash + 1))
+    /// Returns a counter that increases whenever a failed sync loses some of a file's data.
+    pub(crate) fn write_errors(&self, ino: InodeId) -> u64 {
+        self.disk.state().cache.errors.get(&ino).copied().unwrap_or(0)
+    }
 }

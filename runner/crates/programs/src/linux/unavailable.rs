@@ -1,7 +1,7 @@
 //! A stub that replaces `linux.rs` on platforms that cannot run Linux programs.
 
 use rand_chacha::ChaCha8Rng;
-use sim_core::files::FileOperation;
+use sim_os::Disk;
 
 use crate::config::ProgramOptions;
 use crate::running::{RunningProgram, Termination};
@@ -28,7 +28,7 @@ impl Executable {
         _: &str,
         _: &[String],
         _: &ProgramOptions,
-        _: &[FileOperation],
+        _: &Disk,
         _: ChaCha8Rng,
     ) -> Result<Box<dyn RunningProgram>, Termination> {
         match *self {}

@@ -15,8 +15,8 @@ use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
-use sim_os::SyncTicket;
 use sim_os::net::Packet;
+use sim_os::{Disk, SyncTicket};
 
 use self::host::{Host, HostInput, HostOutput};
 use self::installation::{ClusterInstallation, TIME_LIMIT};
@@ -77,8 +77,9 @@ pub(super) fn review(review: &mut ConfigDiagnostics<'_, Config>) {
 /// A simulated node that runs a real server. Its state lasts until the node crashes.
 pub(crate) struct Server {
     plan: Arc<LaunchPlan>,
-    /// The disk contents that the machine boots from. Booting consumes them and leaves this field empty.
-    disk: Vec<FileOperation>,
+    installation: Arc<ClusterInstallation>,
+    /// The files that were found after a restart. The first start uses the installed disk instead.
+    recovered: Option<Vec<FileOperation>>,
     host: Option<Host>,
     role: &'static str,
     /// The time at which the node's wake-up timer will fire, or `None` if the timer is not set.
@@ -97,9 +98,11 @@ impl Protocol for Server {
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
+        let installation = ClusterInstallation::of(cluster).unwrap_or_else(|it| it.end_run());
         Self {
-            plan: ClusterInstallation::of(cluster).unwrap_or_else(|it| it.end_run()).plan(me),
-            disk: Vec::new(),
+            plan: installation.plan(me),
+            installation,
+            recovered: None,
             host: None,
             role: ROLES[0],
             wake_time: None,
@@ -108,20 +111,25 @@ impl Protocol for Server {
         }
     }
 
-    fn initial_disk(me: NodeId, cluster: &Cluster<Config>) -> Vec<FileOperation> {
-        ClusterInstallation::of(cluster)
-            .and_then(|it| it.disk(me))
-            .unwrap_or_else(|it| it.end_run())
-    }
-
     fn restore(&mut self, found: RecoveredRecords<FileOperation>) {
-        self.disk = found.records().collect();
+        self.recovered = Some(found.records().collect());
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
-        let host = Host::boot(self.plan.clone(), &std::mem::take(&mut self.disk), cx.entropy());
+        let disk = match self.recovered.take() {
+            Some(files) => Disk::with_files(cx.mount_point(), files),
+            None => {
+                let installed = self.installation.disk(cx.me()).unwrap_or_else(|it| it.end_run());
+                Disk::with_snapshot(cx.mount_point(), &installed)
+            }
+        };
+        let host = Host::boot(self.plan.clone(), &disk, cx.entropy());
         self.host = Some(host.unwrap_or_else(|it| it.end_run()));
         self.step(cx, HostInput::Start);
+    }
+
+    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        self.host.take().map(Host::kill).unwrap_or_default()
     }
 
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
@@ -171,6 +179,7 @@ impl Server {
         let events =
             host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
         let deadline = host.deadline();
+        self.has_disk_error |= host.ran_out_of_space();
         events.into_iter().for_each(|event| self.apply(cx, event));
         Wake::reschedule(cx, &mut self.wake_time, deadline);
     }

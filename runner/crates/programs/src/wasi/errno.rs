@@ -8,6 +8,7 @@ pub(crate) const OK: Errno = 0;
 pub(crate) const AGAIN: Errno = number(sim_os::Errno::Again);
 pub(crate) const BADF: Errno = number(sim_os::Errno::BadF);
 pub(crate) const INVAL: Errno = number(sim_os::Errno::Inval);
+pub(crate) const NOSPC: Errno = 51;
 pub(crate) const NOTDIR: Errno = number(sim_os::Errno::NotDir);
 pub(crate) const NOTSUP: Errno = 58;
 

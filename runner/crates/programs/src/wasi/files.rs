@@ -2,9 +2,10 @@
 
 use sim_os::{
     FileHandle, FileKind, InodeId, Metadata, OpenFlags, OpenOptions, ResourceLimit, SeekOrigin,
+    SyncScope,
 };
 
-use super::errno::{BADF, INVAL, NOTDIR, OK};
+use super::errno::{BADF, INVAL, NOSPC, NOTDIR, OK};
 use super::memory::Memory;
 use super::{BlockedCall, CallResult, WasiCallError, WasiState};
 
@@ -151,13 +152,16 @@ impl WasiState {
             limit.check(bytes.len() as u64 + size)?;
             bytes.extend(memory.bytes(at, size)?);
         }
+        if !self.machine.claim_space(handle, offset, bytes.len()) {
+            return Ok(NOSPC);
+        }
         memory.put_u32(length, u32::try_from(bytes.len()).unwrap_or(u32::MAX))?;
         match offset {
             Some(offset) => self.machine.write_at(handle, offset, &bytes)?,
             None => drop(self.machine.write(handle, &bytes)?),
         }
         let syncs = self.machine.flags(handle).synchronous && !bytes.is_empty();
-        if syncs { self.fd_sync(memory, &[descriptor]) } else { Ok(OK) }
+        if syncs { self.sync(handle, self.machine.last_write(handle)) } else { Ok(OK) }
     }
 
     pub(super) fn fd_seek(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {
@@ -178,7 +182,15 @@ impl WasiState {
     }
 
     pub(super) fn fd_sync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
-        Err(WasiCallError::Blocked(BlockedCall::Disk(self.machine.sync(self.handle(args[0])?)?)))
+        self.sync(self.handle(args[0])?, SyncScope::ALL)
+    }
+
+    pub(super) fn fd_datasync(&mut self, _: &mut Memory<'_>, args: &[u64]) -> CallResult {
+        self.sync(self.handle(args[0])?, SyncScope::DATA)
+    }
+
+    fn sync(&mut self, handle: FileHandle, scope: SyncScope) -> CallResult {
+        Err(WasiCallError::Blocked(BlockedCall::Disk(self.machine.sync_part(handle, scope)?)))
     }
 
     pub(super) fn fd_fdstat_get(&mut self, memory: &mut Memory<'_>, args: &[u64]) -> CallResult {

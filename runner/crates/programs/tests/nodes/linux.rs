@@ -9,8 +9,8 @@ use sim_runner_lib::scenario::ScenarioSource;
 #[ignore = "needs ptrace"]
 fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     let folder = tempfile::tempdir().expect("the directory is accessible");
-    let script = folder.path().join("links");
-    std::fs::write(&script, "#!/bin/sh\nln -s a b\n").expect("the file can be created");
+    let script = folder.path().join("queue");
+    std::fs::write(&script, "#!/bin/sh\nipcmk -Q\n").expect("the file can be created");
     let text = format!(
         "protocol: maelstrom\nnodes: [n0]\nconfig: {{ program: '{}' }}\n\
          run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [no_runaway] }}",
@@ -23,5 +23,5 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     summary.add(&prepared.worker().run(0));
     let verdict = format!("{:?}", summary.verdict());
     assert!(verdict.starts_with("Inconclusive"), "{verdict}");
-    assert!(verdict.contains("`symlinkat`, which is not simulated"), "{verdict}");
+    assert!(verdict.contains("`msgget`, which is not simulated"), "{verdict}");
 }

@@ -1,5 +1,6 @@
 //! Runs whole scenarios whose nodes are programs written in WebAssembly text.
 
+mod durability;
 mod files;
 mod limits;
 mod linux;

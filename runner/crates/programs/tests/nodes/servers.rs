@@ -119,7 +119,7 @@ fn a_cluster_that_cannot_be_installed_is_an_error_in_the_scenario() {
         ),
         ("setup=echo oops; false; true", "failed: it exited with code 1 its log ends with: oops"),
         ("setup=sleep 99", "the set-up script on db did not end within 50s"),
-        ("setup=ln -s a b", "it called `symlinkat`, which is not simulated"),
+        ("setup=ipcmk -Q", "it called `msgget`, which is not simulated"),
         ("ready=listening", "did not log this within 50s its log ends with: serving from 0"),
         ("ready=(", "`(` is not a regular expression"),
         ("setup='{{ typo }}'", "whose variables are name, index, address, nodes, mode"),

@@ -9,7 +9,7 @@ use sim_core::files::FileOperation;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
-use sim_os::{Effect, SyncTicket};
+use sim_os::{Disk, Effect, Snapshot, SyncTicket};
 
 use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
@@ -88,10 +88,10 @@ pub(super) struct Host {
 impl Host {
     pub(super) fn boot(
         plan: Arc<LaunchPlan>,
-        disk: &[FileOperation],
+        disk: &Disk,
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
-        let guest = Guest::boot(plan.image.clone(), plan.machine.clone(), disk, random);
+        let guest = Guest::on_disk(plan.image.clone(), plan.machine.clone(), disk, random);
         Ok(Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
             phase: ServerPhase::Stopped,
@@ -155,8 +155,19 @@ impl Host {
     }
 
     /// Returns a snapshot of the disk, as if all files had been synced.
-    pub(super) fn disk(&mut self) -> Vec<FileOperation> {
-        self.guest.machine().fs().snapshot()
+    pub(super) fn disk(&mut self) -> Snapshot {
+        self.guest.machine().fs().to_snapshot()
+    }
+
+    /// Whether a write has failed because the disk was full.
+    pub(super) fn ran_out_of_space(&mut self) -> bool {
+        self.guest.machine().fs().has_refused_space()
+    }
+
+    /// Kills all programs, and returns the packets that close their connections.
+    pub(super) fn kill(mut self) -> Vec<(NodeId, Packet)> {
+        self.guest.kill_all();
+        self.guest.take_packets()
     }
 
     fn accept(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {

@@ -11,9 +11,9 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::SeedableRng as _;
 use serde_json::json;
-use sim_core::files::FileOperation;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
+use sim_os::{Disk, Snapshot};
 use sim_text::inputs;
 
 use super::host::{Host, HostInput, HostOutput, ServerPhase};
@@ -50,7 +50,7 @@ pub(super) struct ClusterInstallation {
 
 /// The contents of each node's disk after installation.
 struct InstalledDisks {
-    disks: Vec<Vec<FileOperation>>,
+    disks: Vec<Snapshot>,
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
 }
@@ -93,7 +93,7 @@ impl ClusterInstallation {
     }
 
     /// Returns the disk contents that `node` has at the start of every run.
-    pub(super) fn disk(&self, node: NodeId) -> Result<Vec<FileOperation>, ConfigError> {
+    pub(super) fn disk(&self, node: NodeId) -> Result<Snapshot, ConfigError> {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
         Ok(installed.disks[node.index()].clone())
@@ -123,13 +123,14 @@ struct ClusterInstaller {
 impl ClusterInstaller {
     fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
         let boot = |(seed, plan): (u64, &Arc<LaunchPlan>)| {
-            Host::boot(plan.clone(), &plan.files, ChaCha8Rng::seed_from_u64(seed))
+            let disk = Disk::with_files(None, plan.files.clone());
+            Host::boot(plan.clone(), &disk, ChaCha8Rng::seed_from_u64(seed))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
         Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None })
     }
 
-    fn install(mut self) -> Result<Vec<Vec<FileOperation>>, ConfigError> {
+    fn install(mut self) -> Result<Vec<Snapshot>, ConfigError> {
         let nodes = 0..self.hosts.len();
         nodes.clone().for_each(|node| self.send(node, Duration::ZERO, HostInput::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;

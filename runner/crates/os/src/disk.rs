@@ -1,0 +1,264 @@
+//! The part of a machine that outlives its processes: the disk, the page cache and shared memory.
+//!
+//! A program runs ahead of the simulation, which applies its effects afterwards and can cut the power between any two.
+//! The [`FileSystem`](crate::FileSystem) therefore queues each [`Request`] here, and emits a [`FileOperation`] that
+//! represents it in the trace and the fingerprint. The request is executed when the engine reaches that operation.
+
+mod cache;
+mod crash;
+mod journal;
+mod tree;
+
+use std::any::Any;
+use std::collections::VecDeque;
+use std::ops::Range;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use sim_core::files::FileOperation;
+use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
+use sim_core::hash::content;
+
+use self::cache::PageCache;
+pub(crate) use self::cache::{CrashModel, SyncRequest};
+pub use self::tree::Snapshot;
+pub(crate) use self::tree::{Attributes, Body, Change, Entry, Parent, StoredInode};
+use crate::InodeId;
+
+pub(crate) const PAGE: usize = 4_096;
+
+/// Extends a range of bytes to whole pages.
+pub(crate) const fn pages_of(bytes: &Range<usize>) -> Range<usize> {
+    bytes.start - bytes.start % PAGE..bytes.end.div_ceil(PAGE).saturating_mul(PAGE)
+}
+
+/// What each change counts towards the limits on written and unsynced bytes, on top of its data.
+const CHANGE_OVERHEAD: u64 = 64;
+
+/// The position of a request among all requests to a disk, counted from 1.
+pub(crate) type Sequence = u64;
+
+/// A node's disk. Clones refer to the same disk.
+///
+/// The default disk is empty and not connected to a simulation, so it discards what is written to it.
+#[derive(Clone, Default)]
+pub struct Disk {
+    shared: Arc<SharedState>,
+    mount_point: Option<Arc<MountPoint>>,
+}
+
+#[derive(Default)]
+struct SharedState(Mutex<State>);
+
+#[derive(Default)]
+pub(crate) struct State {
+    pub(crate) cache: PageCache,
+    /// The requests that the engine has not reached yet.
+    queue: VecDeque<Queued>,
+    queued_bytes: u64,
+    last_sequence: Sequence,
+    is_attached: bool,
+    pub(crate) power: Power,
+    /// Flat files that the first mount has to import.
+    pub(crate) imports: Vec<FileOperation>,
+    /// Whether a write needed space while the disk was full, and was accepted anyway.
+    pub(crate) is_overcommitted: bool,
+    /// Determines the order of directory listings. Like ext4's hash seed, it is chosen once for each disk.
+    pub(crate) hash_seed: Option<u64>,
+    /// The contents of `/dev/shm` when the last process was killed.
+    pub(crate) shared_memory: Snapshot,
+    kernel_memory: Option<Box<dyn Any + Send>>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Power {
+    #[default]
+    Off,
+    Running,
+    /// The machine is up, but its processes were killed.
+    Idle,
+}
+
+#[derive(Clone)]
+pub(crate) enum Request {
+    /// Adds an inode that has no name yet.
+    Create(InodeId, StoredInode),
+    /// Reports that an inode has no name and is no longer open.
+    Release(InodeId),
+    Change {
+        change: Change,
+        date: u64,
+    },
+    Sync(SyncRequest),
+}
+
+#[derive(Clone)]
+struct Queued {
+    sequence: Sequence,
+    request: Request,
+    /// The hash of the operation that represents the request. A request without one directly follows its predecessor.
+    operation: Option<u64>,
+}
+
+impl Request {
+    pub(crate) fn cost(&self) -> u64 {
+        match self {
+            Self::Change { change, .. } => change.cost(),
+            Self::Create(..) | Self::Release(_) | Self::Sync(_) => 0,
+        }
+    }
+}
+
+impl Disk {
+    /// Returns the disk at `mount_point`. If it has no file system yet, it gets the files that `calls` create.
+    #[must_use]
+    pub fn with_files(mount_point: Option<Arc<MountPoint>>, calls: Vec<FileOperation>) -> Self {
+        Self::attach(mount_point, || State { imports: calls, ..State::default() })
+    }
+
+    /// Returns the disk at `mount_point`. If it has no file system yet, it gets a copy of `snapshot`.
+    #[must_use]
+    pub fn with_snapshot(mount_point: Option<Arc<MountPoint>>, snapshot: &Snapshot) -> Self {
+        let format = || State { cache: PageCache::new(snapshot.clone()), ..State::default() };
+        Self::attach(mount_point, format)
+    }
+
+    fn attach(mount_point: Option<Arc<MountPoint>>, format: impl FnOnce() -> State) -> Self {
+        let format = |is_attached| SharedState(Mutex::new(State { is_attached, ..format() }));
+        let shared = match &mount_point {
+            Some(mount_point) => mount_point.attach(|| format(true)),
+            None => Arc::new(format(false)),
+        };
+        Self { shared, mount_point }
+    }
+
+    /// Whether a fault has filled the disk.
+    #[must_use]
+    pub fn is_full(&self) -> bool {
+        self.mount_point.as_ref().is_some_and(|it| it.is_full())
+    }
+
+    /// Keeps a front end's state after its processes were killed, until the next process starts or the power is cut.
+    pub fn keep_in_memory(&self, value: impl Any + Send) {
+        let mut state = self.state();
+        if state.power == Power::Idle {
+            state.kernel_memory = Some(Box::new(value));
+        }
+    }
+
+    /// Takes the value passed to [`keep_in_memory`](Self::keep_in_memory), unless the machine has rebooted since.
+    #[must_use]
+    pub fn take_from_memory<T: Any>(&self) -> Option<T> {
+        self.state().kernel_memory.take()?.downcast().ok().map(|value| *value)
+    }
+
+    pub(crate) fn state(&self) -> MutexGuard<'_, State> {
+        self.shared.lock()
+    }
+}
+
+impl State {
+    pub(crate) fn format(&mut self, snapshot: Snapshot) {
+        self.cache = PageCache::new(snapshot);
+    }
+
+    pub(crate) fn submit(
+        &mut self,
+        request: Request,
+        operation: Option<&FileOperation>,
+    ) -> Sequence {
+        self.last_sequence += 1;
+        // The destructors of a tokio service can still use its files after its process has ended.
+        if self.is_attached && self.power == Power::Running {
+            self.queued_bytes += request.cost();
+            let (sequence, operation) = (self.last_sequence, operation.map(content));
+            self.queue.push_back(Queued { sequence, request, operation });
+        }
+        self.last_sequence
+    }
+
+    /// Returns the size of all changes that are not durable.
+    pub(crate) const fn unsynced_bytes(&self) -> u64 {
+        self.queued_bytes + self.cache.unsynced_bytes()
+    }
+
+    /// Executes the next request if it is represented by `operation`.
+    fn execute_next(&mut self, operation: Option<u64>, completion: Completion<'_>) -> bool {
+        let is_next = self.queue.front().is_some_and(|next| next.operation == operation);
+        if is_next && let Some(Queued { sequence, request, .. }) = self.queue.pop_front() {
+            self.queued_bytes -= request.cost();
+            self.cache.execute(sequence, request, completion);
+        }
+        is_next
+    }
+
+    fn clear_queue(&mut self) {
+        self.queue.clear();
+        self.queued_bytes = 0;
+    }
+}
+
+impl SharedState {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl FileSystemModel for SharedState {
+    fn execute(&self, call: &FileOperation, completion: Completion<'_>) -> bool {
+        let mut state = self.lock();
+        while state.execute_next(None, Completion::Interrupted) {}
+        state.execute_next(Some(content(call)), completion)
+    }
+
+    fn end_process(&self) {
+        let mut state = self.lock();
+        while state.execute_next(None, Completion::Interrupted) {}
+        state.clear_queue();
+        state.cache.release_unnamed();
+        state.power = Power::Idle;
+    }
+
+    fn crash(&self, losses: &mut dyn Losses) {
+        let mut state = self.lock();
+        state.cache.crash(losses);
+        state.power = Power::Off;
+        state.is_overcommitted = false;
+        state.shared_memory = Snapshot::default();
+        state.kernel_memory = None;
+    }
+
+    fn detach(&self) {
+        let mut state = self.lock();
+        state.is_attached = false;
+        state.clear_queue();
+    }
+
+    fn files(&self) -> Vec<FileOperation> {
+        self.lock().cache.visible.files()
+    }
+
+    fn sectors_after(&self, mut calls: usize) -> usize {
+        let state = self.lock();
+        let mut cache = state.cache.clone();
+        for Queued { sequence, request, operation } in &state.queue {
+            if calls == 0 {
+                break;
+            }
+            calls -= usize::from(operation.is_some());
+            cache.execute(*sequence, request.clone(), Completion::Succeeds);
+        }
+        cache.durable.sectors()
+    }
+
+    fn has_reserved_space(&self) -> bool {
+        let state = self.lock();
+        state.cache.model == CrashModel::Ext4 && !state.is_overcommitted
+    }
+
+    fn rot(&self, sector: usize) -> bool {
+        self.lock().cache.rot(sector)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,281 @@
+//! Tracks which changes are durable, and executes syncs.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Range;
+
+use sim_core::files::SECTOR;
+use sim_core::files::model::Completion;
+
+use super::journal::{Journal, Pending};
+use super::{CHANGE_OVERHEAD, Change, Entry, PAGE, Parent, Request, Sequence, Snapshot, pages_of};
+use crate::InodeId;
+
+/// The rules for what a sync makes durable, and for what a crash can keep.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub(crate) enum CrashModel {
+    /// ext4 with its default options. Changes to metadata become durable in order.
+    #[default]
+    Ext4,
+    /// Changes become durable in any order, and a name needs a sync of its directory.
+    Posix,
+}
+
+#[derive(Clone)]
+pub(crate) enum SyncRequest {
+    /// Syncs the pages that overlap `bytes`. Under ext4, also commits the journal up to the change `commits`.
+    File {
+        ino: InodeId,
+        bytes: Range<usize>,
+        commits: Sequence,
+    },
+    /// Commits the journal up to the change `last`. Recent kernels force a commit for every sync of a directory.
+    Journal {
+        last: Sequence,
+        is_forced: bool,
+    },
+    /// Syncs a directory, and the entries on the path to it.
+    Directory(Parent, Vec<Entry>),
+    AllDirectories,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct PageCache {
+    pub(crate) model: CrashModel,
+    /// The files as a new process would see them.
+    pub(crate) visible: Snapshot,
+    pub(super) durable: Snapshot,
+    pub(super) journal: Journal,
+    /// The unsynced writes to each sector, oldest first.
+    pub(super) dirty: BTreeMap<(InodeId, usize), VecDeque<Pending>>,
+    /// The pages that a failed sync marked as clean without writing them.
+    pub(super) stale: BTreeSet<(InodeId, usize)>,
+    /// The length that a ranged sync may have committed for each file, which is the end of its last page.
+    pub(super) possible_lengths: BTreeMap<InodeId, usize>,
+    /// The last sync that may have committed the journal.
+    pub(super) last_commit: Sequence,
+    /// The last change that a sync asked to commit.
+    committed: Sequence,
+    /// The number of writes to each file that failed syncs have lost.
+    pub(crate) errors: BTreeMap<InodeId, u64>,
+    /// Counts an inode's durable names, its pending names, and its presence in `visible`.
+    references: BTreeMap<InodeId, u32>,
+    pub(crate) last_ino: Option<InodeId>,
+    unsynced_bytes: u64,
+}
+
+impl Pending {
+    /// Splitting a write into sectors must not make it count for more.
+    fn cost(&self) -> u64 {
+        (self.change.cost() - CHANGE_OVERHEAD).max(CHANGE_OVERHEAD)
+    }
+}
+
+impl PageCache {
+    pub(crate) fn new(durable: Snapshot) -> Self {
+        let mut cache =
+            Self { last_ino: durable.inodes.keys().next_back().copied(), ..Self::default() };
+        durable.inodes.keys().chain(durable.entries.values()).for_each(|ino| cache.retain(*ino));
+        Self { visible: durable.clone(), durable, ..cache }
+    }
+
+    pub(super) const fn unsynced_bytes(&self) -> u64 {
+        self.unsynced_bytes
+    }
+
+    /// Returns the changes that are not durable, in no particular order.
+    pub(crate) fn pending(&self) -> impl Iterator<Item = (Sequence, &Change)> {
+        self.journal.iter().chain(self.dirty.values().flatten()).map(|it| (it.sequence, &it.change))
+    }
+
+    pub(super) fn execute(
+        &mut self,
+        sequence: Sequence,
+        request: Request,
+        completion: Completion<'_>,
+    ) {
+        match request {
+            Request::Create(ino, inode) => {
+                self.last_ino = Some(ino);
+                self.visible.inodes.insert(ino, inode.clone());
+                self.durable.inodes.insert(ino, inode);
+                self.retain(ino);
+            }
+            Request::Release(ino) => self.close(ino),
+            Request::Change { change, date } => self.change(Pending { sequence, date, change }),
+            Request::Sync(sync) => self.sync(sequence, sync, completion),
+        }
+    }
+
+    /// Releases the inodes that were only alive because a process had them open.
+    pub(super) fn release_unnamed(&mut self) {
+        let named: BTreeSet<_> = self.visible.entries.values().collect();
+        let unnamed = self.visible.inodes.keys().filter(|ino| !named.contains(ino));
+        unnamed.copied().collect::<Vec<_>>().into_iter().for_each(|ino| self.close(ino));
+    }
+
+    fn close(&mut self, ino: InodeId) {
+        self.visible.inodes.remove(&ino);
+        self.release(ino);
+    }
+
+    fn change(&mut self, pending: Pending) {
+        self.visible.apply(&pending.change, pending.date);
+        if let Change::Write { ino, at, ref bytes } = pending.change {
+            self.mark_dirty(&pending, at, bytes);
+            // Pages are written back as a whole, so this write also saves what a failed sync left in the same page.
+            for page in at / PAGE..(at + bytes.len()).div_ceil(PAGE) {
+                if self.stale.remove(&(ino, page))
+                    && let Some(contents) = self.visible.contents(ino)
+                {
+                    self.mark_dirty(&pending, page * PAGE, &contents.read(page * PAGE, PAGE));
+                }
+            }
+            return;
+        }
+        if let Change::Name { ino, .. } = pending.change {
+            self.retain(ino);
+        }
+        self.unsynced_bytes += pending.cost();
+        self.journal.push(pending);
+    }
+
+    fn mark_dirty(&mut self, write: &Pending, mut at: usize, mut bytes: &[u8]) {
+        let ino = write.change.ino();
+        while !bytes.is_empty() {
+            let (first, rest) = bytes.split_at(bytes.len().min(SECTOR - at % SECTOR));
+            let part = Pending { change: Change::Write { ino, at, bytes: first.into() }, ..*write };
+            self.unsynced_bytes += part.cost();
+            self.dirty.entry((ino, at / SECTOR)).or_default().push_back(part);
+            (at, bytes) = (at + first.len(), rest);
+        }
+    }
+
+    fn sync(&mut self, sequence: Sequence, sync: SyncRequest, completion: Completion<'_>) {
+        let failure = match completion {
+            Completion::Succeeds => None,
+            Completion::Fails(losses) => Some(losses),
+            Completion::Interrupted => return,
+        };
+        let mut possible_length = None;
+        let mut covered = match sync {
+            SyncRequest::File { ino, bytes, commits } => {
+                let pages = pages_of(&bytes);
+                if bytes.end < self.visible.length(ino) {
+                    possible_length = Some((ino, pages.end.min(self.visible.length(ino))));
+                }
+                // The last page is written as a whole, but the length need not grow beyond the requested bytes.
+                let end = self.durable.length(ino).clamp(bytes.end, pages.end);
+                let mut covered = self.take_writes(ino, pages.start..end);
+                covered.extend(match self.model {
+                    CrashModel::Ext4 => self.commit(sequence, commits),
+                    CrashModel::Posix => self.journal.take_inode(ino),
+                });
+                covered
+            }
+            // A journal has no gaps, so a commit that fails leaves its changes pending.
+            _ if failure.is_some() && self.model == CrashModel::Ext4 => return,
+            SyncRequest::Journal { last, is_forced } => {
+                if is_forced {
+                    self.last_commit = sequence;
+                }
+                self.commit(sequence, last)
+            }
+            SyncRequest::Directory(directory, path) => {
+                self.journal.take_directory(directory, &path)
+            }
+            SyncRequest::AllDirectories => self.journal.take_names(),
+        };
+        covered.sort_by_key(|it| it.sequence);
+        self.unsynced_bytes -= covered.iter().map(Pending::cost).sum::<u64>();
+        match failure {
+            None => covered.iter().for_each(|it| self.persist(it)),
+            Some(losses) => self.fail(&covered, losses),
+        }
+        self.possible_lengths.extend(possible_length);
+        for pending in covered {
+            if let Change::Name { ino, .. } = pending.change {
+                self.release(ino);
+            }
+        }
+    }
+
+    fn commit(&mut self, sync: Sequence, last: Sequence) -> Vec<Pending> {
+        if last > self.committed {
+            (self.committed, self.last_commit) = (last, sync);
+        }
+        self.journal.take_prefix(last)
+    }
+
+    fn take_writes(&mut self, ino: InodeId, bytes: Range<usize>) -> Vec<Pending> {
+        let sectors = (ino, bytes.start / SECTOR)..(ino, bytes.end.div_ceil(SECTOR));
+        let sectors: Vec<_> = self.dirty.range(sectors).map(|(sector, _)| *sector).collect();
+        sectors.iter().filter_map(|sector| self.dirty.remove(sector)).flatten().collect()
+    }
+
+    /// Makes a change durable.
+    pub(super) fn persist(&mut self, pending: &Pending) {
+        match pending.change {
+            Change::Name { ino, to: Some(_), .. } => self.retain(ino),
+            Change::Length { ino, length } => {
+                self.possible_lengths.remove(&ino);
+                self.clip_writes(ino, length, pending.sequence);
+            }
+            _ => {}
+        }
+        let unlinked = self.durable.apply(&pending.change, pending.date);
+        unlinked.into_iter().flatten().for_each(|ino| self.release(ino));
+    }
+
+    /// Discards the unsynced data that a truncation removed, so that it cannot reappear.
+    fn clip_writes(&mut self, ino: InodeId, length: usize, truncation: Sequence) {
+        for (_, writes) in self.dirty.range_mut((ino, length / SECTOR)..=(ino, usize::MAX)) {
+            let earlier = writes.partition_point(|it| it.sequence < truncation);
+            for mut write in writes.drain(..earlier).rev().collect::<Vec<_>>() {
+                self.unsynced_bytes -= write.cost();
+                if let Change::Write { at, bytes, .. } = &mut write.change
+                    && *at < length
+                {
+                    bytes.truncate(length - *at);
+                    self.unsynced_bytes += write.cost();
+                    writes.push_front(write);
+                }
+            }
+        }
+    }
+
+    fn retain(&mut self, ino: InodeId) {
+        *self.references.entry(ino).or_default() += 1;
+    }
+
+    /// Drops a reference. Without any, no crash can bring the inode back, so its unsynced changes no longer matter.
+    fn release(&mut self, ino: InodeId) {
+        let references = self.references.get_mut(&ino).expect("the reference was counted");
+        *references -= 1;
+        if *references == 0 {
+            self.references.remove(&ino);
+            self.durable.inodes.remove(&ino);
+            let changes = [self.take_writes(ino, 0..usize::MAX), self.journal.take_inode(ino)];
+            self.unsynced_bytes -= changes.iter().flatten().map(Pending::cost).sum::<u64>();
+        }
+    }
+
+    pub(super) fn rot(&mut self, mut sector: usize) -> bool {
+        for (&ino, inode) in &self.durable.inodes {
+            let Some(contents) = self.durable.contents(ino) else { continue };
+            if let Some(later) = sector.checked_sub(contents.len().div_ceil(SECTOR)) {
+                sector = later;
+                continue;
+            }
+            let (at, date) = (sector * SECTOR, inode.attributes.modified);
+            let old = contents.read(at, SECTOR);
+            let new: Vec<u8> = old.iter().map(|byte| !byte).collect();
+            self.durable.edit(ino, date, |it| it.write(at, &new));
+            // A clean page can be evicted, and is then read from the disk again.
+            if self.visible.contents(ino).is_some_and(|it| it.read(at, SECTOR) == old) {
+                self.visible.edit(ino, date, |it| it.write(at, &new));
+            }
+            return true;
+        }
+        false
+    }
+}
