@@ -142,7 +142,7 @@ fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
         wait_for_output(child).assert_code(143)
     };
     // Retry if the signal arrived before both threads had started a seed.
-    let waited = |output: &CommandOutput| output.err.contains("(seeds 9 and 17, up to ");
+    let waited = |output: &CommandOutput| output.err.contains("(seeds 9 and 10, up to ");
     let output = (0..50).map(|_| interrupted()).find(waited).expect("the seeds had begun in time");
     assert!(output.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{output:?}");
     let verdict = output.words();
@@ -151,7 +151,7 @@ fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
         .map(|at| &verdict[at..])
         .expect("the output reports the interruption");
     assert!(verdict.starts_with("INTERRUPTED: after 0 of 11 seeds; "), "{verdict}");
-    assert!(verdict.contains("still running: seeds 9 and 17, up to "), "{verdict}");
+    assert!(verdict.contains("still running: seeds 9 and 10, up to "), "{verdict}");
 }
 
 /// Both the shell and the kernel send SIGHUP when a terminal closes. The second signal must not force an immediate
