@@ -244,6 +244,9 @@ impl SweepRunner<'_> {
         }
         let report = SweepReport::new(&self.path, source, self.scenario, summary);
         let mut report = SweepReport { ending, determinism, ..report };
+        if summary.ran == 0 && unfinished.stopped().is_some() {
+            results::withdraw_pass(&args.out, &source.name);
+        }
         let results = results::write(&args.out, &report, args.max_failures, args.prune);
         let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
         // Add the note about stopped seeds only after the result files have been written. This keeps the files
