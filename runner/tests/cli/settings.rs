@@ -20,6 +20,21 @@ fn an_override_that_every_node_replaces_is_reported() {
 }
 
 #[test]
+fn a_link_fault_that_cannot_affect_a_message_is_reported() {
+    for (fault, is_reported) in [
+        ("cut: c2 -> c1", true),
+        ("cut: c2 -> A", false),
+        ("link: A -> B, loss: 0%", true),
+        ("link: A -> B, loss: 1%", false),
+    ] {
+        let faults = format!("--set=faults=[{{ {fault}, at: 1s, until: 2s }}]");
+        let run = ["run", "scenarios/small/agree.yaml", "--seeds=1", &faults];
+        let output = Sandbox::new().sim(&run).assert_code(0).words();
+        assert_eq!(output.contains("this fault has no effect"), is_reported, "{output}");
+    }
+}
+
+#[test]
 fn an_absurd_rate_is_refused() {
     let output =
         Sandbox::new().sim(&["run", "partition", "--set=clients.rate=100000000/s"]).assert_code(2);

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
 use sim_core::fault::{Fault, FaultCategory, FaultKind};
-use sim_core::id::NodeId;
+use sim_core::id::{Endpoint, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::TriggeredFault;
 use sim_core::world::NetworkSettings;
@@ -19,7 +19,7 @@ use super::traps;
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::schema::{FaultOptions, ScenarioDocument};
-use crate::suggestion::{SuggestedFix, remove, set, write};
+use crate::suggestion::{SuggestedFix, cut_entry, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
 
@@ -134,7 +134,38 @@ pub(super) fn faults(
             plan.faults.push(SpannedFault { fault, span: span.clone(), regardless });
         }
     }
+    warn_about_ineffective(diagnostics, &plan, network, document.swarm.is_some());
     plan
+}
+
+/// Warns about link faults that would be counted as injected although they cannot affect any message.
+fn warn_about_ineffective(
+    diagnostics: &mut Diagnostics<'_>,
+    plan: &FaultPlan,
+    network: &NetworkSettings,
+    has_swarm: bool,
+) {
+    // If anything else changes a link, a fault with the usual settings may be meant to restore them.
+    let mut kinds = plan.faults.iter().map(|placed| &placed.fault.kind);
+    let links_are_uniform = !has_swarm
+        && plan.traps.is_empty()
+        && network.overrides.is_empty()
+        && network.regions.of.iter().all(Option::is_none)
+        && kinds.all(|kind| !matches!(kind, FaultKind::Link { link, .. } if *link != network.link));
+    for SpannedFault { fault, span, .. } in &plan.faults {
+        let reason = match &fault.kind {
+            FaultKind::Cut { from, to }
+            | FaultKind::Clog { from, to }
+            | FaultKind::Link { from, to, .. }
+                if from.iter().chain(to).all(|end| matches!(end, Endpoint::Client(_))) =>
+            {
+                "clients only exchange messages with nodes"
+            }
+            FaultKind::Link { .. } if links_are_uniform => "the link already has these settings",
+            _ => continue,
+        };
+        diagnostics.warn(span, "this fault has no effect", cut_entry().because(reason));
+    }
 }
 
 /// Returns the span of the scenario text that lists a fault's target nodes.
