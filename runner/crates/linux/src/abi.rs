@@ -1,5 +1,7 @@
 //! Reading and writing the C structures that system calls exchange. All are little-endian.
 
+use std::marker::PhantomData;
+
 pub(crate) const PAGE: u64 = 4_096;
 
 pub(crate) const MICROSECOND: u64 = 1_000;
@@ -9,6 +11,30 @@ pub(crate) const SECOND: u64 = 1_000_000_000;
 /// Extracts a C `int` argument from a 64-bit register. The upper 32 bits are undefined, so they are discarded.
 pub(crate) const fn int(argument: u64) -> i32 {
     argument as i32
+}
+
+/// The address of a `T` in a guest's memory.
+#[derive(Clone, Copy)]
+pub(crate) struct GuestPtr<T> {
+    pub(crate) address: u64,
+    target: PhantomData<T>,
+}
+
+impl<T> GuestPtr<T> {
+    /// Returns the address of an element of the array that starts here.
+    pub(crate) fn element(self, index: usize) -> Self {
+        self.address.wrapping_add((index * size_of::<T>()) as u64).into()
+    }
+
+    pub(crate) fn non_null(self) -> Option<Self> {
+        (self.address != 0).then_some(self)
+    }
+}
+
+impl<T> From<u64> for GuestPtr<T> {
+    fn from(address: u64) -> Self {
+        Self { address, target: PhantomData }
+    }
 }
 
 /// Builds the bytes of a C struct field by field. Padding must be written explicitly.

@@ -7,7 +7,7 @@ use std::ops::Range;
 use sim_os::InodeId;
 
 use crate::thread::Tid;
-use crate::tracee::GUEST_END;
+use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
 
 const MIB: u64 = 1 << 20;
 
@@ -72,12 +72,17 @@ impl AddressSpace {
     pub(crate) fn is_free(&self, start: u64, length: u64) -> bool {
         let end = start.saturating_add(length);
         let below = self.mapped.range(..end).next_back();
-        MAPPINGS.start <= start && end <= MAPPINGS.end && below.is_none_or(|(_, end)| *end <= start)
+        [MAPPINGS, HIGH_ADDRESSES].iter().any(|area| area.start <= start && end <= area.end)
+            && below.is_none_or(|(_, end)| *end <= start)
     }
 
     /// Returns the highest address at which `length` bytes are free.
     pub(crate) fn find(&self, length: u64) -> Option<u64> {
-        let mut top = MAPPINGS.end;
+        self.find_below(MAPPINGS.end, length)
+    }
+
+    /// Returns the highest address at which `length` bytes are free and end at or below `top`.
+    pub(crate) fn find_below(&self, mut top: u64, length: u64) -> Option<u64> {
         for (start, end) in self.mapped.range(..top).rev() {
             if top.saturating_sub(*end) >= length {
                 break;
@@ -85,6 +90,11 @@ impl AddressSpace {
             top = *start;
         }
         top.checked_sub(length).filter(|start| *start >= MAPPINGS.start)
+    }
+
+    /// Returns the number of mapped bytes.
+    pub(crate) fn size(&self) -> u64 {
+        self.mapped.iter().map(|(start, end)| end - start).sum()
     }
 
     /// Iterates over the shared mappings that overlap the given range.

@@ -1,19 +1,32 @@
 //! The table of system calls.
 //!
-//! Each system call is handled in one of three ways. It is implemented, or it fails with `ENOSYS` if programs are known
-//! to have a fallback, or it terminates the guest program with an "unsupported" error. The individual options of a call
-//! are treated the same way.
+//! Each call, and each option of a call, is in one of four classes:
+//!
+//! | class | for | result |
+//! |---|---|---|
+//! | implemented | | as on Linux 6.1 |
+//! | hint | what only affects performance, and never what affects durability | success |
+//! | declined | what a mainstream system may lack or forbid | that system's error, and a [notice](crate::Notice) |
+//! | unsupported | everything else | the guest ends, and the run is inconclusive |
+//!
+//! This file lists the implemented calls, and `unimplemented` classifies all others.
 
-mod descriptors;
+pub(crate) mod aio;
+pub(crate) mod descriptors;
 pub(crate) mod event_files;
 mod futex;
+mod interfaces;
 mod io;
 mod locks;
 pub(crate) mod memory;
+mod messages;
 mod paths;
 mod polling;
 mod processes;
+mod robust;
 pub(crate) mod segments;
+mod sendfile;
+pub(crate) mod settings;
 pub(crate) mod signals;
 mod sockets;
 mod status;
@@ -21,6 +34,7 @@ pub(crate) mod system;
 mod threads;
 pub(crate) mod time;
 pub(crate) mod timers;
+mod unimplemented;
 mod xattrs;
 
 use libc::{
@@ -33,30 +47,9 @@ use syscalls::Sysno;
 use self::io::IoBuffers;
 use self::status::FileTimes;
 use self::xattrs::XattrTarget;
-use crate::abi::{MICROSECOND, MILLISECOND, int};
+use crate::abi::{GuestPtr, MICROSECOND, MILLISECOND, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
-
-/// The system calls that fail with `ENOSYS`. Language runtimes cannot rely on these calls, because older kernels lack
-/// them or common sandboxes block them. When such a call fails, the runtime falls back to another call that we do
-/// implement.
-const PROBES: [Sysno; 15] = [
-    Sysno::clone3,
-    Sysno::copy_file_range,
-    Sysno::faccessat2,
-    Sysno::fchmodat2,
-    Sysno::get_mempolicy,
-    Sysno::io_uring_setup,
-    Sysno::membarrier,
-    Sysno::openat2,
-    Sysno::pidfd_open,
-    Sysno::pkey_alloc,
-    Sysno::rseq,
-    Sysno::sendfile,
-    Sysno::set_robust_list,
-    Sysno::splice,
-    Sysno::statx,
-];
 
 impl Guest {
     /// Makes one attempt to execute the current thread's system call.
@@ -70,7 +63,7 @@ impl Guest {
             )
             .into());
         }
-        let Some(call) = Sysno::new(registers.orig_rax as usize) else { return unsupported("") };
+        let Some(call) = self.call() else { return unsupported("") };
         let [a, b, c, d, e, f] = self.arguments();
         let cwd = AT_FDCWD as u64;
         let millis = |timeout: u64| u64::try_from(int(timeout)).ok().map(|it| it * MILLISECOND);
@@ -185,13 +178,28 @@ impl Guest {
             Sysno::connect => self.connect(a, b, c),
             Sysno::sendto => self.send(a, IoBuffers::One(b, c), int(d), [e, f]),
             Sysno::recvfrom => Ok(self.receive(a, IoBuffers::One(b, c), int(d), [e, f])?.0),
-            Sysno::sendmsg => self.send_message(a, b, int(c)),
-            Sysno::recvmsg => self.receive_message(a, b, int(c)),
+            Sysno::sendmsg => self.send_message(a, b.into(), int(c)),
+            Sysno::sendmmsg => self.send_messages(a, b.into(), c as u32, int(d)),
+            Sysno::recvmsg => self.receive_message(a, b.into(), int(c)),
+            Sysno::recvmmsg => self.receive_messages(a, b.into(), c as u32, int(d)),
             Sysno::shutdown => self.shut_down(a, int(b)),
             Sysno::getsockname => self.socket_name(a, [b, c]),
             Sysno::getpeername => self.peer_name(a, [b, c]),
             Sysno::getsockopt => self.socket_option(a, [int(b), int(c)], [d, e]),
             Sysno::setsockopt => self.set_socket_option(a, [int(b), int(c)], d, e as u32),
+
+            Sysno::sendfile => self.send_file([a, b], GuestPtr::from(c).non_null(), d),
+            Sysno::io_setup => self.aio_setup(a as u32, b.into()),
+            Sysno::io_destroy => self.aio_destroy(a),
+            Sysno::io_submit => self.aio_submit(a, b.cast_signed(), c.into()),
+            Sysno::io_getevents => self.aio_events(
+                a,
+                [b, c].map(u64::cast_signed),
+                d.into(),
+                self.tracee.read_time(e, 1)?,
+            ),
+            // Linux cannot cancel a request on a file either.
+            Sysno::io_cancel => fail(libc::EINVAL),
 
             Sysno::poll => self.poll(a, b, millis(c)),
             Sysno::ppoll => self.with_timeout_and_mask(c, 1, d, |it, time| it.poll(a, b, time)),
@@ -212,7 +220,10 @@ impl Guest {
             Sysno::brk => self.brk(a),
             Sysno::mmap => self.mmap([a, b, c, d, e, f]),
             Sysno::munmap => self.munmap(a, b),
-            Sysno::mremap => self.mremap(a, b, c, int(d)),
+            Sysno::mremap => self.mremap(a, b, c, int(d), e),
+            Sysno::mincore => self.resident_pages(a, b, c.into()),
+            Sysno::memfd_create => self.memory_file(b as u32),
+            Sysno::membarrier => system::memory_barrier(a as u32),
             Sysno::mprotect => self.mprotect(a, b, c),
             Sysno::msync => self.msync(a, b, c),
             Sysno::madvise => self.madvise(a, b, int(c)),
@@ -220,8 +231,6 @@ impl Guest {
             Sysno::shmat => self.attach_segment(int(a), b, int(c)),
             Sysno::shmdt => self.detach_segment(a),
             Sysno::shmctl => self.control_segment(int(a), int(b), c),
-            // Swapping is not simulated, so locking memory has no effect.
-            Sysno::mlock | Sysno::munlock | Sysno::mlockall | Sysno::munlockall => Ok(0),
 
             Sysno::clone => self.clone_task([a, b, c, d, e]),
             Sysno::fork => self.clone_task([threads::FORK as u64, 0, 0, 0, 0]),
@@ -233,6 +242,7 @@ impl Guest {
             Sysno::waitid => self.waitid([a as u32, b as u32], c, int(d), e),
             Sysno::futex => self.futex([a, b, c, d, e, f]),
             Sysno::set_tid_address => self.set_exit_futex(a),
+            Sysno::set_robust_list => self.set_robust_list(a.into(), b as usize),
             Sysno::arch_prctl => self.arch_prctl(a, b),
             Sysno::sched_yield => self.sched_yield(),
             Sysno::gettid => Ok(self.current.into()),
@@ -274,13 +284,29 @@ impl Guest {
             Sysno::setsid => self.start_session(),
             Sysno::getuid | Sysno::geteuid | Sysno::getgid | Sysno::getegid => Ok(USER.into()),
             Sysno::getresuid | Sysno::getresgid => self.user_ids([a, b, c]),
-            // Both calls return 0: the guest has no supplementary groups, and its scheduling policy is `SCHED_OTHER`.
-            Sysno::getgroups | Sysno::sched_getscheduler => Ok(0),
-            Sysno::sched_getparam => self.put_zeros(b, 4),
-            // Report a nice value of 0. The raw system call returns 20 minus the nice value.
-            Sysno::getpriority => Ok(20),
+            Sysno::setuid | Sysno::setgid => system::set_ids(&[a]),
+            Sysno::setreuid | Sysno::setregid => system::set_ids(&[a, b]),
+            Sysno::setresuid | Sysno::setresgid => system::set_ids(&[a, b, c]),
+            Sysno::setfsuid | Sysno::setfsgid => Ok(USER.into()),
+            // The user has no supplementary groups.
+            Sysno::getgroups => Ok(0),
+            // Addresses are never randomised.
+            Sysno::personality if [-1, 0, libc::ADDR_NO_RANDOMIZE].contains(&int(a)) => {
+                Ok(libc::ADDR_NO_RANDOMIZE as u64)
+            }
+            Sysno::sched_getscheduler => Ok(self.settings(int(a))?.policy as u64),
+            Sysno::sched_setscheduler => self.set_policy(int(a), Some(int(b)), c.into()),
+            Sysno::sched_getparam => {
+                self.settings(int(a)).map(drop).and_then(|()| self.put_zeros(b, 4))
+            }
+            Sysno::sched_setparam => self.set_policy(int(a), None, b.into()),
+            Sysno::sched_get_priority_min => Ok(settings::priorities(int(a))?[0]),
+            Sysno::sched_get_priority_max => Ok(settings::priorities(int(a))?[1]),
+            Sysno::getpriority => self.priority(a as u32, int(b)),
+            Sysno::setpriority => self.set_priority(a as u32, int(b), int(c)),
             Sysno::getcpu => self.put_zeros(a, 4).and_then(|_| self.put_zeros(b, 4)),
-            Sysno::sched_getaffinity => self.affinity(b, c),
+            Sysno::sched_getaffinity => self.affinity(int(a), b as u32, c.into()),
+            Sysno::sched_setaffinity => self.set_affinity(int(a), b as u32, c.into()),
             Sysno::capget => self.capabilities(a, b),
             Sysno::getrlimit => self.resource_limit(a as u32, 0, b),
             Sysno::setrlimit => self.resource_limit(a as u32, b, 0),
@@ -293,14 +319,29 @@ impl Guest {
             Sysno::sysinfo => self.sysinfo(a),
             Sysno::getrandom => self.getrandom(a, b),
 
-            _ if PROBES.contains(&call) => fail(libc::ENOSYS),
-            _ => unsupported(""),
+            _ => unimplemented::answer(call).unwrap_or_else(|| unsupported("")),
         }
     }
 
     fn arguments(&self) -> [u64; 6] {
         let it = &self.thread().registers;
         [it.rdi, it.rsi, it.rdx, it.r10, it.r8, it.r9]
+    }
+
+    /// Returns the current thread's system call, or `None` if its number is unknown.
+    pub(crate) fn call(&self) -> Option<Sysno> {
+        Sysno::new(self.thread().registers.orig_rax as usize)
+    }
+
+    /// Returns a phrase such as "`fcntl` with F_NOTIFY".
+    pub(crate) fn describe_call(&self, option: &str) -> String {
+        format!("`{}` {option}", self.call_name()).trim_end().into()
+    }
+
+    /// Returns the reason to end the guest because the current call is unsupported.
+    pub(crate) fn not_simulated(&self, option: &str) -> Termination {
+        let (call, program) = (self.describe_call(option), &self.process.executable);
+        Termination::Unsupported(format!("it called {call}, which is not simulated (in {program})"))
     }
 
     /// Returns the name of the current thread's system call.
@@ -321,13 +362,18 @@ impl Guest {
         let result = match reply {
             Ok(value) => format!("= {}", number(*value)),
             Err(SyscallError::Errno(errno)) => format!("= {:?}", Errno::from_raw(*errno)),
+            Err(SyscallError::Declined(errno, _)) => {
+                format!("= {:?} (declined)", Errno::from_raw(*errno))
+            }
             Err(SyscallError::Wait(_)) if call.wait.is_some() => return,
             Err(SyscallError::Wait(_)) => "waits".into(),
             Err(SyscallError::Restart) => "is interrupted".into(),
             Err(SyscallError::ThreadExit | SyscallError::Termination(_)) => {
                 "does not return".into()
             }
-            Err(SyscallError::Unsupported(_)) => "is not simulated".into(),
+            Err(SyscallError::Unsupported(_) | SyscallError::UnsupportedFlags(_)) => {
+                "is not simulated".into()
+            }
         };
         let [a, b, c, ..] = self.arguments().map(number);
         let paths: String = call.paths.iter().map(|path| format!(" {path:?}")).collect();
@@ -345,6 +391,6 @@ impl Guest {
 fn check_flags(flags: i32, known: i32) -> SyscallResult<()> {
     match flags & !known {
         0 => Ok(()),
-        others => unsupported(format!("with the flags {others:#x}")),
+        others => Err(SyscallError::UnsupportedFlags(others)),
     }
 }

@@ -10,9 +10,6 @@ use sim_os::{BuiltinFsEntry, Device, Errno, FileSystem, ImageEntry, ReadOnlyImag
 use sim_text::inputs;
 
 use crate::abi::SECOND;
-use crate::address_space::STACK;
-use crate::calls::system::MEMORY;
-use crate::cpu::PROCESSORS;
 use crate::guest::{GuestOptions, USER};
 
 /// The path at which the guest sees the program's folder. It is fixed so that a run does not depend on where the folder
@@ -160,12 +157,9 @@ impl ReadOnlyImage for HostFileSystemView {
     }
 }
 
-/// Installs the devices, and the few files of `/etc`, `/proc` and `/sys` that runtimes look for.
+/// Installs the devices, and the few files of `/etc` that runtimes look for.
 pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Result<()> {
     let file = |text: String| BuiltinFsEntry::File(text.into_bytes());
-    let processors = file(format!("0-{}\n", PROCESSORS - 1));
-    let memory =
-        ["MemTotal", "MemFree", "MemAvailable"].map(|it| format!("{it}: {} kB\n", MEMORY >> 10));
     let hosts: String = (0..)
         .zip(&options.hosts)
         .map(|(node, name)| format!("{} {name}\n", address(NodeId(node))))
@@ -182,14 +176,6 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> s
         ("etc/group", file(format!("sim:x:{USER}:\n"))),
         ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),
         ("etc/nsswitch.conf", file("passwd: files\ngroup: files\nhosts: files\n".into())),
-        ("proc/meminfo", file(memory.concat())),
-        // The C library reads this file to find the bounds of the main thread's stack.
-        (
-            "proc/self/maps",
-            file(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", STACK.start, STACK.end)),
-        ),
-        ("sys/devices/system/cpu/online", processors.clone()),
-        ("sys/devices/system/cpu/possible", processors),
     ];
     let own =
         options.files.iter().map(|(path, text)| (path.trim_start_matches('/'), file(text.clone())));

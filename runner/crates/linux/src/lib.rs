@@ -21,7 +21,8 @@
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
-//! | `calls` | the system calls |
+//! | `calls`, `names` | the system calls, and the names of their options |
+//! | `procfs` | the files of `/proc` and `/sys` |
 //! | `cpu`, `vdso` | the trapped instructions, and the clock that needs no system call |
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
@@ -37,8 +38,10 @@ mod executable;
 mod guest;
 mod image;
 mod loader;
+mod names;
 mod notices;
 mod process;
+mod procfs;
 mod restart;
 mod scheduler;
 mod shared_memory;

@@ -174,14 +174,20 @@ impl Guest {
         texts: [&[String]; 3],
     ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
+        self.release_robust_mutexes_of_process();
         self.stop_borrowing_memory()?;
         let pid = self.process.pid;
         let mut thread = Thread::new(pid, self.tracee.reset()?, name.into());
         thread.signals.mask = self.thread().signals.mask;
+        thread.settings = self.thread().settings.clone();
+        self.process.arguments = texts[0].into();
         self.process.memory = Rc::default();
         self.shared_memory.may_be_unmapped = true;
         self.process.signals.exec();
         self.process.timers.exec();
+        std::mem::take(&mut self.process.aio)
+            .into_values()
+            .for_each(|it| it.close(&mut self.machine));
         self.process.descriptors.exec(&mut self.machine);
         self.process.executable = self.machine.fs().path_of(program.ino).unwrap_or_default();
 

@@ -1,9 +1,14 @@
 //! Events that do not end a job, but that the verdict must mention.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use nix::errno::Errno;
+use syscalls::Sysno;
+
 use crate::guest::{Guest, JobId};
-use crate::termination::Termination;
+use crate::termination::{SyscallError, SyscallResult, Termination};
+use crate::thread::Tid;
 
 /// An event that does not end a job, but that the verdict must mention.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -18,11 +23,14 @@ pub enum Notice {
         /// How it ended.
         end: Termination,
     },
+    /// A call failed as on a real system that lacks an optional feature. The text names the call and the error.
+    Declined(String),
 }
 
 impl fmt::Display for Notice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Declined(call) => write!(f, "the simulated kernel declined {call}"),
             Self::ChildCrashed { executable, end, .. } => {
                 write!(f, "a child process ({executable}) crashed: {end}")
             }
@@ -34,15 +42,68 @@ impl fmt::Display for Notice {
 #[derive(Default)]
 pub(crate) struct Notices {
     unreported: Vec<Notice>,
+    /// The calls that have been declined. Each is reported once for each job.
+    declined: BTreeSet<(Tid, String)>,
+    /// The calls that were declined since each job last read input, by the ID of its main process.
+    suspects: BTreeMap<Tid, BTreeSet<String>>,
 }
 
 impl Notices {
+    /// Makes the failure of a job inconclusive if a declined call may have caused it.
+    ///
+    /// A program that cannot do without a feature gives up when it learns that the feature is missing. One that goes on
+    /// to read a request or its own data has found another way, so that a later failure is its own.
+    pub(crate) fn qualify(&mut self, job: JobId, end: Termination) -> Termination {
+        match self.suspects.remove(&job.0) {
+            Some(calls) if end.is_crash() || matches!(end, Termination::Exited(1..)) => {
+                Termination::Unsupported(format!(
+                    "{end}, possibly because the simulated kernel declined {}",
+                    Vec::from_iter(calls).join(", ")
+                ))
+            }
+            _ => end,
+        }
+    }
+
     pub(crate) fn push(&mut self, notice: Notice) {
         self.unreported.push(notice);
     }
 }
 
 impl Guest {
+    /// Keeps track of declined calls, given the result of the current call.
+    pub(crate) fn note_reply(&mut self, reply: &SyscallResult) {
+        let job = self.process.job.0;
+        let (call, errno) = match (reply, &self.thread().call.missing_file) {
+            (Err(SyscallError::Declined(errno, option)), _) => (self.describe_call(option), *errno),
+            (Err(SyscallError::Errno(libc::ENOENT)), Some(path)) => (path.clone(), libc::ENOENT),
+            _ => {
+                if reply.is_ok() && self.notices.suspects.contains_key(&job) && self.reads_input() {
+                    self.notices.suspects.remove(&job);
+                }
+                return;
+            }
+        };
+        let call = format!("{call} ({:?})", Errno::from_raw(errno));
+        // A call that is declined again, as in a periodic probe, did not end the program the first time.
+        if self.notices.declined.insert((job, call.clone())) {
+            self.notices.suspects.entry(job).or_default().insert(call.clone());
+            self.notices.push(Notice::Declined(call));
+        }
+    }
+
+    /// Returns whether the current call reads standard input, the network, or a file on the simulated disk.
+    fn reads_input(&mut self) -> bool {
+        use Sysno::{accept, accept4, pread64, preadv, read, readv, recvfrom, recvmsg};
+        let Some((descriptor, file)) = self.thread().call.files.first() else { return false };
+        matches!(
+            self.call(),
+            Some(read | readv | pread64 | preadv | recvfrom | recvmsg | accept | accept4)
+        ) && (descriptor == 0
+            || self.sockets.get(file).is_ok_and(|it| it.protocol.family() == libc::AF_INET)
+            || self.machine.ino(file).is_some_and(|ino| self.machine.fs().is_writable(ino)))
+    }
+
     /// Removes and returns the notices that have arisen since the last call.
     pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.notices.unreported)

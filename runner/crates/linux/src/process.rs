@@ -9,6 +9,7 @@ use sim_os::{DescriptorTable, InodeId, Machine};
 
 use crate::abi::CStructBuilder;
 use crate::address_space::AddressSpace;
+use crate::calls::aio::AioContext;
 use crate::calls::signals::{ProcessSignals, signal_info};
 use crate::calls::timers::ProcessTimers;
 use crate::guest::{Guest, JobExit, JobId, USER};
@@ -30,6 +31,7 @@ pub(crate) struct Process {
     pub(crate) job: JobId,
     /// The path of the executable.
     pub(crate) executable: String,
+    pub(crate) arguments: Vec<String>,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) memory: Rc<RefCell<AddressSpace>>,
     /// Whether the process shares its parent's memory and tracee (the traced host process). This is the case after
@@ -42,6 +44,7 @@ pub(crate) struct Process {
     /// The signal to deliver when the parent exits; see `PR_SET_PDEATHSIG`.
     pub(crate) orphan_signal: Option<i32>,
     pub(crate) timers: ProcessTimers,
+    pub(crate) aio: BTreeMap<u64, AioContext>,
     /// The resource limits that the process has changed, as `[soft, hard]`.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
 }
@@ -78,6 +81,7 @@ impl Process {
             session: INIT,
             job: JobId(INIT),
             executable: String::new(),
+            arguments: Vec::new(),
             tracee,
             memory: Rc::default(),
             borrows_memory: false,
@@ -87,6 +91,7 @@ impl Process {
             signals: ProcessSignals::default(),
             orphan_signal: None,
             timers: ProcessTimers::default(),
+            aio: BTreeMap::new(),
             limits: BTreeMap::new(),
         }
     }
@@ -98,6 +103,7 @@ impl Process {
             pid,
             parent: self.pid,
             executable: self.executable.clone(),
+            arguments: self.arguments.clone(),
             tracee: self.tracee.clone(),
             memory: self.memory.clone(),
             borrows_memory: true,
@@ -105,6 +111,7 @@ impl Process {
             signals: self.signals.fork(),
             orphan_signal: None,
             timers: ProcessTimers::default(),
+            aio: BTreeMap::new(),
             limits: self.limits.clone(),
             ..*self
         }
@@ -177,7 +184,7 @@ impl Guest {
         self.remove_process(pid, status);
         Ok((job.0 == pid).then(|| {
             self.kill_job(job);
-            JobExit { job, end }
+            JobExit { job, end: self.notices.qualify(job, end) }
         }))
     }
 
@@ -189,9 +196,12 @@ impl Guest {
     }
 
     fn remove_process(&mut self, pid: Tid, status: i32) {
+        self.switch_to(pid);
+        self.release_robust_mutexes_of_process();
         self.switch_to(INIT);
         let mut process = self.other_processes.remove(&pid).expect("the process is alive");
         self.remove_threads(pid);
+        process.aio.into_values().for_each(|context| context.close(&mut self.machine));
         process.descriptors.close_all(&mut self.machine);
         self.machine.fs().release(process.directory);
         self.shared_memory.may_be_unmapped = true;

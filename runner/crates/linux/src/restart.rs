@@ -12,6 +12,7 @@ use crate::thread::Tid;
 /// The kernel's state outside the file system.
 struct KernelMemory {
     booted_at: Option<u64>,
+    boot_id: u64,
     last_tid: Tid,
     segments: BTreeMap<i32, SharedMemorySegment>,
     last_segment: u64,
@@ -30,6 +31,7 @@ impl Guest {
         let _ = self.run();
         self.machine.fs().disk().keep_in_memory(KernelMemory {
             booted_at: self.clock.booted_at,
+            boot_id: self.boot_id,
             last_tid: self.last_tid,
             segments: std::mem::take(&mut self.shared_memory.segments),
             last_segment: self.shared_memory.last_number,
@@ -40,6 +42,7 @@ impl Guest {
     pub(crate) fn resume(mut self, disk: &Disk) -> Self {
         if let Some(memory) = disk.take_from_memory::<KernelMemory>() {
             self.clock.booted_at = memory.booted_at;
+            self.boot_id = memory.boot_id;
             self.last_tid = memory.last_tid;
             self.shared_memory.segments = memory.segments;
             self.shared_memory.last_number = memory.last_segment;

@@ -13,6 +13,7 @@ use syscalls::Sysno;
 use crate::abi::{MICROSECOND, MILLISECOND, SECOND};
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::guest::{Guest, JobExit};
+use crate::names;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::StopReason;
@@ -121,6 +122,11 @@ impl Scheduler {
         self.key.about_both(self.moment, self.draws).draw().below(bound)
     }
 
+    /// Returns a number that identifies this boot of this machine.
+    pub(crate) fn boot_id(&self) -> u64 {
+        self.key.draw().below(u64::MAX)
+    }
+
     fn stall(&mut self) -> u64 {
         if self.stall_odds == 0 || self.draw(self.stall_odds) > 0 {
             return 0;
@@ -175,12 +181,15 @@ impl Guest {
     /// Brings sockets, event files and shared memory up to date after a system call, an incoming packet or a timer
     /// expiry.
     fn settle(&mut self) -> Result<(), Termination> {
+        // Files that arrived on a Unix socket are closed if the receiver did not ask for them.
+        self.sockets.received_files.drain(..).for_each(|file| self.machine.release(file));
         while let Some(handle) = self.machine.next_closed() {
             self.event_files.remove(&handle);
             self.sockets.close(&mut self.machine, handle);
         }
         self.sockets.settle(&mut self.machine, Time::from_nanos(self.clock.now));
         self.refresh_event_files();
+        self.settle_aio();
         self.release_unmapped()
     }
 
@@ -296,10 +305,13 @@ impl Guest {
         if self.options.trace_calls {
             self.trace_call(&reply);
         }
+        self.note_reply(&reply);
         let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
         thread.registers.rax = match reply {
             Ok(value) => value,
-            Err(SyscallError::Errno(errno)) => i64::from(-errno).cast_unsigned(),
+            Err(SyscallError::Errno(errno) | SyscallError::Declined(errno, _)) => {
+                i64::from(-errno).cast_unsigned()
+            }
             Err(SyscallError::Restart) => {
                 // Rewind over the two-byte `syscall` instruction, so that it is executed again.
                 thread.registers.rip -= 2;
@@ -314,12 +326,9 @@ impl Guest {
                 self.threads.remove(&self.current);
                 return Ok(false);
             }
-            Err(SyscallError::Unsupported(option)) => {
-                let call = format!("`{}` {option}", self.call_name());
-                return Err(Termination::Unsupported(format!(
-                    "it called {}, which is not simulated",
-                    call.trim_end()
-                )));
+            Err(SyscallError::Unsupported(option)) => return Err(self.not_simulated(&option)),
+            Err(SyscallError::UnsupportedFlags(flags)) => {
+                return Err(self.not_simulated(&names::with_flags(self.call(), flags)));
             }
             Err(SyscallError::Termination(end)) => return Err(end),
         };

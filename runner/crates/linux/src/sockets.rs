@@ -5,8 +5,11 @@
 
 mod address;
 mod connecting;
+pub(crate) mod interfaces;
+mod netlink;
 mod options;
 mod transfer;
+mod unix;
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -16,6 +19,7 @@ use sim_os::{FileHandle, FileKind, Machine, Readiness};
 
 pub(crate) use self::address::{SocketAddress, UnixSocketName};
 use self::options::SocketOptions;
+use self::unix::UnixChannel;
 use crate::termination::{SyscallResult, fail};
 use crate::thread::Tid;
 
@@ -27,6 +31,8 @@ pub(crate) enum SocketProtocol {
     /// A Unix datagram socket. Programs create one to probe for a system logger, but delivering datagrams is not
     /// simulated.
     UnixDatagram,
+    /// A `NETLINK_ROUTE` socket, through which programs list the network interfaces.
+    Netlink,
 }
 
 impl SocketProtocol {
@@ -34,6 +40,7 @@ impl SocketProtocol {
         match self {
             Self::Tcp | Self::Udp => libc::AF_INET,
             Self::Unix | Self::UnixDatagram => libc::AF_UNIX,
+            Self::Netlink => libc::AF_NETLINK,
         }
     }
 }
@@ -49,6 +56,7 @@ pub(crate) struct Socket {
     /// Whether a `connect` call has started a handshake whose result has not yet been reported to the program.
     is_connecting: bool,
     is_shut_for_reading: bool,
+    unix: UnixChannel,
 }
 
 enum SocketState {
@@ -56,8 +64,13 @@ enum SocketState {
     Listener(PortBinding),
     Stream(StreamId),
     Datagram(PortBinding),
-    UnixListener { backlog: usize, waiting: VecDeque<FileHandle> },
+    UnixListener {
+        backlog: usize,
+        waiting: VecDeque<FileHandle>,
+    },
     UnixStream,
+    /// A netlink socket that has an address, with its unread replies.
+    Netlink(VecDeque<Vec<u8>>),
 }
 
 impl Socket {
@@ -71,6 +84,7 @@ impl Socket {
             process,
             is_connecting: false,
             is_shut_for_reading: false,
+            unix: UnixChannel::default(),
         }
     }
 
@@ -96,6 +110,9 @@ pub(crate) struct SocketTable {
     pub(crate) network: NetworkStack,
     /// Packets for other machines that the simulation has not collected yet.
     pub(crate) outgoing: Vec<(NodeId, Packet)>,
+    /// The open files that came with the data that the current call has read from a Unix socket.
+    pub(crate) received_files: Vec<FileHandle>,
+    pub(crate) interfaces: [interfaces::Interface; 2],
     open: BTreeMap<FileHandle, Socket>,
     handles: BTreeMap<net::SocketId, FileHandle>,
     unix_names: BTreeMap<UnixSocketName, FileHandle>,
@@ -106,9 +123,19 @@ pub(crate) struct SocketTable {
 }
 
 impl SocketTable {
-    pub(crate) fn new(network: NetworkStack) -> Self {
+    pub(crate) fn new(network: NetworkStack, node: NodeId) -> Self {
         let (outgoing, open, handles, unix_names, changed) = Default::default();
-        Self { network, outgoing, open, handles, unix_names, changed, chosen_ports: 0 }
+        Self {
+            network,
+            outgoing,
+            received_files: Vec::new(),
+            interfaces: interfaces::of(node),
+            open,
+            handles,
+            unix_names,
+            changed,
+            chosen_ports: 0,
+        }
     }
 
     pub(crate) fn create(
@@ -158,8 +185,9 @@ impl SocketTable {
 
     /// Releases the resources of a socket whose last descriptor was closed. Does nothing if `handle` is not a socket.
     pub(crate) fn close(&mut self, machine: &mut Machine, handle: FileHandle) {
-        let Some(Socket { state, .. }) = self.open.remove(&handle) else { return };
+        let Some(Socket { state, unix, .. }) = self.open.remove(&handle) else { return };
         self.leave_network(&state);
+        unix.close(machine);
         self.unix_names.retain(|_, named| *named != handle);
         if let SocketState::UnixListener { waiting, .. } = state {
             waiting.into_iter().for_each(|connection| machine.release(connection));
@@ -207,6 +235,9 @@ impl SocketTable {
             }
             SocketState::UnixListener { ref waiting, .. } => {
                 Readiness::NONE.with(Readiness::READ, !waiting.is_empty())
+            }
+            SocketState::Netlink(ref replies) => {
+                Readiness::WRITE.with(Readiness::READ, !replies.is_empty())
             }
             // A connected Unix socket is a pair of pipes, whose readiness `Machine` computes itself.
             SocketState::UnixStream => Readiness::NONE,

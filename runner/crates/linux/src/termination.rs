@@ -64,6 +64,10 @@ pub(crate) enum SyscallError {
     ThreadExit,
     /// The call is not implemented. The text names the offending option, such as `with O_PATH`.
     Unsupported(String),
+    /// The call is not implemented with these flags.
+    UnsupportedFlags(i32),
+    /// The call fails as it does on a real system that lacks an optional feature. The text is as in `Unsupported`.
+    Declined(i32, String),
     /// The process or the guest has ended.
     Termination(Termination),
 }
@@ -74,7 +78,7 @@ impl SyscallError {
     pub(crate) fn into_termination(self, describe: impl FnOnce(&str) -> String) -> Termination {
         match self {
             Self::Termination(end) => end,
-            Self::Errno(errno) => {
+            Self::Errno(errno) | Self::Declined(errno, _) => {
                 Termination::Unsupported(describe(nix::errno::Errno::from_raw(errno).desc()))
             }
             Self::Unsupported(option) => Termination::Unsupported(describe(&option)),
@@ -91,6 +95,11 @@ pub(crate) const fn fail<T>(errno: i32) -> SyscallResult<T> {
 /// Returns an error saying that the simulator does not support a system call option. This error terminates the guest.
 pub(crate) fn unsupported<T>(option: impl Into<String>) -> SyscallResult<T> {
     Err(SyscallError::Unsupported(option.into()))
+}
+
+/// Fails a system call as a real system without an optional feature would. The verdict mentions this.
+pub(crate) fn decline<T>(errno: i32, option: impl Into<String>) -> SyscallResult<T> {
+    Err(SyscallError::Declined(errno, option.into()))
 }
 
 impl From<Termination> for SyscallError {

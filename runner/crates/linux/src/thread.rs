@@ -5,6 +5,7 @@ use std::cell::RefCell;
 use sim_os::{DescriptorTable, FileHandle, Machine, SyncTicket};
 
 use crate::address_space::MemoryLocation;
+use crate::calls::settings::ThreadSettings;
 use crate::calls::signals::ThreadSignals;
 use crate::scheduler::BusyWaitBackoff;
 use crate::tracee::Registers;
@@ -25,6 +26,9 @@ pub(crate) struct Thread {
     pub(crate) backoff: BusyWaitBackoff,
     /// The futex to clear and wake when the thread exits, or 0.
     pub(crate) exit_futex: u64,
+    /// The address of the list of robust mutexes that the thread holds, or 0.
+    pub(crate) robust_list: u64,
+    pub(crate) settings: ThreadSettings,
     pub(crate) name: String,
     pub(crate) signals: ThreadSignals,
 }
@@ -39,6 +43,8 @@ impl Thread {
             not_before: 0,
             backoff: BusyWaitBackoff::default(),
             exit_futex: 0,
+            robust_list: 0,
+            settings: ThreadSettings::default(),
             name,
             signals: ThreadSignals::default(),
         }
@@ -63,6 +69,8 @@ pub(crate) struct SyscallState {
     /// The call's path arguments, if tracing is enabled.
     pub(crate) paths: Vec<String>,
     pub(crate) files: CallFiles,
+    /// The file of `/proc` that the call has looked for, if that file is not simulated.
+    pub(crate) missing_file: Option<String>,
 }
 
 /// The open files that a system call has looked up. A blocked call keeps them, even if another thread closes or reuses
@@ -86,6 +94,11 @@ impl CallFiles {
             Some((_, handle)) => Ok(*handle),
             None => table.get(descriptor).inspect(|handle| files.push((descriptor, *handle))),
         }
+    }
+
+    /// Returns the first descriptor that the call has used, and its file.
+    pub(crate) fn first(&self) -> Option<(u32, FileHandle)> {
+        self.by_descriptor.borrow().first().copied()
     }
 
     /// Keeps the files open while other threads run.

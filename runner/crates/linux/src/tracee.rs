@@ -10,9 +10,11 @@ mod watchdog;
 use std::cell::{Cell, RefCell};
 use std::io::{IoSlice, IoSliceMut};
 use std::marker::PhantomData;
+use std::ops::Range;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
+use bytemuck::Pod;
 use nix::errno::Errno;
 use nix::sys::ptrace::{self, Options};
 use nix::sys::signal::{Signal, kill};
@@ -22,17 +24,21 @@ use nix::unistd::Pid;
 use syscalls::Sysno;
 
 use self::watchdog::Watchdog;
-use crate::abi::{CStructBuilder, PAGE, SECOND, field};
+use crate::abi::{CStructBuilder, GuestPtr, PAGE, SECOND, field};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::Tid;
 
 pub(crate) type Registers = libc::user_regs_struct;
 
-/// The end of the guest's address space. The page at this address holds the code that injects system calls, and the
+/// The end of the guest's usual addresses. The page at this address holds the code that injects system calls, and the
 /// next page holds their arguments. The host kernel places its own mappings at higher addresses.
 pub(crate) const GUEST_END: u64 = 0x4000_0000_0000;
 const SCRATCH: u64 = GUEST_END + PAGE;
 const USER_END: u64 = 0x7fff_ffff_f000;
+
+/// Further addresses, which a guest only gets if it names them, as tcmalloc and AddressSanitizer do. They end below the
+/// area in which the host kernel may have placed a vDSO that cannot be unmapped.
+pub(crate) const HIGH_ADDRESSES: Range<u64> = SCRATCH + PAGE..0x6f00_0000_0000;
 
 /// The machine code for `syscall; int3`, which executes an injected system call and then stops the process.
 const GADGET: [u8; 3] = [0x0f, 0x05, 0xcc];
@@ -138,6 +144,10 @@ impl Tracee {
     /// Empties the address space, and returns the registers that a program starts with.
     pub(crate) fn reset(&self) -> SyscallResult<Registers> {
         self.inject(Sysno::munmap, &[0, GUEST_END])?;
+        self.inject(
+            Sysno::munmap,
+            &[HIGH_ADDRESSES.start, HIGH_ADDRESSES.end - HIGH_ADDRESSES.start],
+        )?;
         self.set_extended_state(&self.blank_extended)?;
         Ok(self.blank)
     }
@@ -285,6 +295,15 @@ impl Tracee {
             self.write(address, &value.0)?;
         }
         Ok(0)
+    }
+
+    pub(crate) fn load<T: Pod>(&self, from: GuestPtr<T>) -> SyscallResult<T> {
+        Ok(bytemuck::pod_read_unaligned(&self.read(from.address, size_of::<T>())?))
+    }
+
+    /// Writes a value, and returns `Ok(0)` like [`put`](Self::put).
+    pub(crate) fn store<T: Pod>(&self, to: GuestPtr<T>, value: T) -> SyscallResult {
+        self.write(to.address, bytemuck::bytes_of(&value)).map(|()| 0)
     }
 
     pub(crate) fn read_u32(&self, address: u64) -> SyscallResult<u32> {

@@ -1,23 +1,44 @@
 //! System calls that create, duplicate and control file descriptors.
 
 use libc::{O_APPEND, O_CLOEXEC, O_NONBLOCK};
-use sim_os::{FileHandle, ResourceLimit};
+use sim_os::{FileHandle, FileKind, ResourceLimit};
 
 use super::check_flags;
 use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
-use crate::termination::{SyscallResult, fail, unsupported};
+use crate::names;
+use crate::termination::{SyscallResult, decline, fail, unsupported};
 
 /// The kernel's value of `O_LARGEFILE`, which it sets on every file that is opened by path. We cannot use the C
 /// library's constant, which is 0.
 pub(super) const O_LARGEFILE: i32 = 0o100_000;
+
+const F_GET_RW_HINT: i32 = 1_035;
+const F_SET_RW_HINT: i32 = 1_036;
+
+/// The capacity of a pipe, and of each direction of a Unix socket.
+pub(crate) const PIPE_SIZE: u64 = 65_536;
 
 impl Guest {
     /// Allocates a descriptor for a newly opened file, and applies the `O_CLOEXEC` and `O_NONBLOCK` bits of `flags`.
     /// This also works for sockets, `eventfd` and `epoll`, whose equivalent flags have the same numeric values.
     pub(super) fn add_descriptor(&mut self, handle: FileHandle, flags: i32) -> SyscallResult {
         self.machine.flags_mut(handle).nonblocking = flags & O_NONBLOCK != 0;
-        Ok(self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?.into())
+        let descriptor = self.process.descriptors.insert(handle, flags & O_CLOEXEC != 0)?;
+        self.keep_within_limit(descriptor)
+    }
+
+    /// Closes a new descriptor again if the process has lowered `RLIMIT_NOFILE` below it.
+    pub(super) fn keep_within_limit(&mut self, descriptor: u32) -> SyscallResult {
+        let descriptor = descriptor.into();
+        match self.process.limits.get(&(libc::RLIMIT_NOFILE as _)) {
+            Some(&[soft, _])
+                if soft <= descriptor && soft < ResourceLimit::Descriptors.maximum() =>
+            {
+                self.close(descriptor).and(fail(libc::EMFILE))
+            }
+            _ => Ok(descriptor),
+        }
     }
 
     /// Allocates descriptors for two open files, and writes both descriptors to `array` in the guest's memory.
@@ -27,7 +48,9 @@ impl Guest {
         flags: i32,
         array: u64,
     ) -> SyscallResult {
-        let (one, other) = (self.add_descriptor(one, flags)?, self.add_descriptor(other, flags)?);
+        let one = self.add_descriptor(one, flags).inspect_err(|_| self.machine.release(other))?;
+        let other =
+            self.add_descriptor(other, flags).or_else(|error| self.close(one).and(Err(error)))?;
         self.tracee.write(array, &CStructBuilder::default().u32(one as u32).u32(other as u32).0)?;
         Ok(0)
     }
@@ -75,7 +98,8 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         let table = &mut self.process.descriptors;
-        Ok(table.duplicate(&mut self.machine, descriptor as u32, lowest, closes_on_exec)?.into())
+        let copy = table.duplicate(&mut self.machine, descriptor as u32, lowest, closes_on_exec)?;
+        self.keep_within_limit(copy)
     }
 
     pub(super) fn duplicate_to(
@@ -122,7 +146,24 @@ impl Guest {
             libc::F_GETLK..=libc::F_SETLKW | libc::F_OFD_GETLK..=libc::F_OFD_SETLKW => {
                 self.record_lock(handle, command, argument)
             }
-            _ => unsupported(format!("with the command {command}")),
+            // The expected lifetime of data only helps a device to place it.
+            F_SET_RW_HINT => Ok(0),
+            F_GET_RW_HINT => self.tracee.store(argument.into(), 0_u64),
+            libc::F_GETPIPE_SZ | libc::F_SETPIPE_SZ
+                if self.machine.metadata(handle).kind != FileKind::Pipe =>
+            {
+                fail(libc::EBADF)
+            }
+            // Linux refuses to grow a pipe when its user has many, and may give more than was requested.
+            libc::F_SETPIPE_SZ if u64::from(argument as u32) > PIPE_SIZE => {
+                decline(libc::EPERM, names::FCNTL.with(command))
+            }
+            libc::F_GETPIPE_SZ | libc::F_SETPIPE_SZ => Ok(PIPE_SIZE),
+            // The owner only receives signals for `O_ASYNC` and urgent data, which are not supported.
+            libc::F_SETOWN => Ok(0),
+            libc::F_GETLEASE => Ok(libc::F_UNLCK as u64),
+            libc::F_SETLEASE | libc::F_NOTIFY => decline(libc::EINVAL, names::FCNTL.with(command)),
+            _ => unsupported(names::FCNTL.with(command)),
         }
     }
 
@@ -148,7 +189,8 @@ impl Guest {
 
     pub(super) fn ioctl(&mut self, descriptor: u64, request: u64, argument: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
-        match request as u32 as libc::Ioctl {
+        let (request, is_socket) = (u64::from(request as u32), self.sockets.contains(handle));
+        match request {
             libc::FIOCLEX => self.set_closes_on_exec(descriptor, true),
             libc::FIONCLEX => self.set_closes_on_exec(descriptor, false),
             libc::FIONBIO => {
@@ -159,11 +201,22 @@ impl Guest {
                 let available = self.sockets.available(&self.machine, handle);
                 self.tracee.put(argument, CStructBuilder::default().u32(available as u32))
             }
-            // Terminal requests always fail, because simulated files are never terminals.
-            libc::TCGETS | libc::TCGETS2 | libc::TIOCGWINSZ | libc::TIOCGPGRP => fail(libc::ENOTTY),
+            libc::SIOCGIFCONF if is_socket => self.list_interfaces(argument.into()),
+            libc::SIOCGIFNAME..=libc::SIOCGIFMAP if is_socket => {
+                self.query_interface(request, argument.into())
+            }
+            libc::FIOASYNC | libc::FIOQSIZE => unsupported(names::IOCTL.with(int(request))),
+            libc::TIOCOUTQ if is_socket => unsupported("with SIOCOUTQ"),
             // As on ext4, reflinks are not supported.
-            libc::FICLONE => fail(libc::EOPNOTSUPP),
-            request => unsupported(format!("with the request {request:#x}")),
+            libc::FICLONE | libc::FICLONERANGE => fail(libc::EOPNOTSUPP),
+            // The second byte of a request identifies its driver.
+            _ => match (request >> 8) as u8 {
+                // No file is a terminal or a block device.
+                b'T' | 0x12 => fail(libc::ENOTTY),
+                // Only some file systems have attributes, generation numbers and maps of extents.
+                b'f' | b'v' | b'X' | 0x94 => decline(libc::ENOTTY, names::IOCTL.with(int(request))),
+                _ => unsupported(names::IOCTL.with(int(request))),
+            },
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::abi::int;
 use crate::guest::Guest;
+use crate::names;
 use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::WaitCondition;
 
@@ -46,7 +47,7 @@ impl Guest {
                 let woken = self.wake(address, ANY, count(value), None);
                 Ok(woken + self.wake(address, ANY, count(timeout), Some(other)))
             }
-            operation => unsupported(format!("with the operation {operation}")),
+            operation => unsupported(names::FUTEX.with(operation)),
         }
     }
 

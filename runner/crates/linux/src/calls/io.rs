@@ -184,7 +184,7 @@ impl Guest {
         self.would_block(handle, options.flags, libc::SO_SNDTIMEO)
     }
 
-    fn try_write(
+    pub(super) fn try_write(
         &mut self,
         handle: FileHandle,
         bytes: &[u8],
@@ -226,7 +226,7 @@ impl Guest {
     }
 
     /// Resets the thread's busy-wait backoff if any data was transferred, and returns `length`.
-    fn transferred(&mut self, length: u64) -> u64 {
+    pub(super) fn transferred(&mut self, length: u64) -> u64 {
         if length > 0 {
             self.thread_mut().backoff = BusyWaitBackoff::default();
         }

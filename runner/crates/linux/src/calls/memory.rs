@@ -1,15 +1,15 @@
 //! The system calls that map memory. Unlike most of the guest's system calls, these are carried out by the real kernel.
 
 use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_PRIVATE, PROT_READ, PROT_WRITE};
-use sim_os::{FileKind, InodeId};
+use sim_os::{FileKind, InodeId, OpenFlags};
 use syscalls::Sysno;
 
 use super::check_flags;
-use crate::abi::{PAGE, int};
+use crate::abi::{GuestPtr, PAGE, int};
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::Guest;
-use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
-use crate::tracee::GUEST_END;
+use crate::termination::{SyscallError, SyscallResult, decline, fail, unsupported};
+use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
 
 pub(crate) const READ_WRITE: i32 = PROT_READ | PROT_WRITE;
 
@@ -17,6 +17,7 @@ pub(crate) const READ_WRITE: i32 = PROT_READ | PROT_WRITE;
 const HINTS: i32 = libc::MAP_NORESERVE
     | libc::MAP_STACK
     | libc::MAP_POPULATE
+    | libc::MAP_NONBLOCK
     | libc::MAP_LOCKED
     | libc::MAP_DENYWRITE
     | libc::MAP_EXECUTABLE;
@@ -31,9 +32,8 @@ fn pages(start: u64, length: u64) -> SyscallResult {
         return fail(libc::EINVAL);
     }
     let length = length.checked_next_multiple_of(PAGE);
-    length
-        .filter(|length| start.saturating_add(*length) <= GUEST_END)
-        .map_or(fail(libc::ENOMEM), Ok)
+    let end = if HIGH_ADDRESSES.contains(&start) { HIGH_ADDRESSES.end } else { GUEST_END };
+    length.filter(|length| start.saturating_add(*length) <= end).map_or(fail(libc::ENOMEM), Ok)
 }
 
 impl Guest {
@@ -48,11 +48,20 @@ impl Guest {
         };
         // Reject requests for huge pages, as Linux does in its default configuration.
         if flags & libc::MAP_HUGETLB != 0 {
-            return fail(libc::ENOMEM);
+            return decline(libc::ENOMEM, "with MAP_HUGETLB");
+        }
+        // `MAP_SYNC` needs persistent memory, so ext4 refuses it on an ordinary disk.
+        if flags & libc::MAP_SYNC != 0 && flags & MAP_ANONYMOUS == 0 {
+            return decline(libc::EOPNOTSUPP, "with MAP_SYNC");
         }
         check_flags(
             flags,
-            libc::MAP_TYPE | MAP_ANONYMOUS | MAP_FIXED | MAP_FIXED_NOREPLACE | HINTS,
+            libc::MAP_32BIT
+                | libc::MAP_TYPE
+                | MAP_ANONYMOUS
+                | MAP_FIXED
+                | MAP_FIXED_NOREPLACE
+                | HINTS,
         )?;
         let length = pages(0, length)?;
         let start = self.choose_address(hint, length, flags)?;
@@ -85,12 +94,18 @@ impl Guest {
     pub(super) fn choose_address(&self, hint: u64, length: u64, flags: i32) -> SyscallResult {
         let memory = self.process.memory.borrow();
         if flags & (MAP_FIXED | MAP_FIXED_NOREPLACE) != 0 {
-            if hint >= GUEST_END {
-                return unsupported(format!("at a fixed address above {GUEST_END:#x}"));
+            if let Err(error) = pages(hint, length) {
+                return match flags & MAP_FIXED_NOREPLACE {
+                    _ if !hint.is_multiple_of(PAGE) => Err(error),
+                    0 => unsupported(format!("at the reserved address {hint:#x}")),
+                    _ => fail(libc::EEXIST),
+                };
             }
-            pages(hint, length)?;
             let is_refused = flags & MAP_FIXED_NOREPLACE != 0 && !memory.is_free(hint, length);
             return if is_refused { fail(libc::EEXIST) } else { Ok(hint) };
+        }
+        if flags & libc::MAP_32BIT != 0 {
+            return memory.find_below(1 << 31, length).map_or(fail(libc::ENOMEM), Ok);
         }
         let hint = Some(hint / PAGE * PAGE).filter(|hint| memory.is_free(*hint, length));
         hint.or_else(|| memory.find(length)).map_or(fail(libc::ENOMEM), Ok)
@@ -150,12 +165,23 @@ impl Guest {
         Ok(0)
     }
 
-    pub(super) fn mremap(&mut self, start: u64, old: u64, new: u64, flags: i32) -> SyscallResult {
-        check_flags(flags, libc::MREMAP_MAYMOVE)?;
+    pub(super) fn mremap(
+        &mut self,
+        start: u64,
+        old: u64,
+        new: u64,
+        flags: i32,
+        target: u64,
+    ) -> SyscallResult {
+        check_flags(flags, libc::MREMAP_MAYMOVE | libc::MREMAP_FIXED)?;
         let (old, new) = (pages(start, old)?, pages(0, new)?);
         let mut memory = self.process.memory.borrow_mut();
         let shared = memory.shared_within(start, 1).next().map(|range| range.location_of(start));
-        let (target, flags) = if new <= old || memory.is_free(start + old, new - old) {
+        let (target, flags) = if flags & libc::MREMAP_FIXED != 0 {
+            pages(target, new)?;
+            self.shared_memory.may_be_unmapped = true;
+            (target, flags)
+        } else if new <= old || memory.is_free(start + old, new - old) {
             (start, 0)
         } else {
             let target = memory.find(new).filter(|_| flags != 0);
@@ -215,6 +241,40 @@ impl Guest {
             // features are prepared for this error.
             _ => fail(libc::EINVAL),
         }
+    }
+
+    /// Implements `mincore`. Nothing is ever swapped out or evicted, so all pages are reported as resident.
+    pub(super) fn resident_pages(
+        &mut self,
+        start: u64,
+        length: u64,
+        to: GuestPtr<u8>,
+    ) -> SyscallResult {
+        // This has no effect, except that it fails in the same way if a page is not mapped.
+        self.change_memory(Sysno::msync, start, length, libc::MS_ASYNC as u64)?;
+        let (count, ones) = (length.div_ceil(PAGE) as usize, [1; PAGE as usize]);
+        for done in (0..count).step_by(ones.len()) {
+            self.tracee.write(to.element(done).address, &ones[..ones.len().min(count - done)])?;
+        }
+        Ok(0)
+    }
+
+    /// Implements `memfd_create`, with a file in `/dev/shm` that has no name.
+    pub(super) fn memory_file(&mut self, flags: u32) -> SyscallResult {
+        if flags & libc::MFD_HUGETLB != 0 {
+            return decline(libc::EINVAL, "with MFD_HUGETLB");
+        }
+        if flags & !(libc::MFD_CLOEXEC | libc::MFD_ALLOW_SEALING) != 0 {
+            return fail(libc::EINVAL);
+        }
+        let access = OpenFlags { read: true, write: true, ..OpenFlags::default() };
+        let directory = self.machine.fs().resolve(InodeId::ROOT, "/dev/shm", true)?;
+        let ino = self.machine.fs().create_unnamed(directory, 0o777, false)?;
+        let handle = self.machine.open_inode(ino, access);
+        self.add_descriptor(
+            handle,
+            if flags & libc::MFD_CLOEXEC == 0 { 0 } else { libc::O_CLOEXEC },
+        )
     }
 
     /// Moves the program break, and returns its new value. On failure, returns the old value.

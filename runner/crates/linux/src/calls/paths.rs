@@ -4,7 +4,7 @@ use libc::{
     O_ACCMODE, O_APPEND, O_CLOEXEC, O_CREAT, O_DIRECT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOATIME,
     O_NOCTTY, O_NOFOLLOW, O_NONBLOCK, O_PATH, O_SYNC, O_TMPFILE, O_TRUNC,
 };
-use sim_os::{BuiltinFsEntry, FileHandle, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
+use sim_os::{FileHandle, FileKind, InodeId, OpenFlags, OpenOptions, SeekOrigin};
 
 use super::check_flags;
 use super::descriptors::O_LARGEFILE;
@@ -64,17 +64,6 @@ impl Guest {
             _ => self.directory(directory)?,
         };
         Ok((base, path))
-    }
-
-    /// Prepares the file system for a lookup of `path`. If the path is `/proc/self/exe`, updates that link to point to
-    /// the calling process's executable.
-    pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
-        if path == "/proc/self/exe" {
-            self.machine
-                .fs()
-                .install(&path[1..], BuiltinFsEntry::Symlink(self.process.executable.clone()))?;
-        }
-        Ok(())
     }
 
     /// Resolves a path argument to an inode.

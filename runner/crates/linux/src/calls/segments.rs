@@ -12,6 +12,7 @@ use super::system::MEMORY;
 use crate::abi::{CStructBuilder, PAGE};
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, USER};
+use crate::names;
 use crate::shared_memory::MemfdPages;
 use crate::termination::{SyscallResult, fail, unsupported};
 use crate::thread::Tid;
@@ -97,7 +98,7 @@ impl Guest {
                     status.pad_to(48).u64(segment.size).pad_to(80).u32(segment.creator).pad_to(88);
                 self.tracee.put(to, status.u64(mappings).pad_to(size_of::<libc::shmid_ds>()))
             }
-            _ => unsupported(format!("with the command {command}")),
+            _ => unsupported(names::SEGMENT_COMMANDS.with(command)),
         }
     }
 

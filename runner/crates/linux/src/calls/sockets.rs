@@ -11,11 +11,16 @@ use super::check_flags;
 use super::io::{IoBuffers, TransferOptions};
 use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
+use crate::names;
 use crate::sockets::{SocketAddress, SocketProtocol, UnixSocketName};
-use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
+use crate::termination::{SyscallError, SyscallResult, decline, fail, unsupported};
 
 /// The descriptor flags that can be combined with the `type` argument of `socket`.
 const TYPE_FLAGS: i32 = SOCK_CLOEXEC | SOCK_NONBLOCK;
+
+fn with_type(domain: i32, kind: i32) -> String {
+    format!("{} and {}", names::FAMILIES.with(domain), names::SOCKET_TYPES.of(kind & !TYPE_FLAGS))
+}
 
 /// Creating and connecting sockets.
 impl Guest {
@@ -23,28 +28,42 @@ impl Guest {
         let protocol = match (domain, kind & !TYPE_FLAGS, number) {
             (AF_INET, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => SocketProtocol::Tcp,
             (AF_INET, SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => SocketProtocol::Udp,
-            (AF_INET, SOCK_STREAM, _) => return fail(libc::EPROTONOSUPPORT),
             (AF_UNIX, SOCK_STREAM, 0) => SocketProtocol::Unix,
             (AF_UNIX, SOCK_DGRAM, 0) => SocketProtocol::UnixDatagram,
-            // IPv6 and netlink are not simulated. They are often unavailable on real systems too, so programs handle
-            // this error.
-            (libc::AF_INET6 | libc::AF_NETLINK, ..) => return fail(libc::EAFNOSUPPORT),
-            (_, kind, _) => {
-                return unsupported(format!(
-                    "with the address family {domain} and the type {kind}"
-                ));
+            (libc::AF_NETLINK, SOCK_DGRAM | libc::SOCK_RAW, libc::NETLINK_ROUTE) => {
+                SocketProtocol::Netlink
             }
+            (libc::AF_NETLINK, ..) => {
+                return decline(
+                    libc::EPROTONOSUPPORT,
+                    "with a netlink family other than NETLINK_ROUTE",
+                );
+            }
+            (AF_INET, libc::SOCK_RAW, _) | (libc::AF_PACKET, ..) => {
+                return decline(libc::EPERM, with_type(domain, kind));
+            }
+            (AF_INET, ..) => {
+                return decline(libc::EPROTONOSUPPORT, "with a protocol other than TCP and UDP");
+            }
+            (AF_UNIX, ..) => return unsupported(with_type(domain, kind)),
+            // All other families, including IPv6, are optional parts of the kernel.
+            _ => return decline(libc::EAFNOSUPPORT, names::FAMILIES.with(domain)),
         };
         let socket = self.sockets.create(&mut self.machine, protocol, self.process.pid);
         self.add_descriptor(socket, kind)
     }
 
     pub(super) fn socket_pair(&mut self, domain: i32, kind: i32, array: u64) -> SyscallResult {
-        if (domain, kind & !TYPE_FLAGS) != (AF_UNIX, SOCK_STREAM) {
-            return unsupported("for anything but Unix stream sockets");
-        }
+        let has_records = match (domain, kind & !TYPE_FLAGS) {
+            (AF_UNIX, SOCK_STREAM) => false,
+            (AF_UNIX, libc::SOCK_SEQPACKET) => true,
+            _ => return unsupported(with_type(domain, kind)),
+        };
         let one = self.sockets.create(&mut self.machine, SocketProtocol::Unix, self.process.pid);
         let other = self.sockets.pair_up(&mut self.machine, one, one)?;
+        if has_records {
+            [one, other].into_iter().try_for_each(|end| self.sockets.keep_records(end))?;
+        }
         self.add_pair([one, other], kind, array)
     }
 
@@ -55,6 +74,7 @@ impl Guest {
         match address {
             _ if socket.local.is_some() => return fail(libc::EINVAL),
             SocketAddress::Internet(at) => self.sockets.bind(handle, at)?,
+            SocketAddress::Netlink(port) => self.sockets.bind_netlink(handle, port).map(drop)?,
             SocketAddress::Unix(mut bytes) => {
                 if bytes.is_empty() {
                     // An empty address requests "autobind" (see unix(7)), which assigns an abstract name of five
@@ -96,6 +116,8 @@ impl Guest {
         let handle = self.handle(descriptor)?;
         let result = match self.read_address(handle, address, length)? {
             SocketAddress::Internet(to) => self.sockets.connect(handle, to),
+            SocketAddress::Netlink(0) => Ok(()),
+            SocketAddress::Netlink(_) => unsupported("to another netlink socket"),
             SocketAddress::Unix(bytes) => {
                 let name = self.unix_name(&bytes, false)?;
                 self.sockets.connect_unix(&mut self.machine, handle, &name)
@@ -171,14 +193,19 @@ impl Guest {
         let protocol = self.sockets.get(handle)?.protocol;
         // Accept and ignore `MSG_MORE` on a stream socket, where it is only a hint that the kernel may delay sending.
         let hints = if protocol == SocketProtocol::Udp { 0 } else { libc::MSG_MORE };
-        check_flags(flags, MSG_DONTWAIT | MSG_NOSIGNAL | hints)?;
+        check_flags(
+            flags,
+            MSG_DONTWAIT | MSG_NOSIGNAL | libc::MSG_CONFIRM | libc::MSG_EOR | hints,
+        )?;
         let to = match protocol {
             _ if address == 0 || int(length) == 0 => None,
             SocketProtocol::Tcp => None,
             SocketProtocol::Unix => return fail(libc::EISCONN),
-            SocketProtocol::Udp | SocketProtocol::UnixDatagram => {
+            SocketProtocol::Udp | SocketProtocol::UnixDatagram | SocketProtocol::Netlink => {
                 match self.read_address(handle, address, length)? {
                     SocketAddress::Internet(to) => Some(to),
+                    SocketAddress::Netlink(0) => None,
+                    SocketAddress::Netlink(_) => return unsupported("to another netlink socket"),
                     SocketAddress::Unix(bytes) => {
                         let name = self.unix_name(&bytes, false)?;
                         return self
@@ -201,7 +228,10 @@ impl Guest {
         sender: [u64; 2],
     ) -> SyscallResult<(u64, bool)> {
         let handle = self.handle(descriptor)?;
-        let special = if self.sockets.get(handle)?.protocol == SocketProtocol::Udp {
+        let special = if matches!(
+            self.sockets.get(handle)?.protocol,
+            SocketProtocol::Udp | SocketProtocol::Netlink
+        ) {
             MSG_TRUNC
         } else {
             libc::MSG_WAITALL
@@ -219,38 +249,6 @@ impl Guest {
         );
         self.put_sized(sender, address)?;
         Ok((if flags & MSG_TRUNC == 0 { length } else { whole }, whole > length))
-    }
-
-    pub(super) fn send_message(
-        &mut self,
-        descriptor: u64,
-        header: u64,
-        flags: i32,
-    ) -> SyscallResult {
-        let [address, length, buffers, count, _, control_length] =
-            self.tracee.read_words(header)?;
-        if control_length != 0 {
-            return unsupported("with ancillary data");
-        }
-        self.send(descriptor, IoBuffers::Many(buffers, count), flags, [address, length])
-    }
-
-    pub(super) fn receive_message(
-        &mut self,
-        descriptor: u64,
-        header: u64,
-        flags: i32,
-    ) -> SyscallResult {
-        let [address, _, buffers, count] = self.tracee.read_words(header)?;
-        let (length, is_truncated) = self.receive(
-            descriptor,
-            IoBuffers::Many(buffers, count),
-            flags,
-            [address, header + 8],
-        )?;
-        // Fill in the `msg_controllen` and `msg_flags` fields of the `msghdr`.
-        let flags = if is_truncated { MSG_TRUNC.cast_unsigned() } else { 0 };
-        self.tracee.put(header + 40, CStructBuilder::default().u64(0).u32(flags)).map(|_| length)
     }
 }
 

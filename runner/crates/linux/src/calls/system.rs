@@ -5,15 +5,32 @@ use sim_os::ResourceLimit;
 
 use crate::abi::{CStructBuilder, SECOND};
 use crate::address_space::STACK;
-use crate::cpu::PROCESSORS;
 use crate::guest::{Guest, USER};
-use crate::termination::{SyscallResult, fail, unsupported};
+use crate::names;
+use crate::termination::{SyscallResult, decline, fail, unsupported};
 
 /// The amount of RAM that is reported to the guest. Language runtimes use it to size their heaps.
 pub(crate) const MEMORY: u64 = 2 << 30;
 
-/// The size of a thread's name, including its terminator.
-const NAME_SIZE: usize = 16;
+/// The version of Linux that is simulated.
+pub(crate) const RELEASE: &str = "6.1.0";
+
+/// Implements `setuid` and its relatives. An unprivileged user can only keep its IDs.
+pub(super) fn set_ids(ids: &[u64]) -> SyscallResult {
+    let are_kept = ids.iter().all(|id| [USER, u32::MAX].contains(&(*id as u32)));
+    if are_kept { Ok(0) } else { decline(libc::EPERM, "") }
+}
+
+/// Implements `membarrier`. Only one thread runs at a time, so every barrier is already in effect.
+pub(super) const fn memory_barrier(command: u32) -> SyscallResult {
+    /// All commands except those for restartable sequences.
+    const COMMANDS: u32 = 0x7f;
+    match command {
+        0 => Ok(COMMANDS as u64),
+        ..=COMMANDS if command.is_power_of_two() => Ok(0),
+        _ => fail(libc::EINVAL),
+    }
+}
 
 impl Guest {
     /// Writes `length` zero bytes to the guest's memory at address `to`. Does nothing if `to` is null.
@@ -25,13 +42,6 @@ impl Guest {
         addresses
             .into_iter()
             .try_fold(0, |_, to| self.tracee.put(to, CStructBuilder::default().u32(USER)))
-    }
-
-    pub(super) fn affinity(&self, size: u64, to: u64) -> SyscallResult {
-        if size == 0 || !size.is_multiple_of(8) {
-            return fail(libc::EINVAL);
-        }
-        self.tracee.put(to, CStructBuilder::default().u64((1 << PROCESSORS) - 1)).map(|_| 8)
     }
 
     /// Implements `capget`, reporting that the process has no capabilities.
@@ -49,7 +59,12 @@ impl Guest {
             libc::RLIMIT_NOFILE => (ResourceLimit::Descriptors.maximum(), true),
             libc::RLIMIT_STACK => (STACK.end - STACK.start, true),
             libc::RLIMIT_CORE => (0, true),
-            ..=libc::RLIMIT_RTTIME => (libc::RLIM_INFINITY, false),
+            // Linux ignores the first two, and the others limit what has no effect here.
+            libc::RLIMIT_RSS
+            | libc::RLIMIT_LOCKS
+            | libc::RLIMIT_MEMLOCK
+            | libc::RLIMIT_MSGQUEUE..=libc::RLIMIT_RTTIME => (libc::RLIM_INFINITY, true),
+            ..=libc::RLIMIT_SIGPENDING => (libc::RLIM_INFINITY, false),
             _ => return fail(libc::EINVAL),
         };
         let before = self.process.limits.get(&resource).copied().unwrap_or([default; 2]);
@@ -60,45 +75,15 @@ impl Guest {
                 limit if can_change || limit == before => {
                     self.process.limits.insert(resource, limit)
                 }
-                _ => return unsupported(format!("to limit the resource {resource}")),
+                _ => return unsupported(names::RESOURCES.with(resource.cast_signed())),
             };
         }
         self.tracee.put(old, CStructBuilder::default().words(before))
     }
 
-    pub(super) fn prctl(&mut self, option: i32, argument: u64) -> SyscallResult {
-        match option {
-            libc::PR_SET_NAME => {
-                self.thread_mut().name = self.tracee.read_string(argument)?;
-                Ok(0)
-            }
-            libc::PR_GET_NAME => {
-                let name = CStructBuilder::default().bytes(self.thread().name.as_bytes());
-                self.tracee.put(argument, name.pad_to(NAME_SIZE - 1).pad_to(NAME_SIZE))
-            }
-            // Accept and ignore these options, because they only affect performance and core dumps.
-            libc::PR_SET_TIMERSLACK | libc::PR_SET_THP_DISABLE | libc::PR_SET_DUMPABLE => Ok(0),
-            libc::PR_SET_PDEATHSIG if argument > 64 => fail(libc::EINVAL),
-            libc::PR_SET_PDEATHSIG => {
-                self.process.orphan_signal = (argument > 0).then_some(argument as i32);
-                Ok(0)
-            }
-            // When libcap is loaded, it probes with `PR_CAPBSET_READ` to find out how many capabilities exist. Report
-            // 41 (numbered 0 to 40), as Linux 6.1 does.
-            libc::PR_CAPBSET_READ if argument <= 40 => Ok(1),
-            libc::PR_CAPBSET_READ => fail(libc::EINVAL),
-            libc::PR_GET_SECUREBITS | libc::PR_GET_NO_NEW_PRIVS | libc::PR_GET_SECCOMP => Ok(0),
-            libc::PR_CAP_AMBIENT if argument == libc::PR_CAP_AMBIENT_IS_SET as u64 => Ok(0),
-            // Naming memory regions is not supported. Many real kernels are built without it, and return the same
-            // error.
-            libc::PR_SET_VMA => fail(libc::EINVAL),
-            _ => unsupported(format!("with the option {option}")),
-        }
-    }
-
     pub(super) fn uname(&self, to: u64) -> SyscallResult {
         const FIELD: usize = 65;
-        let fields = ["Linux", self.options.hostname(), "6.1.0", "#1 SMP", "x86_64", "(none)"];
+        let fields = ["Linux", self.options.hostname(), RELEASE, "#1 SMP", "x86_64", "(none)"];
         let add = |all: CStructBuilder, text: &&str| {
             let end = all.0.len() + FIELD;
             all.bytes(text.as_bytes()).pad_to(end - 1).pad_to(end)

@@ -6,9 +6,9 @@ use super::check_flags;
 use super::futex::ANY;
 use crate::abi::{CStructBuilder, int};
 use crate::guest::Guest;
-use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
+use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::{Thread, WaitCondition};
-use crate::tracee::GUEST_END;
+use crate::tracee::HIGH_ADDRESSES;
 
 /// The `clone` flags that create a thread rather than a process.
 const THREAD_FLAGS: i32 =
@@ -39,7 +39,9 @@ impl Guest {
             return Ok(child.into());
         }
         let kind = [THREAD_FLAGS, VFORK, FORK].into_iter().find(|kind| has(*kind));
-        let Some(kind) = kind else { return unsupported(format!("with the flags {flags:#x}")) };
+        let Some(kind) = kind else {
+            return Err(SyscallError::UnsupportedFlags(int(flags) & !0xff));
+        };
         check_flags(int(flags), kind | OPTIONAL)?;
         if self.threads.len() >= MAX_THREADS {
             return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
@@ -50,6 +52,7 @@ impl Guest {
         let mut child = Thread::new(pid, parent.registers, parent.name.clone());
         child.extended = self.tracee.extended_state()?;
         child.signals = parent.signals.inherited(pid == tid);
+        child.settings = parent.settings.clone();
         child.registers.rax = 0;
         if stack != 0 {
             child.registers.rsp = stack;
@@ -89,6 +92,7 @@ impl Guest {
         if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
             return Err(Termination::Exited(code).into());
         }
+        self.release_robust_mutexes(self.current);
         // Ignore a failure to clear the futex. A detached thread may already have unmapped that memory along with its
         // stack.
         let futex = self.thread().exit_futex;
@@ -140,5 +144,5 @@ impl Guest {
 }
 
 const fn segment_base(address: u64) -> SyscallResult {
-    if address < GUEST_END { Ok(address) } else { fail(libc::EPERM) }
+    if address < HIGH_ADDRESSES.end { Ok(address) } else { fail(libc::EPERM) }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
 use crate::abi::{CStructBuilder, MICROSECOND, MILLISECOND, SECOND, field, int};
 use crate::guest::Guest;
+use crate::names;
 use crate::termination::{SyscallResult, fail, unsupported};
 
 /// The maximum number of timers per process. Linux limits them through `RLIMIT_SIGPENDING`.
@@ -112,7 +113,7 @@ impl Guest {
     pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> SyscallResult {
         self.clock.read(clock)?;
         if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
-            return unsupported(format!("with the clock {clock}"));
+            return unsupported(names::CLOCKS.with(clock));
         }
         let id = self.process.timers.next_id;
         let (value, signal, how) = if event == 0 {

@@ -2,7 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 
-use libc::{AF_INET, AF_UNIX};
+use libc::{AF_INET, AF_NETLINK, AF_UNIX};
 use sim_os::InodeId;
 
 use crate::abi::{CStructBuilder, field, int};
@@ -17,6 +17,8 @@ pub(crate) enum SocketAddress {
     /// The address of a Unix domain socket. This is either a NUL-terminated path or an abstract name, which starts with
     /// a NUL byte. It is empty if the socket is unnamed.
     Unix(Vec<u8>),
+    /// The port ID of a netlink socket, or 0 for the kernel. Groups are ignored, because interfaces never change.
+    Netlink(u32),
 }
 
 /// A resolved Unix socket address.
@@ -28,7 +30,11 @@ pub(crate) enum UnixSocketName {
 
 impl SocketAddress {
     pub(super) const fn unnamed(family: i32) -> Self {
-        if family == AF_INET { Self::Internet(ANY) } else { Self::Unix(Vec::new()) }
+        match family {
+            AF_INET => Self::Internet(ANY),
+            AF_NETLINK => Self::Netlink(0),
+            _ => Self::Unix(Vec::new()),
+        }
     }
 
     /// Decodes a `sockaddr` that a program passed for a socket in the given address family.
@@ -41,6 +47,10 @@ impl SocketAddress {
                 SocketAddrV4::new([a, b, c, d].into(), u16::from_be_bytes([high, low])),
             )),
             (AF_INET, ..) => fail(libc::EAFNOSUPPORT),
+            (AF_NETLINK, AF_NETLINK, &[_, _, a, b, c, d, ..]) => {
+                Ok(Self::Netlink(u32::from_le_bytes([a, b, c, d])))
+            }
+            (AF_NETLINK, ..) => fail(libc::EINVAL),
             (_, AF_UNIX, [] | [0, ..]) => Ok(Self::Unix(rest.into())),
             (_, AF_UNIX, _) => Ok(Self::Unix(
                 rest.iter().copied().take_while(|byte| *byte != 0).chain([0]).collect(),
@@ -55,6 +65,9 @@ impl SocketAddress {
                 let start =
                     CStructBuilder::default().u16(AF_INET as u16).bytes(&at.port().to_be_bytes());
                 start.bytes(&at.ip().octets()).pad_to(size_of::<libc::sockaddr_in>())
+            }
+            Self::Netlink(port) => {
+                CStructBuilder::default().u32(AF_NETLINK as u32).u32(*port).u32(0)
             }
             Self::Unix(name) => CStructBuilder::default().u16(AF_UNIX as u16).bytes(name),
         }

@@ -18,6 +18,10 @@ const FREE_PORTS: u16 = 16_384;
 /// Setting up TCP and UDP sockets.
 impl SocketTable {
     pub(crate) fn bind(&mut self, handle: FileHandle, mut at: SocketAddrV4) -> SyscallResult<()> {
+        if self.network.check_local(at.into()).is_err() && self.get(handle)?.options.binds_freely()
+        {
+            return unsupported("with IP_FREEBIND and the address of another machine");
+        }
         self.network.check_local(at.into())?;
         if at.port() == 0 {
             at = self.with_free_port(at)?;
@@ -243,7 +247,7 @@ impl SocketTable {
         let (name, process) = self.get(listener).map(|it| (it.name(), it.process))?;
         let socket = self.change(handle)?;
         let (local, peer) = (Some(name.clone()), Some(socket.name()));
-        let other = Socket {
+        let mut other = Socket {
             local,
             peer,
             state: SocketState::UnixStream,
@@ -252,6 +256,7 @@ impl SocketTable {
         (socket.peer, socket.process, socket.state) =
             (Some(name), process, SocketState::UnixStream);
         let new = machine.pair_up(handle);
+        (socket.unix.peer, other.unix.peer) = (Some(new), Some(handle));
         self.open.insert(new, other);
         Ok(new)
     }

@@ -10,7 +10,8 @@ use sim_os::net::{KeepaliveSettings, TcpTimeouts};
 use super::{SocketProtocol, SocketState, SocketTable};
 use crate::abi::{CStructBuilder, MICROSECOND, SECOND, field, int};
 use crate::guest::USER;
-use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
+use crate::names;
+use crate::termination::{SyscallError, SyscallResult, decline, fail, unsupported};
 
 const SO_INCOMING_NAPI_ID: i32 = 56;
 
@@ -30,6 +31,8 @@ enum SocketOptionType {
     Time,
     /// A `struct linger`.
     Linger,
+    /// A switch for a feature that is not simulated. It can be read, and switched off.
+    Off,
 }
 
 /// Returns the value type of a settable option.
@@ -48,19 +51,53 @@ fn option_type(name: OptionName) -> SyscallResult<SocketOptionType> {
         [IPPROTO_TCP, libc::TCP_USER_TIMEOUT] => {
             SocketOptionType::Number { default: 0, minimum: 0 }
         }
-        // The remaining options are stored but have no effect. They either tune performance or enable broadcasts, which
-        // are not simulated.
+        // These options are stored but have no effect. They tune performance, or only apply to what is refused elsewhere:
+        // broadcasts, multicasts, urgent data and foreign addresses.
         [SOL_SOCKET, libc::SO_RCVBUF | libc::SO_SNDBUF] => SocketOptionType::Size,
-        [SOL_SOCKET, libc::SO_BROADCAST]
-        | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK] => {
+        [SOL_SOCKET, libc::SO_BROADCAST | libc::SO_OOBINLINE | libc::SO_DONTROUTE]
+        | [IPPROTO_IP, libc::IP_FREEBIND | libc::IP_BIND_ADDRESS_NO_PORT]
+        | [IPPROTO_TCP, libc::TCP_NODELAY | libc::TCP_CORK | libc::TCP_QUICKACK]
+        | [IPPROTO_TCP, libc::TCP_THIN_LINEAR_TIMEOUTS | libc::TCP_THIN_DUPACK] => {
             SocketOptionType::Switch
         }
-        [SOL_SOCKET, libc::SO_PRIORITY]
+        [SOL_SOCKET, libc::SO_PRIORITY | libc::SO_BUSY_POLL | libc::SO_NO_CHECK]
         | [IPPROTO_IP, libc::IP_TOS]
-        | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN] => {
+        | [IPPROTO_TCP, libc::TCP_DEFER_ACCEPT | libc::TCP_FASTOPEN]
+        | [IPPROTO_TCP, libc::TCP_NOTSENT_LOWAT | libc::TCP_WINDOW_CLAMP] => {
             SocketOptionType::Number { default: 0, minimum: 0 }
         }
-        [level, option] => return unsupported(format!("with option {option} of level {level}")),
+        [IPPROTO_IP, libc::IP_MTU_DISCOVER | libc::IP_MULTICAST_ALL]
+        | [IPPROTO_IP, libc::IP_MULTICAST_TTL | libc::IP_MULTICAST_LOOP] => {
+            SocketOptionType::Number { default: 1, minimum: 0 }
+        }
+        [SOL_SOCKET, libc::SO_INCOMING_CPU | libc::SO_MAX_PACING_RATE] => {
+            SocketOptionType::Number { default: u32::MAX.into(), minimum: i32::MIN }
+        }
+        [IPPROTO_IP, libc::IP_TTL] => SocketOptionType::Number { default: 64, minimum: 1 },
+        [IPPROTO_TCP, libc::TCP_MAXSEG] => SocketOptionType::Number { default: 536, minimum: 0 },
+        [IPPROTO_TCP, libc::TCP_LINGER2] => SocketOptionType::Number { default: 60, minimum: -1 },
+
+        [SOL_SOCKET, libc::SO_DEBUG | libc::SO_PASSCRED | libc::SO_TIMESTAMP]
+        | [IPPROTO_IP, libc::IP_PKTINFO | libc::IP_RECVERR | libc::IP_RECVTOS | libc::IP_RECVTTL] => {
+            SocketOptionType::Off
+        }
+
+        // These need privileges.
+        [SOL_SOCKET, libc::SO_SNDBUFFORCE | libc::SO_RCVBUFFORCE | libc::SO_MARK]
+        | [IPPROTO_IP, libc::IP_TRANSPARENT]
+        | [IPPROTO_TCP, libc::TCP_REPAIR] => {
+            return decline(libc::EPERM, names::with_socket_option(name));
+        }
+        // These are optional or recent features of the kernel.
+        [SOL_SOCKET, libc::SO_PEERSEC | libc::SO_MEMINFO..]
+        | [IPPROTO_TCP, libc::TCP_CONGESTION | libc::TCP_MD5SIG | libc::TCP_CC_INFO..]
+        | [libc::IPPROTO_UDP, libc::UDP_SEGMENT | libc::UDP_GRO]
+        | [libc::SOL_NETLINK, _] => {
+            return decline(libc::ENOPROTOOPT, names::with_socket_option(name));
+        }
+        // No socket uses IPv6.
+        [libc::IPPROTO_IPV6, _] => return fail(libc::ENOPROTOOPT),
+        _ => return unsupported(names::with_socket_option(name)),
     })
 }
 
@@ -75,6 +112,10 @@ impl SocketOptions {
             Ok(SocketOptionType::Size) => 128 << 10,
             _ => 0,
         })
+    }
+
+    pub(super) fn binds_freely(&self) -> bool {
+        self.value([IPPROTO_IP, libc::IP_FREEBIND]) != 0
     }
 
     pub(super) fn is_on(&self, option: i32) -> bool {
@@ -110,6 +151,8 @@ impl SocketTable {
         let socket = self.get(handle)?;
         let (empty, value) = (CStructBuilder::default(), socket.options.value(name));
         let number = match (name, socket.protocol) {
+            ([SOL_SOCKET, libc::SO_TYPE], _) if socket.unix.has_records => libc::SOCK_SEQPACKET,
+            ([SOL_SOCKET, libc::SO_TYPE], SocketProtocol::Netlink) => libc::SOCK_RAW,
             ([SOL_SOCKET, libc::SO_TYPE], SocketProtocol::Tcp | SocketProtocol::Unix) => {
                 libc::SOCK_STREAM
             }
@@ -135,6 +178,11 @@ impl SocketTable {
             ([IPPROTO_TCP, _], protocol) if protocol != SocketProtocol::Tcp => {
                 return fail(libc::EOPNOTSUPP);
             }
+            ([IPPROTO_TCP, libc::TCP_INFO], _) => return Ok(self.tcp_info(&socket.state)),
+            ([SOL_SOCKET, libc::SO_RCVLOWAT | libc::SO_SNDLOWAT], _) => 1,
+            ([SOL_SOCKET, libc::SO_BINDTODEVICE] | [IPPROTO_IP, libc::IP_OPTIONS], _) => {
+                return Ok(empty);
+            }
             _ => match option_type(name)? {
                 SocketOptionType::Time => return Ok(empty.time(value, MICROSECOND)),
                 SocketOptionType::Linger => return Ok(empty.u64(value)),
@@ -142,6 +190,31 @@ impl SocketTable {
             },
         };
         Ok(empty.u32(number.cast_unsigned()))
+    }
+
+    /// Returns a `struct tcp_info` with the state of the connection and its segment sizes. All statistics are 0.
+    fn tcp_info(&self, state: &SocketState) -> CStructBuilder {
+        const SIZE: usize = 232;
+        const SEGMENT: u32 = 1_448;
+        let (established, syn_sent, fin_wait, closed, close_wait, listening) = (1, 2, 5, 7, 8, 10);
+        let state = match *state {
+            SocketState::Listener(_) => listening,
+            SocketState::Stream(stream) => {
+                let connection = self.network.connection(stream);
+                match (connection.is_read_closed(), connection.is_write_closed()) {
+                    (true, true) => closed,
+                    (true, false) => close_wait,
+                    (false, true) => fin_wait,
+                    _ if connection.is_established() => established,
+                    _ => syn_sent,
+                }
+            }
+            _ => closed,
+        };
+        let info = CStructBuilder::default()
+            .bytes(&[state])
+            .pad_to(std::mem::offset_of!(libc::tcp_info, tcpi_snd_mss));
+        info.u32(SEGMENT).u32(SEGMENT).pad_to(SIZE)
     }
 
     pub(crate) fn set_option(
@@ -168,7 +241,10 @@ impl SocketTable {
             }
         };
         let value = match option_type(name)? {
-            SocketOptionType::Switch => read(0, 4)?.min(1),
+            SocketOptionType::Off if read(0, 4)? != 0 => {
+                return unsupported(names::with_socket_option(name));
+            }
+            SocketOptionType::Off | SocketOptionType::Switch => read(0, 4)?.min(1),
             SocketOptionType::Number { minimum, .. } if int(read(0, 4)?) < minimum => {
                 return fail(libc::EINVAL);
             }

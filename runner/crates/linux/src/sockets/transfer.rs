@@ -22,7 +22,8 @@ impl SocketTable {
     ) -> SyscallResult<usize> {
         let socket = self.change(handle)?;
         match (socket.protocol, &socket.state) {
-            (_, SocketState::UnixStream) => Ok(machine.write(handle, bytes)?),
+            (_, SocketState::UnixStream) => self.send_unix(machine, handle, bytes),
+            (SocketProtocol::Netlink, _) => self.send_netlink(handle, bytes),
             (_, &SocketState::Stream(stream)) => {
                 let mut sent = self.network.write(stream, bytes)?;
                 while sent < bytes.len() && self.network.connection(stream).can_write() {
@@ -60,8 +61,16 @@ impl SocketTable {
         let (socket, peeks) = (self.change(handle)?, flags & libc::MSG_PEEK != 0);
         let (is_shut, mut bytes) = (socket.is_shut_for_reading, Vec::new());
         match socket.state {
-            SocketState::UnixStream if peeks => bytes = machine.peek(handle, max_len)?,
-            SocketState::UnixStream => bytes = machine.read(handle, max_len)?,
+            SocketState::UnixStream => {
+                bytes = self.receive_unix(machine, handle, max_len, peeks)?
+            }
+            SocketState::Netlink(ref mut replies) => {
+                let Some(reply) = replies.front() else { return fail(libc::EAGAIN) };
+                bytes.extend(reply.iter().take(max_len));
+                if !peeks {
+                    replies.pop_front();
+                }
+            }
             SocketState::Datagram(binding) => {
                 let (_, whole) = if peeks {
                     self.network.peek_datagram(binding)?
@@ -87,7 +96,7 @@ impl SocketTable {
                 return fail(match socket.protocol {
                     SocketProtocol::Tcp => libc::ENOTCONN,
                     SocketProtocol::Unix => libc::EINVAL,
-                    SocketProtocol::Udp | SocketProtocol::UnixDatagram => libc::EAGAIN,
+                    _ => libc::EAGAIN,
                 });
             }
         }
@@ -113,9 +122,16 @@ impl SocketTable {
         self.peer(handle).and(fail(libc::EAGAIN))
     }
 
-    /// Returns the sender and length of the next datagram queued on a UDP socket, without consuming the datagram.
+    /// Returns the sender and length of the next datagram queued on a socket, without consuming the datagram.
     pub(crate) fn next_datagram(&mut self, handle: FileHandle) -> Option<(SocketAddress, u64)> {
-        match self.open.get(&handle)?.state {
+        let socket = self.open.get(&handle)?;
+        match socket.state {
+            SocketState::Netlink(ref replies) => {
+                Some((SocketAddress::Netlink(0), replies.front()?.len() as u64))
+            }
+            SocketState::UnixStream => {
+                Some((SocketAddress::Unix(Vec::new()), socket.unix.next_record()?))
+            }
             SocketState::Datagram(binding) if !self.network.has_udp_error(binding) => {
                 let (sender, bytes) = self.network.peek_datagram(binding).ok()?;
                 Some((sender.address().into(), bytes.len() as u64))
@@ -157,10 +173,18 @@ impl SocketTable {
             // in `accept`.
             SocketState::Listener(_) if reading => self.set_state(handle, SocketState::Unconnected),
             SocketState::Listener(_) => Ok(()),
+            SocketState::Netlink(_) => fail(libc::EOPNOTSUPP),
             SocketState::Unconnected => fail(libc::ENOTCONN),
-            SocketState::Datagram(_) | SocketState::UnixListener { .. } => {
-                unsupported("on a UDP socket or a Unix listener")
+            SocketState::UnixListener { .. } if reading => {
+                let old =
+                    std::mem::replace(&mut self.change(handle)?.state, SocketState::Unconnected);
+                if let SocketState::UnixListener { waiting, .. } = old {
+                    waiting.into_iter().for_each(|connection| machine.release(connection));
+                }
+                Ok(())
             }
+            SocketState::UnixListener { .. } => Ok(()),
+            SocketState::Datagram(_) => unsupported("on a UDP socket"),
         }
     }
 

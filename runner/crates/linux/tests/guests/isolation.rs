@@ -38,17 +38,36 @@ fn a_run_depends_only_on_its_seed() {
 fn what_is_not_simulated_is_named() {
     let program = program();
     for (action, call) in [
-        ("namespace", "`clone` with the flags 0x10000000"),
-        ("unknown", "`mincore`"),
+        ("namespace", "`clone` with CLONE_NEWUSER"),
+        ("unknown", "`msgget`"),
         ("unnamed", "`syscall(9999)`"),
-        ("option", "`openat` with the flags 0x200000"),
-        ("raw", "`socket` with the address family 2 and the type 3"),
+        ("option", "`fcntl` with F_SETSIG"),
+        ("multicast", "`setsockopt` with IP_ADD_MEMBERSHIP"),
     ] {
-        let expected =
-            Termination::Unsupported(format!("it called {call}, which is not simulated"));
+        let expected = Termination::Unsupported(format!(
+            "it called {call}, which is not simulated (in /app/program)"
+        ));
         assert_eq!(program.simulate(with(&[action]), 0).1, expected);
     }
     assert_eq!(program.simulate(with(&["probe"]), 0).0, ["Function not implemented"]);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn an_exit_is_inconclusive_if_a_declined_call_may_have_caused_it() {
+    let program = program();
+    let end = |action| program.simulate(with(&[action]), 0).1;
+    for (action, call) in [
+        ("raw", "`socket` with AF_INET and SOCK_RAW (EPERM)"),
+        ("missing", "/proc/ID/smaps (ENOENT)"),
+    ] {
+        let why = format!(
+            "it exited with code 255, possibly because the simulated kernel declined {call}"
+        );
+        assert_eq!(end(action), Termination::Unsupported(why));
+    }
+    assert_eq!(end("probe"), Termination::Exited(0));
+    assert_eq!(end("copes"), Termination::Exited(1));
 }
 
 #[test]

@@ -51,10 +51,13 @@ int main(int count, char **arguments) {
             puts(entry->d_name);
         }
     if (IS("namespace")) return syscall(SYS_clone, CLONE_NEWUSER | SIGCHLD, 0, 0, 0, 0);
-    if (IS("unknown")) return syscall(SYS_mincore, 0, 0, 0);
+    if (IS("unknown")) return syscall(SYS_msgget, 0, 0, 0);
     if (IS("unnamed")) return syscall(9999);
-    if (IS("option")) return open(".", O_PATH);
+    if (IS("option")) return fcntl(0, F_SETSIG, 0);
     if (IS("raw")) return socket(AF_INET, SOCK_RAW, IPPROTO_ICMP);
+    if (IS("multicast")) return setsockopt(socket(AF_INET, SOCK_DGRAM, 0), 0, IP_ADD_MEMBERSHIP, "", 1);
+    if (IS("missing")) return open("/proc/self/smaps", O_RDONLY);
+    if (IS("copes")) return socket(AF_INET6, SOCK_STREAM, 0), read(open("a", O_CREAT, 0644), &count, 1), 1;
     if (IS("probe")) puts(syscall(SYS_io_uring_setup, 0, NULL) < 0 ? strerror(errno) : "created");
     if (IS("crash")) *(volatile int *)8 = 0;
     if (IS("abort")) abort();

@@ -1,0 +1,187 @@
+//! `sendmsg` and `recvmsg`, which can pass descriptors between processes; see cmsg(3) and unix(7).
+
+use std::mem::offset_of;
+
+use bytemuck::{Pod, Zeroable};
+use libc::{MSG_CMSG_CLOEXEC, SCM_RIGHTS, SOL_SOCKET};
+use sim_os::FileHandle;
+
+use super::io::IoBuffers;
+use crate::abi::GuestPtr;
+use crate::guest::Guest;
+use crate::sockets::SocketProtocol;
+use crate::termination::{SyscallResult, fail, unsupported};
+
+/// `SCM_MAX_FD`.
+const MAX_FILES: usize = 253;
+
+/// The default of `net.core.optmem_max`.
+const LONGEST_CONTROL: usize = 20_480;
+
+/// `struct msghdr`.
+#[derive(Clone, Copy, Pod, Zeroable)]
+#[repr(C)]
+pub(super) struct MessageHeader {
+    name: u64,
+    name_length: u32,
+    padding: u32,
+    buffers: u64,
+    buffer_count: u64,
+    control: u64,
+    control_length: usize,
+    flags: i32,
+    end_padding: u32,
+}
+
+/// `struct cmsghdr`.
+#[derive(Clone, Copy, Pod, Zeroable)]
+#[repr(C)]
+struct ControlHeader {
+    length: usize,
+    level: i32,
+    kind: i32,
+}
+
+const CONTROL_HEADER: usize = size_of::<ControlHeader>();
+const _: () = assert!(size_of::<MessageHeader>() == size_of::<libc::msghdr>());
+
+impl Guest {
+    pub(super) fn send_message(
+        &mut self,
+        descriptor: u64,
+        at: GuestPtr<MessageHeader>,
+        flags: i32,
+    ) -> SyscallResult {
+        let (socket, header) = (self.handle(descriptor)?, self.tracee.load(at)?);
+        // The files travel with the first bytes, which may have been sent before the call blocked.
+        let files = if self.thread().call.written == 0 {
+            self.files_to_send(socket, &header)?
+        } else {
+            Vec::new()
+        };
+        let buffers = IoBuffers::Many(header.buffers, header.buffer_count);
+        let result =
+            self.send(descriptor, buffers, flags, [header.name, header.name_length.into()]);
+        let written = self.thread().call.written;
+        if written > 0 && !files.is_empty() {
+            self.sockets.attach(&mut self.machine, socket, written, &files)?;
+        }
+        result
+    }
+
+    fn files_to_send(
+        &self,
+        socket: FileHandle,
+        header: &MessageHeader,
+    ) -> SyscallResult<Vec<FileHandle>> {
+        if header.control_length > LONGEST_CONTROL {
+            return fail(libc::ENOBUFS);
+        }
+        let control = self.tracee.read(header.control, header.control_length)?;
+        let (mut rest, mut files) = (&control[..], Vec::new());
+        while let Some(bytes) = rest.get(..CONTROL_HEADER) {
+            let ControlHeader { length, level, kind } = bytemuck::pod_read_unaligned(bytes);
+            let Some(data) = rest.get(CONTROL_HEADER..length) else { return fail(libc::EINVAL) };
+            if (level, kind, self.sockets.get(socket)?.protocol)
+                != (SOL_SOCKET, SCM_RIGHTS, SocketProtocol::Unix)
+            {
+                return unsupported("with ancillary data other than SCM_RIGHTS on a Unix socket");
+            }
+            for descriptor in data.as_chunks().0 {
+                files.push(self.handle(u32::from_le_bytes(*descriptor).into())?);
+            }
+            rest = rest.get(length.next_multiple_of(8)..).unwrap_or_default();
+        }
+        if files.len() > MAX_FILES { fail(libc::EINVAL) } else { Ok(files) }
+    }
+
+    pub(super) fn receive_message(
+        &mut self,
+        descriptor: u64,
+        at: GuestPtr<MessageHeader>,
+        flags: i32,
+    ) -> SyscallResult {
+        let MessageHeader { name, buffers, buffer_count, .. } = self.tracee.load(at)?;
+        let sender = [name, at.address + offset_of!(MessageHeader, name_length) as u64];
+        let (length, is_truncated) =
+            self.receive(descriptor, IoBuffers::Many(buffers, buffer_count), flags, sender)?;
+        let mut header = self.tracee.load(at)?;
+        header.flags = flags & MSG_CMSG_CLOEXEC | if is_truncated { libc::MSG_TRUNC } else { 0 };
+        self.receive_files(&mut header)?;
+        self.tracee.store(at, header).map(|_| length)
+    }
+
+    /// Gives descriptors to the files that have just arrived, as far as the control buffer has room for them.
+    fn receive_files(&mut self, header: &mut MessageHeader) -> SyscallResult<()> {
+        let (room, arrived) =
+            (std::mem::take(&mut header.control_length), self.sockets.received_files.len());
+        let count = arrived.min(room.saturating_sub(CONTROL_HEADER) / size_of::<u32>());
+        let mut descriptors = Vec::new();
+        for file in self.sockets.received_files.drain(..count).collect::<Vec<_>>() {
+            let descriptor =
+                self.process.descriptors.insert(file, header.flags & MSG_CMSG_CLOEXEC != 0)?;
+            descriptors.extend(self.keep_within_limit(descriptor).map(|_| descriptor));
+        }
+        if descriptors.len() < arrived {
+            header.flags |= libc::MSG_CTRUNC;
+        }
+        if !descriptors.is_empty() {
+            let (control, length) =
+                (GuestPtr::from(header.control), CONTROL_HEADER + size_of_val(&descriptors[..]));
+            self.tracee
+                .store(control, ControlHeader { length, level: SOL_SOCKET, kind: SCM_RIGHTS })?;
+            self.tracee.write(control.element(1).address, bytemuck::cast_slice(&descriptors))?;
+            header.control_length = length.next_multiple_of(8).min(room);
+        }
+        Ok(())
+    }
+
+    /// Implements `sendmmsg`. It only sends the first message, since callers must be prepared to retry the others.
+    pub(super) fn send_messages(
+        &mut self,
+        descriptor: u64,
+        first: GuestPtr<MessageHeader>,
+        count: u32,
+        flags: i32,
+    ) -> SyscallResult {
+        if count == 0 {
+            return Ok(0);
+        }
+        let length = self.send_message(descriptor, first, flags)?;
+        self.tracee.store(length_field(first), length as u32).map(|_| 1)
+    }
+
+    /// Implements `recvmmsg`, unless it would have to wait more than once.
+    pub(super) fn receive_messages(
+        &mut self,
+        descriptor: u64,
+        first: GuestPtr<MessageHeader>,
+        count: u32,
+        flags: i32,
+    ) -> SyscallResult {
+        let socket = self.handle(descriptor)?;
+        if count > 1
+            && flags & (libc::MSG_WAITFORONE | libc::MSG_DONTWAIT) == 0
+            && !self.machine.flags(socket).nonblocking
+        {
+            return unsupported("to wait for several messages");
+        }
+        for index in 0..u64::from(count) {
+            if index > 0
+                && (self.sockets.next_datagram(socket).is_none()
+                    || !self.sockets.received_files.is_empty())
+            {
+                return Ok(index);
+            }
+            let header = (first.address + index * size_of::<libc::mmsghdr>() as u64).into();
+            let length = self.receive_message(descriptor, header, flags & !libc::MSG_WAITFORONE)?;
+            self.tracee.store(length_field(header), length as u32)?;
+        }
+        Ok(count.into())
+    }
+}
+
+/// Returns the `msg_len` of the `struct mmsghdr` that starts with this header.
+fn length_field(header: GuestPtr<MessageHeader>) -> GuestPtr<u32> {
+    header.element(1).address.into()
+}

@@ -1,0 +1,88 @@
+//! The files of `/proc` and `/sys`; see proc(5) and sysfs(5).
+//!
+//! A file is generated when a program names it, or a directory that contains it, by an absolute path. An open file keeps
+//! the contents that it had then. Counters of what is not simulated, such as page faults, are 0.
+
+mod machine;
+mod process;
+
+use sim_os::BuiltinFsEntry;
+
+use crate::guest::Guest;
+use crate::termination::SyscallResult;
+use crate::thread::Tid;
+
+/// Paths without a leading slash, each with its contents.
+type Entries = Vec<(String, BuiltinFsEntry)>;
+
+fn file(path: impl Into<String>, text: impl Into<String>) -> (String, BuiltinFsEntry) {
+    (path.into(), BuiltinFsEntry::File(text.into().into_bytes()))
+}
+
+fn is_within(path: &str, directory: &str) -> bool {
+    path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+impl Guest {
+    /// Brings the generated files at and below `path` up to date.
+    pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
+        if !["/proc", "/sys", "/dev/fd"].iter().any(|root| is_within(path, root)) {
+            return Ok(());
+        }
+        let own = self.process.pid.to_string();
+        let names: Vec<&str> = path.split('/').filter(|name| !["", "."].contains(name)).collect();
+        let names = match &names[..] {
+            ["proc", "self", rest @ ..] | ["dev", rest @ ..] => [&["proc", &own], rest].concat(),
+            _ => names,
+        };
+        let wanted = names.join("/");
+        let pid = names.get(1).and_then(|name| name.parse::<Tid>().ok());
+        let mut entries = match pid {
+            Some(pid) => self.process_files(pid, names.get(2).copied()),
+            None => self.machine_files(),
+        };
+        if wanted == "proc" {
+            let mut pids: Vec<Tid> = self.processes().map(|it| it.pid).collect();
+            pids.sort_unstable();
+            entries.extend(pids.into_iter().flat_map(|pid| self.process_files(pid, None)));
+        }
+        entries.retain(|(path, _)| is_within(path, &wanted) || is_within(&wanted, path));
+        if entries.is_empty()
+            && let Some(name) = self.missing_name(&names, pid)
+        {
+            self.thread_mut().call.missing_file = Some(name);
+        }
+        // Descriptors, threads and the process itself may have gone.
+        match pid {
+            Some(pid) if self.find_process(pid).is_none() => {
+                self.machine.fs().uninstall(&format!("proc/{pid}"))
+            }
+            Some(_) if matches!(names[2..], ["fd" | "task"] | ["fd" | "task", _]) => {
+                self.machine.fs().uninstall(&wanted)
+            }
+            _ => {}
+        }
+        entries.push(("proc/self".into(), BuiltinFsEntry::Symlink(own.clone())));
+        entries.push(("dev/fd".into(), BuiltinFsEntry::Symlink("/proc/self/fd".into())));
+        for (path, entry) in entries {
+            if !self.options.files.contains_key(&format!("/{path}")) {
+                self.machine.fs().install(&path, entry)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the name under which to report a missing file, or `None` if a real machine could well lack it too.
+    fn missing_name(&self, names: &[&str], pid: Option<Tid>) -> Option<String> {
+        match (names, pid) {
+            (["sys", ..] | [_, _, "fd", ..] | [_, _, "task", _], _) => None,
+            (_, None) => Some(format!("/{}", names.join("/"))),
+            (_, Some(pid)) => {
+                let general =
+                    names.iter().map(|name| if name.parse::<Tid>().is_ok() { "ID" } else { name });
+                self.find_process(pid)
+                    .map(|_| format!("/{}", general.collect::<Vec<_>>().join("/")))
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The files of `/proc/PID`.
+
+use sim_os::{BuiltinFsEntry, FileHandle, FileKind, ResourceLimit};
+
+use super::machine::{mount_info, mounts};
+use super::{Entries, file};
+use crate::abi::PAGE;
+use crate::address_space::STACK;
+use crate::cpu::PROCESSORS;
+use crate::guest::{Guest, USER};
+use crate::process::Process;
+use crate::thread::Tid;
+
+/// The resident memory that each process reports. The real amount depends on the host.
+const RESIDENT: u64 = 32 << 20;
+
+impl Guest {
+    /// Returns the files of a process. If `only` names an entry, the large directories beside it are left out.
+    pub(super) fn process_files(&mut self, pid: Tid, only: Option<&str>) -> Entries {
+        let Some(process) = self.find_process(pid) else { return Vec::new() };
+        let wants = |name| only.is_none_or(|only| only == name);
+        let threads: Vec<Tid> =
+            self.threads.iter().filter(|it| it.1.pid == pid).map(|it| *it.0).collect();
+        let mut entries = vec![
+            ("exe".into(), BuiltinFsEntry::Symlink(process.executable.clone())),
+            ("root".into(), BuiltinFsEntry::Symlink("/".into())),
+            file(
+                "cmdline",
+                process.arguments.iter().map(|it| format!("{it}\0")).collect::<String>(),
+            ),
+            file("cgroup", "0::/\n"),
+            file("coredump_filter", "00000033\n"),
+            file("oom_score_adj", "0\n"),
+            file("limits", limits(process)),
+            file("mountinfo", mount_info()),
+            file("mounts", mounts()),
+            // The C library reads this file to find the bounds of the main thread's stack.
+            file(
+                "maps",
+                format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", STACK.start, STACK.end),
+            ),
+        ];
+        entries.extend(self.thread_files(process, pid, threads.len()));
+        for tid in threads.iter().filter(|_| wants("task")) {
+            entries.extend(
+                self.thread_files(process, *tid, threads.len())
+                    .map(|(name, entry)| (format!("task/{tid}/{name}"), entry)),
+            );
+        }
+        let (table, directory) = (&process.descriptors, process.directory);
+        let open: Vec<_> = table
+            .open()
+            .filter(|_| wants("fd"))
+            .filter_map(|it| Some((it, table.get(it).ok()?)))
+            .collect();
+        for (descriptor, handle) in open {
+            entries.push((
+                format!("fd/{descriptor}"),
+                BuiltinFsEntry::Symlink(self.name_of_file(handle)),
+            ));
+        }
+        entries.extend(
+            self.machine
+                .fs()
+                .path_of(directory)
+                .map(|it| ("cwd".into(), BuiltinFsEntry::Symlink(it))),
+        );
+        entries.into_iter().map(|(name, entry)| (format!("proc/{pid}/{name}"), entry)).collect()
+    }
+
+    fn name_of_file(&mut self, handle: FileHandle) -> String {
+        let metadata = self.machine.metadata(handle);
+        match (self.machine.ino(handle), metadata.kind) {
+            (Some(ino), _) => self
+                .machine
+                .fs()
+                .path_of(ino)
+                .unwrap_or_else(|| format!("/#{} (deleted)", metadata.number)),
+            (_, FileKind::Pipe) => format!("pipe:[{}]", metadata.number),
+            (_, FileKind::Socket) => format!("socket:[{}]", metadata.number),
+            _ => format!("anon_inode:[{}]", metadata.number),
+        }
+    }
+
+    fn thread_files(
+        &self,
+        process: &Process,
+        tid: Tid,
+        threads: usize,
+    ) -> [(String, BuiltinFsEntry); 4] {
+        let Process { pid, parent, group, session, umask, .. } = process;
+        let name: String =
+            self.threads.get(&tid).iter().flat_map(|it| it.name.chars()).take(15).collect();
+        let (state, meaning) =
+            if tid == self.current { ('R', "running") } else { ('S', "sleeping") };
+        let (size, pages) = (process.memory.borrow().size(), RESIDENT / PAGE);
+        let zeros = |count| " 0".repeat(count);
+        let stat = format!(
+            "{tid} ({name}) {state} {parent} {group} {session} 0 -1{} 20 0 {threads} 0 0 {size} \
+             {pages} {} 0 0 {}{}\n",
+            zeros(9),
+            u64::MAX,
+            STACK.end - PAGE,
+            zeros(24)
+        );
+        let ids = format!("\t{USER}").repeat(4);
+        let status = format!(
+            "Name:\t{name}\nUmask:\t{umask:04o}\nState:\t{state} ({meaning})\nTgid:\t{pid}\n\
+             Pid:\t{tid}\nPPid:\t{parent}\nTracerPid:\t0\nUid:{ids}\nGid:{ids}\n\
+             VmPeak:\t{0} kB\nVmSize:\t{0} kB\nVmHWM:\t{1} kB\nVmRSS:\t{1} kB\nVmSwap:\t0 kB\n\
+             Threads:\t{threads}\nCpus_allowed_list:\t0-{2}\n",
+            size >> 10,
+            RESIDENT >> 10,
+            PROCESSORS - 1
+        );
+        [
+            file("comm", name + "\n"),
+            file("stat", stat),
+            file("statm", format!("{} {pages} 0 0 0 0 0\n", size / PAGE)),
+            file("status", status),
+        ]
+    }
+}
+
+fn limits(process: &Process) -> String {
+    let row =
+        |[name, soft, hard, unit]: [&str; 4]| format!("{name:25} {soft:20} {hard:20} {unit:10}\n");
+    let files = process.limits.get(&(libc::RLIMIT_NOFILE as _)).copied();
+    let [soft, hard] =
+        files.unwrap_or([ResourceLimit::Descriptors.maximum(); 2]).map(|it| it.to_string());
+    [
+        ["Limit", "Soft Limit", "Hard Limit", "Units"],
+        ["Max processes", "unlimited", "unlimited", "processes"],
+        ["Max open files", &soft, &hard, "files"],
+        ["Max address space", "unlimited", "unlimited", "bytes"],
+    ]
+    .map(row)
+    .concat()
+}
