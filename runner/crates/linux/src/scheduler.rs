@@ -48,6 +48,9 @@ const STALL_ODDS: [u64; 3] = [0, 256, 32];
 const FIRST_SPIN: u64 = 100;
 const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
+/// The last delay for a thread that spins without a system call. Together with the earlier ones, it makes two seconds.
+const LONGEST_PREEMPTION: u64 = 1_024 * MILLISECOND;
+
 /// Slows down a thread that keeps running without blocking or transferring data.
 #[derive(Default)]
 pub(crate) struct BusyWaitBackoff {
@@ -58,9 +61,23 @@ pub(crate) struct BusyWaitBackoff {
     spin: u64,
     /// Whether the current call is a yield or an unsuccessful poll.
     is_spinning: bool,
+    /// How often the thread has been found in a loop since its last system call.
+    preemptions: u32,
 }
 
 impl BusyWaitBackoff {
+    /// Returns how long to suspend a thread that spins without a system call. Finding such a loop takes a long time on
+    /// the host, so the delay doubles each time.
+    fn preempt(&mut self) -> Result<u64, Termination> {
+        self.preemptions += 1;
+        match MILLISECOND << self.preemptions {
+            delay @ ..=LONGEST_PREEMPTION => Ok(delay),
+            _ => Err(Termination::Unsupported(
+                "it stayed in a loop without a system call for two simulated seconds".into(),
+            )),
+        }
+    }
+
     /// Records a system call, and returns how long the thread must wait before it continues.
     fn delay(&mut self) -> u64 {
         self.calls += 1;
@@ -125,6 +142,11 @@ impl Scheduler {
     /// Returns a number that identifies this boot of this machine.
     pub(crate) fn boot_id(&self) -> u64 {
         self.key.draw().below(u64::MAX)
+    }
+
+    /// Returns a random number without advancing `draw`, since it is only used if the thread turns out to spin.
+    fn spin_choice(&self, now: u64) -> u64 {
+        self.key.about_both(now, 0).draw().below(u32::MAX.into())
     }
 
     fn stall(&mut self) -> u64 {
@@ -253,8 +275,15 @@ impl Guest {
         loop {
             self.scheduler.count_call()?;
             let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
-            match self.tracee.run(&mut thread.registers)? {
-                StopReason::Call => {}
+            match self
+                .tracee
+                .run(&mut thread.registers, self.scheduler.spin_choice(self.clock.now))?
+            {
+                StopReason::Call => thread.backoff.preemptions = 0,
+                StopReason::Spin => {
+                    thread.not_before = self.clock.now + thread.backoff.preempt()?;
+                    return Ok(());
+                }
                 StopReason::Fault { signal, code, address } => {
                     self.clock.now += CALL_TIME;
                     if !(signal == libc::SIGSEGV && self.emulate_instruction()) {

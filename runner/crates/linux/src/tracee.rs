@@ -5,6 +5,7 @@
 //! type is not `Send`.
 
 mod raw;
+mod spin;
 mod watchdog;
 
 use std::cell::{Cell, RefCell};
@@ -53,6 +54,8 @@ const RESUME_FLAG: u64 = 0x1_0000;
 pub(crate) enum StopReason {
     /// The guest is making a system call. It has been intercepted, so the host kernel will not execute it.
     Call,
+    /// The thread is in a loop that only another thread or a signal can end.
+    Spin,
     /// An instruction has faulted.
     Fault { signal: i32, code: i32, address: u64 },
 }
@@ -158,8 +161,12 @@ impl Tracee {
     }
 
     /// Loads `registers` into the process, and runs the guest's code until it makes a system call or faults. Then
-    /// stores the new register values back in `registers`.
-    pub(crate) fn run(&self, registers: &mut Registers) -> Result<StopReason, Termination> {
+    /// stores the new register values back in `registers`. If the code spins, `choice` selects where it stops.
+    pub(crate) fn run(
+        &self,
+        registers: &mut Registers,
+        choice: u64,
+    ) -> Result<StopReason, Termination> {
         // Mark the thread as not being in a system call. Otherwise, the kernel could mistake the value in `rax` for an
         // error code that tells it to restart an interrupted call.
         registers.orig_rax = u64::MAX;
@@ -167,6 +174,12 @@ impl Tracee {
         let stop = loop {
             ptrace::sysemu(self.pid, None).map_err(control_error)?;
             let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
+            if signal == watchdog::INTERRUPT {
+                if self.stop_in_cycle(choice)? {
+                    break StopReason::Spin;
+                }
+                continue;
+            }
             let info = ptrace::getsiginfo(self.pid).map_err(control_error)?;
             // Only stop for faults caused by the guest's own instructions. Discard signals sent by other host
             // processes, because they are not part of the simulation.
@@ -175,6 +188,7 @@ impl Tracee {
                 break StopReason::Fault { signal: signal as i32, code: info.si_code, address };
             }
         };
+        self.watchdog.borrow().iter().for_each(Watchdog::feed);
         *registers = ptrace::getregs(self.pid).map_err(control_error)?;
         registers.eflags &= !RESUME_FLAG;
         Ok(stop)
@@ -243,7 +257,6 @@ impl Tracee {
                 Termination::Unsupported,
             ));
         }
-        self.watchdog.borrow().iter().for_each(Watchdog::feed);
         Ok(status)
     }
 }

@@ -45,7 +45,7 @@ const RED_ZONE: u64 = 128;
 const DIRECTION_FLAG: u64 = 0x400;
 
 /// Returns the registers in `sigcontext` order.
-const fn saved(it: &mut Registers) -> [&mut u64; 18] {
+pub(crate) const fn saved(it: &mut Registers) -> [&mut u64; 18] {
     let Registers {
         r8,
         r9,

@@ -19,6 +19,12 @@ use crate::abi::PAGE;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 
+/// The signal that asks the simulator to look whether a process spins.
+pub(super) const INTERRUPT: Signal = Signal::SIGURG;
+
+/// The processor time after which a computation is first interrupted. The time doubles with each interruption.
+const FIRST_INTERRUPT: Duration = Duration::from_millis(50);
+
 /// The processor time that a guest may use between two system calls.
 const MAX_TIME: Duration = Duration::from_secs(5);
 
@@ -67,11 +73,15 @@ impl Watchdog {
 /// exits or the watchdog is stopped.
 fn watch(pid: Pid, has_stopped: &AtomicBool, end: &Receiver<()>) -> Option<String> {
     let clock = clock_getcpuclockid(pid).ok()?;
-    let mut at_last_stop = Duration::ZERO;
+    let (mut at_last_stop, mut patience) = (Duration::ZERO, FIRST_INTERRUPT);
     while end.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
         let used = Duration::from(clock.now().ok()?);
         if has_stopped.swap(false, Ordering::Relaxed) {
-            at_last_stop = used;
+            (at_last_stop, patience) = (used, FIRST_INTERRUPT);
+        }
+        if used.saturating_sub(at_last_stop) > patience {
+            patience *= 2;
+            kill(pid, INTERRUPT).ok()?;
         }
         if used.saturating_sub(at_last_stop) > MAX_TIME {
             return Some(format!(

@@ -160,3 +160,15 @@ fn a_script_whose_interpreter_is_missing_is_refused() {
         refused("#!/usr/bin/env no-such-language").contains("no executable `no-such-language`")
     );
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_spinning_thread_is_preempted_at_the_same_place_in_each_run() {
+    let program = program();
+    let run = |action, seed| program.simulate(with(&[action]), seed);
+    let first = run("await", 0);
+    assert_eq!(first.1, Termination::Exited(0));
+    assert_eq!(first, run("await", 0));
+    assert_ne!(first, run("await", 1));
+    assert_eq!(run("count", 0).0, ["0 ms"], "a loop that makes progress is not preempted");
+}

@@ -37,6 +37,29 @@ static void observe(void) {
     printf("%p %p %p %p %d\n", (void *)&time, malloc(1), (void *)observe, (void *)printf, getpid());
 }
 
+static volatile int phase, is_released;
+
+static void *release(void *unused) {
+    for (int i = 0; i < 3; i++) usleep(3000), printf("%d ", phase);
+    is_released = 1;
+    return NULL;
+}
+
+// Waits without a system call, while another thread prints where in the loop this one was preempted.
+static void await_flag(void) {
+    pthread_create(&(pthread_t){0}, NULL, release, NULL);
+    while (!is_released)
+        for (int i = 0; i < 50; i++) phase = i;
+    printf("%llu\n", __rdtsc());
+}
+
+// Makes progress that only shows in memory, and prints the simulated time that this takes.
+static void count_down(void) {
+    long left = 500000000, start = __rdtsc();
+    __asm__ volatile("1: decq %0; jnz 1b" : "+m"(left));
+    printf("%lld ms\n", (__rdtsc() - start) / 1000000);
+}
+
 static void try_to_open(const char *path, int flags) { puts(open(path, flags, 0644) < 0 ? strerror(errno) : "opened"); }
 
 int main(int count, char **arguments) {
@@ -61,6 +84,8 @@ int main(int count, char **arguments) {
     if (IS("probe")) puts(syscall(SYS_io_uring_setup, 0, NULL) < 0 ? strerror(errno) : "created");
     if (IS("crash")) *(volatile int *)8 = 0;
     if (IS("abort")) abort();
+    if (IS("await")) await_flag();
+    if (IS("count")) count_down();
     if (IS("spin"))
         for (;;) {}
     if (IS("flood"))

@@ -1,0 +1,124 @@
+//! Preempts a thread that waits for another in a loop without system calls, and does so deterministically.
+//!
+//! The watchdog interrupts a long computation at an arbitrary instruction, and we single-step from there. If the
+//! registers and all writable memory return to the same values, the thread is in a cycle of states that it can never
+//! leave by itself. The cycle is the same wherever we entered it, so a state that is chosen from its *sorted* states
+//! does not depend on the host's timing. If there is no cycle, the thread continues, and has noticed nothing.
+
+use std::fs::{self, File};
+use std::os::unix::fs::FileExt as _;
+
+use nix::sys::ptrace;
+use nix::sys::signal::Signal;
+use nix::sys::wait::WaitStatus;
+
+use super::{RESUME_FLAG, Tracee, control_error};
+use crate::abi::PAGE;
+use crate::calls::signals::saved;
+use crate::termination::Termination;
+
+/// The maximum number of instructions in a cycle.
+const LONGEST_CYCLE: usize = 4_096;
+
+/// The size of the largest writable mapping whose page table is read.
+const LARGEST_MAPPING: u64 = 64 << 30;
+
+/// The general registers, the instruction pointer and the flags.
+type State = [u64; 18];
+
+impl Tracee {
+    /// If the thread is in a cycle, advances it to the state that `choice` selects, and returns `true`.
+    pub(super) fn stop_in_cycle(&self, choice: u64) -> Result<bool, Termination> {
+        // Copying memory is expensive, so first see whether the registers repeat.
+        if self.lap()?.is_none() {
+            return Ok(false);
+        }
+        let before = (self.writable_memory(), self.extended_state()?);
+        let Some(cycle) = self.lap()? else { return Ok(false) };
+        if before.0.is_none() || before != (self.writable_memory(), self.extended_state()?) {
+            return Ok(false);
+        }
+        // Registers that occur twice in the cycle do not identify a state, because memory may differ. Those at the start
+        // of the lap occur once.
+        let mut sorted: Vec<(State, usize)> = cycle.into_iter().zip(0..).collect();
+        sorted.sort_unstable();
+        let unique: Vec<usize> = sorted
+            .chunk_by(|a, b| a.0 == b.0)
+            .filter(|same| same.len() == 1)
+            .map(|same| same[0].1)
+            .collect();
+        for _ in 0..unique[choice as usize % unique.len()] {
+            if !self.single_step()? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    /// Steps until the registers have their current values again, and returns their values before each step.
+    fn lap(&self) -> Result<Option<Vec<State>>, Termination> {
+        let mut states = vec![self.state()?];
+        while states.len() <= LONGEST_CYCLE && self.single_step()? {
+            match self.state()? {
+                state if state == states[0] => return Ok(Some(states)),
+                state => states.push(state),
+            }
+        }
+        Ok(None)
+    }
+
+    fn state(&self) -> Result<State, Termination> {
+        let mut registers = ptrace::getregs(self.pid).map_err(control_error)?;
+        registers.eflags &= !RESUME_FLAG;
+        Ok(saved(&mut registers).map(|register| *register))
+    }
+
+    /// Executes one instruction. Returns `false`, without executing it, if it needs the simulator or would reveal the
+    /// trap flag.
+    fn single_step(&self) -> Result<bool, Termination> {
+        let address = ptrace::getregs(self.pid).map_err(control_error)?.rip;
+        let Ok(code) = self.read(address, 15) else { return Ok(false) };
+        let is_prefix = |byte: &&u8| matches!(byte, 0x26 | 0x2e | 0x36 | 0x3e | 0x40..=0x4f | 0x64..=0x67 | 0xf2 | 0xf3);
+        // These are `syscall`, `sysenter`, `pushf`, `popf`, and the forms of `int` and `iret`.
+        if let [0x0f, 0x05 | 0x34, ..] | [0x9c | 0x9d | 0xcc..=0xcf | 0xf1, ..] =
+            code[code.iter().take_while(is_prefix).count()..]
+        {
+            return Ok(false);
+        }
+        loop {
+            ptrace::sysemu_step(self.pid, None).map_err(control_error)?;
+            match self.wait()? {
+                WaitStatus::Stopped(_, super::watchdog::INTERRUPT) => {}
+                // An instruction that has faulted does so again when the thread continues.
+                status => return Ok(matches!(status, WaitStatus::Stopped(_, Signal::SIGTRAP))),
+            }
+        }
+    }
+
+    /// Returns the writable pages that have been touched, with their addresses. See `pagemap` in proc(5).
+    fn writable_memory(&self) -> Option<Vec<(u64, Vec<u8>)>> {
+        let is_touched = |entry: &u64| entry >> 62 != 0;
+        let table = File::open(format!("/proc/{}/pagemap", self.pid)).ok()?;
+        let mut contents = Vec::new();
+        for line in fs::read_to_string(format!("/proc/{}/maps", self.pid)).ok()?.lines() {
+            let mut fields = line.split(['-', ' ']).map(|it| u64::from_str_radix(it, 16).ok());
+            let (mut address, end) = (fields.next()??, fields.next()??);
+            if !line.split(' ').nth(1)?.contains('w') {
+                continue;
+            }
+            if end - address > LARGEST_MAPPING {
+                return None;
+            }
+            let mut entries = vec![0_u64; ((end - address) / PAGE) as usize];
+            table.read_exact_at(bytemuck::cast_slice_mut(&mut entries), address / PAGE * 8).ok()?;
+            for pages in entries.chunk_by(|a, b| is_touched(a) == is_touched(b)) {
+                let length = pages.len() * PAGE as usize;
+                if is_touched(&pages[0]) {
+                    contents.push((address, self.read(address, length).ok()?));
+                }
+                address += length as u64;
+            }
+        }
+        Some(contents)
+    }
+}
