@@ -30,7 +30,10 @@ pub enum Notice {
 impl fmt::Display for Notice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Declined(call) => write!(f, "the simulated kernel declined {call}"),
+            Self::Declined(call) => write!(
+                f,
+                "the simulated kernel declined {call}, as a system without that feature would"
+            ),
             Self::ChildCrashed { executable, end, .. } => {
                 write!(f, "a child process ({executable}) crashed: {end}")
             }
@@ -77,6 +80,11 @@ impl Guest {
         let (call, errno) = match (reply, &self.thread().call.missing_file) {
             (Err(SyscallError::Declined(errno, option)), _) => (self.describe_call(option), *errno),
             (Err(SyscallError::Errno(libc::ENOENT)), Some(path)) => (path.clone(), libc::ENOENT),
+            // An error of the disk is a better explanation for whatever follows.
+            (Err(SyscallError::Errno(libc::EIO | libc::ENOSPC)), _) => {
+                self.notices.suspects.remove(&job);
+                return;
+            }
             _ => {
                 if reply.is_ok() && self.notices.suspects.contains_key(&job) && self.reads_input() {
                     self.notices.suspects.remove(&job);
@@ -87,7 +95,10 @@ impl Guest {
         let call = format!("{call} ({:?})", Errno::from_raw(errno));
         // A call that is declined again, as in a periodic probe, did not end the program the first time.
         if self.notices.declined.insert((job, call.clone())) {
-            self.notices.suspects.entry(job).or_default().insert(call.clone());
+            // A handler that collects diagnostics after a crash has not caused that crash.
+            if !self.thread().signals.is_in_handler() {
+                self.notices.suspects.entry(job).or_default().insert(call.clone());
+            }
             self.notices.push(Notice::Declined(call));
         }
     }

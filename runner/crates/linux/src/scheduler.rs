@@ -139,11 +139,6 @@ impl Scheduler {
         self.key.about_both(self.moment, self.draws).draw().below(bound)
     }
 
-    /// Returns a number that identifies this boot of this machine.
-    pub(crate) fn boot_id(&self) -> u64 {
-        self.key.draw().below(u64::MAX)
-    }
-
     /// Returns a random number without advancing `draw`, since it is only used if the thread turns out to spin.
     fn spin_choice(&self, now: u64) -> u64 {
         self.key.about_both(now, 0).draw().below(u32::MAX.into())

@@ -4,7 +4,8 @@ use std::path::Path;
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
-use sim_linux::{Command, Guest, JobId};
+use sim_core::report::{Warning, warn};
+use sim_linux::{Command, Guest, JobId, Notice};
 use sim_os::{Disk, Effect, SyncTicket};
 
 use crate::config::{FsyncSemantics, ProgramOptions};
@@ -14,6 +15,11 @@ use crate::running::{RunningProgram, Termination};
 /// Describes a deadlock. Without a pending request none is reported, because a program may park its threads on purpose.
 pub(crate) const DEADLOCKED: &str = "it deadlocked: a request is pending, but every thread waits \
                                      for a lock or for another thread, without a timeout";
+
+/// Lists a notice in the verdict.
+pub(crate) fn warn_of(notice: &Notice) {
+    warn(Warning::new(notice.to_string(), notice.to_string()));
+}
 
 /// A program that is ready to be started.
 pub(crate) struct Executable(sim_linux::Executable);
@@ -83,6 +89,7 @@ impl RunningProgram for LinuxProcess {
 
     fn run(&mut self) -> Option<Termination> {
         let end = self.guest.run().map_or_else(Some, |exit| Some(exit?.end));
+        self.guest.take_notices().iter().for_each(warn_of);
         let is_stuck = self.guest.is_deadlocked(self.job)
             && (self.owes_output || self.guest.has_unread_input(self.job));
         end.map(Termination::from)

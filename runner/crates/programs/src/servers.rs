@@ -76,7 +76,7 @@ impl Subject for RealServerSubject {
     }
 }
 
-/// `stays_up`: no server ends by itself, unless its disk has reported an error.
+/// `stays_up`: no server ends, deadlocks or loses a child process to a crash, unless its disk has reported an error.
 #[derive(Clone, Default, Hash, Described)]
 pub(crate) struct NoUnexpectedExit;
 

@@ -170,6 +170,10 @@ impl ThreadSignals {
         }
     }
 
+    pub(crate) fn is_in_handler(&self) -> bool {
+        !self.interrupted.is_empty()
+    }
+
     fn is_on_stack(&self, pointer: u64) -> bool {
         self.stack.is_some_and(|(start, size)| pointer > start && pointer - start <= size)
     }

@@ -41,7 +41,7 @@ fn sweep_source(source: &ScenarioSource) -> Result<SweepSummary, String> {
         .with_engine(sim_programs::server_engine());
     let prepared = catalogue.prepare(source).map_err(|it| it.to_string())?;
     let (mut summary, mut worker) = (prepared.summary(prepared.seeds(), 1), prepared.worker());
-    prepared.seeds().for_each(|seed| summary.add(&worker.run(seed)));
+    prepared.seeds().for_each(|seed| summary.add_report(&worker.report(seed)));
     Ok(summary)
 }
 

@@ -60,3 +60,17 @@ fn a_crashed_child_of_a_server_violates_stays_up() {
     );
     assert_eq!(format!("{:?}", server("child-is-terminated").verdict()), "Held");
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_verdict_lists_declined_calls_and_crashed_children() {
+    let declined = "declined `socket` with AF_INET6 (EAFNOSUPPORT)";
+    for sweep in [program, server] {
+        assert!(sweep("child-faults").warnings().concat().contains("SIGSEGV"));
+        let summary = sweep("probes");
+        assert_eq!(format!("{:?}", summary.verdict()), "Held");
+        assert!(summary.warnings().concat().contains(declined));
+        let verdict = format!("{:?}", sweep("gives-up").verdict());
+        assert!(verdict.starts_with("Inconclusive") && verdict.contains(declined), "{verdict}");
+    }
+}

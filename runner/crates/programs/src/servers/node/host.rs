@@ -14,7 +14,7 @@ use sim_os::{Disk, Effect, Snapshot, SyncTicket};
 use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
 use crate::handshake::{self, Handshake};
-use crate::linux::DEADLOCKED;
+use crate::linux::{DEADLOCKED, warn_of};
 use crate::log::{LogExcerpt, clipped, without_colours};
 use crate::node::Request;
 use crate::servers::READY;
@@ -264,6 +264,7 @@ impl Host {
     }
 
     fn on_notice(&mut self, notice: &Notice) {
+        warn_of(notice);
         if let Notice::ChildCrashed { job, .. } = notice
             && self.client != Some(*job)
         {
@@ -323,6 +324,14 @@ impl Host {
                 ));
             }
             ServerPhase::Stopping => self.phase = ServerPhase::Stopped,
+            _ if matches!(end, Termination::Unsupported(_)) => {
+                let what = format!("the server on {host} ended: {end}{log}");
+                return Err(self.plan.error(
+                    "command",
+                    what,
+                    "correct its command or its files, or switch off the feature",
+                ));
+            }
             _ => {
                 self.events
                     .push(HostOutput::Exited(format!("the server on {host} ended: {end}{log}")));
