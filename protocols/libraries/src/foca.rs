@@ -298,6 +298,10 @@ impl<G: LivenessChecker<SwimNode>> LivenessChecker<FocaNode> for LivenessAdapter
     fn waiting_for(&self) -> String {
         self.0.waiting_for()
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        self.0.obstacle()
+    }
 }
 
 impl fmt::Debug for Datagram {

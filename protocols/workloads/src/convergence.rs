@@ -119,4 +119,9 @@ impl<P: Replica, A: AcknowledgedUpdates<P>> LivenessChecker<P> for Convergence<P
         let values = self.values.iter().map(|(node, value)| format!("{node} has {value:?}"));
         values.collect::<Vec<_>>().join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        let missing = self.common().and_then(|value| self.acknowledged.missing_from(value));
+        Some(if missing.is_some() { "lost update" } else { "replicas differ" })
+    }
 }

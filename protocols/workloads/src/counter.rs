@@ -7,6 +7,7 @@ use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::CounterChecker;
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
+use sim_core::report::{Evidence, FailureKind, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
 use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -110,6 +111,10 @@ struct CounterReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for CounterReadChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         let signed = |number: u64| i64::try_from(number).unwrap_or(i64::MAX);
         let (mut counter, mut checked) = (CounterChecker::default(), Vec::new());
         for operation in history.operations() {
@@ -129,9 +134,11 @@ impl HistoryChecker<Request, Reply> for CounterReadChecker {
             }
             checked.push(operation);
         }
-        counter.within_bounds().violations.first().map_or(HistoryVerdict::Holds, |finding| {
+        counter.within_bounds().violations.first().map_or(PropertyResult::Held, |finding| {
             let operation = |place: u32| describe_operation(checked[place as usize]);
-            HistoryVerdict::Violated(finding.words(&|value| value.to_string(), &operation))
+            let text = finding.words(&|value| value.to_string(), &operation);
+            let requests = finding.among.iter().map(|&place| checked[place as usize].id);
+            Evidence::new(FailureKind::WrongReply, text).with_requests(requests).into()
         })
     }
 }

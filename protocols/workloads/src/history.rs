@@ -4,6 +4,7 @@ use std::fmt::Debug;
 
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
+use sim_core::report::{Evidence, PropertyResult};
 
 /// A history checker that first verifies that each reply is of the right kind for its request, and then runs the
 /// checker that it wraps.
@@ -14,17 +15,25 @@ pub(crate) struct ReplyKindChecker<O, R> {
 
 impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
     fn judge(&mut self, history: &History<O, R>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
         for operation in history.operations() {
             if let Outcome::Ok(reply) = &operation.outcome
                 && !(self.answers)(&operation.asked, reply)
             {
-                let operation = describe_operation(operation);
-                return HistoryVerdict::Violated(format!(
-                    "{operation} returned `{reply:?}`, which is not an answer to that request"
-                ));
+                let (id, operation) = (operation.id, describe_operation(operation));
+                return Evidence::wrong_reply(
+                    id,
+                    format!(
+                        "{operation} returned `{reply:?}`, which is not an answer to that request"
+                    ),
+                )
+                .into();
             }
         }
-        self.check.judge(history)
+        self.check.evaluate(history)
     }
 }
 

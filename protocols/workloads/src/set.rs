@@ -5,6 +5,7 @@ use std::fmt;
 
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Operation, Outcome};
+use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
 use sim_core::{Protocol, RequestId};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -107,6 +108,10 @@ struct SetReadChecker(ReadFreshness);
 
 impl HistoryChecker<Request, Reply> for SetReadChecker {
     fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         // Find when each element was first submitted, and sort the additions by when they were acknowledged.
         let mut requested: BTreeMap<u64, u64> = BTreeMap::new();
         let mut acknowledged: Vec<(u64, &Operation<Request, Reply>)> = Vec::new();
@@ -121,18 +126,25 @@ impl HistoryChecker<Request, Reply> for SetReadChecker {
             let Outcome::Ok(Reply::Elements(found)) = &read.outcome else { return None };
             let is_new = |item: &&u64| requested.get(item).is_none_or(|at| *at > answered_at(read));
             if let Some(element) = found.iter().find(is_new) {
-                return Some(format!(
-                    "{} returned {element}, which had not been added",
-                    describe_operation(read)
+                return Some(Evidence::wrong_reply(
+                    read.id,
+                    format!(
+                        "{} returned {element}, which had not been added",
+                        describe_operation(read)
+                    ),
                 ));
             }
             let mut earlier =
                 acknowledged.iter().take_while(|(_, add)| answered_at(add) < read.invoked.order);
             let (element, add) = earlier.find(|(element, _)| !found.contains(element))?;
-            let (read, add) = (describe_operation(read), describe_operation(add));
-            Some(format!("{read} did not return {element}, although {add} had been acknowledged"))
+            let text = format!(
+                "{} did not return {element}, although {} had been acknowledged",
+                describe_operation(read),
+                describe_operation(add)
+            );
+            Some(Evidence::wrong_reply(read.id, text).with_requests([add.id]))
         });
-        violation.map_or(HistoryVerdict::Holds, HistoryVerdict::Violated)
+        violation.map_or(PropertyResult::Held, PropertyResult::Violated)
     }
 }
 

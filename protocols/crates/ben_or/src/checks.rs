@@ -113,6 +113,10 @@ impl LivenessChecker<BenOrNode> for Termination {
             more => format!("{} have not decided", more.join(", ")),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.undecided.nodes().next().is_some() { "undecided node" } else { "no node up" })
+    }
 }
 
 /// `timeouts_grow`: a node increases its timeout for a peer exactly when it has wrongly suspected

@@ -210,6 +210,18 @@ impl DeliveryTracker {
             self.since.map_or_else(|| none.into(), |since| format!("{all} {since}"))
         })
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        let is_missing = self
+            .required
+            .iter()
+            .any(|(_, nodes)| self.running.iter().any(|node| !nodes.contains(node)));
+        Some(match self.since {
+            _ if is_missing => "undelivered broadcast",
+            Some(_) => "too late",
+            None => "no delivery",
+        })
+    }
 }
 
 /// `totality`: if one honest node delivers a broadcast, all honest nodes do.
@@ -235,6 +247,10 @@ impl LivenessChecker<BrachaNode> for Totality {
 
     fn waiting_for(&self) -> String {
         self.0.waiting_for()
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        self.0.obstacle()
     }
 }
 
@@ -269,6 +285,10 @@ impl LivenessChecker<BrachaNode> for Validity {
 
     fn waiting_for(&self) -> String {
         self.deliveries.waiting_for()
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        self.deliveries.obstacle()
     }
 }
 

@@ -88,6 +88,10 @@ impl LivenessChecker<General> for Termination {
             None => "no general was up to decide".into(),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.undecided.nodes().next().is_some() { "undecided node" } else { "no node up" })
+    }
 }
 
 /// `relays_are_sound`: a loyal general relays only orders whose path starts at the commander and

@@ -224,6 +224,10 @@ impl LivenessChecker<CacheClusterNode> for CacheConvergence {
             self.stale().map(|(node, key, row)| format!("{node} still caches {key:?} = {row:?}"));
         reasons.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("stale entry")
+    }
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use sim_core::check::consistency::{
     Access, CommitStatus, ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict,
 };
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
@@ -25,6 +26,10 @@ struct ConsistencyChecker(ConsistencyModel);
 
 impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let operations = history.operations();
         // Index the operations by client and request number. Request numbers increase, so each insertion is a cheap
         // append.
@@ -57,22 +62,26 @@ impl HistoryChecker<Request, OperationResult> for ConsistencyChecker {
         // Pass a search budget of zero. The checker can verify these consistency levels directly, without searching
         // through possible orderings of the operations.
         match transactions.judge_keeping(self.0, RequiredOrder::Sessions, 0) {
-            Verdict::Holds => HistoryVerdict::Holds,
-            Verdict::Violated(finding) => HistoryVerdict::Violated(explain(history, &finding)),
-            Verdict::Exhausted => HistoryVerdict::Unknown("the history is too long".into()),
-            Verdict::Unknown(why) => HistoryVerdict::Unknown(why),
+            Verdict::Holds => PropertyResult::Held,
+            Verdict::Violated(finding) => explain(history, &finding).into(),
+            Verdict::Exhausted => {
+                PropertyResult::not_checked(ReasonKind::CheckerBudget, "the history is too long")
+            }
+            Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Precondition, why),
         }
     }
 }
 
 /// Describes an anomaly and the operations that demonstrate it.
-fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> String {
+fn explain(history: &History<Request, OperationResult>, finding: &Finding) -> Evidence {
     let mut operations = finding.among.iter().map(|&index| {
         let operation = &history.operations()[index as usize];
         let (id, command) = (operation.id, operation.asked.command);
         format!("{id} {command:?}: {}", operation.outcome)
     });
-    format!("{}: {}", finding.anomaly, operations.join("; "))
+    let text = format!("{}: {}", finding.anomaly, operations.join("; "));
+    let requests = finding.among.iter().map(|&index| history.operations()[index as usize].id);
+    Evidence::anomaly(finding.anomaly.to_string(), text).with_requests(requests)
 }
 
 #[cfg(test)]

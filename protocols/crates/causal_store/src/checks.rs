@@ -2,6 +2,7 @@
 //! the session guarantees are checked against the history of client operations.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::prelude::*;
 
@@ -200,17 +201,25 @@ pub struct SessionGuarantees;
 
 impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(result) = &operation.outcome else { continue };
             let Request { command, seen } = &operation.asked;
             if command.is_read() && !result.seen.covers(seen) {
                 let (id, knows) = (operation.id, &result.seen);
-                return HistoryVerdict::Violated(format!(
-                    "request {id} (`{command:?}`) returned the stale result `{result:?}`: it \
+                return Evidence::wrong_reply(
+                    id,
+                    format!(
+                        "request {id} (`{command:?}`) returned the stale result `{result:?}`: it \
                      reflected the writes [{knows:?}], but the client had already seen [{seen:?}]"
-                ));
+                    ),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }

@@ -65,4 +65,8 @@ impl LivenessChecker<CausalStore> for Convergence {
     fn waiting_for(&self) -> String {
         self.nodes.iter().map(|(node, copies)| format!("{node} stores {copies:?}")).join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replicas differ")
+    }
 }

@@ -312,6 +312,14 @@ impl LivenessChecker<PaymentNode> for EventualRecovery {
             None => format!("the circuits of {:?} are open", self.callers.0.keys().collect_vec()),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.waiting() {
+            _ if self.is_overloaded => "overload",
+            Some(_) => "unanswered call",
+            None => "open circuit",
+        })
+    }
 }
 
 #[cfg(test)]

@@ -186,6 +186,10 @@ impl LivenessChecker<GossipNode> for ReplicaConvergence {
         let all = *count as usize + others.len();
         format!("the values agree on only {count} of {all} nodes, and differ on {}", names(&others))
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.counts.is_empty() { "no node up" } else { "replicas differ" })
+    }
 }
 
 /// `rumours_end`: every node has stopped spreading rumours.
@@ -211,6 +215,10 @@ impl LivenessChecker<GossipNode> for RumourTermination {
     fn waiting_for(&self) -> String {
         let spreading: Vec<NodeId> = self.spreading.nodes().map(|(node, ())| node).collect();
         format!("rumours are still being spread by {}", names(&spreading))
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("active rumour")
     }
 }
 

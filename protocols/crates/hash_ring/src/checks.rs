@@ -138,4 +138,8 @@ impl LivenessChecker<HashRingNode> for EventualRebalance {
         });
         reasons.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("unfinished transfer")
+    }
 }

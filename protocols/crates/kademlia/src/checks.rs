@@ -1,6 +1,7 @@
 //! The invariants and liveness properties of Kademlia.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
@@ -281,6 +282,10 @@ pub(super) struct LookupValidity;
 
 impl HistoryChecker<Request, Reply> for LookupValidity {
     fn judge(&mut self, history: &History<Request, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, Reply>) -> PropertyResult {
         let mut stored = BTreeMap::new();
         for operation in history.operations() {
             if let Request::Store(document) = operation.asked {
@@ -298,12 +303,16 @@ impl HistoryChecker<Request, Reply> for LookupValidity {
             if asked != *document || !was_stored {
                 let id = operation.id;
                 let why = if was_stored { "" } else { ", which no client had stored" };
-                return HistoryVerdict::Violated(format!(
-                    "{id} looked up document {asked:?} and received document {document:?}{why}"
-                ));
+                return Evidence::wrong_reply(
+                    id,
+                    format!(
+                        "{id} looked up document {asked:?} and received document {document:?}{why}"
+                    ),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 
@@ -408,6 +417,10 @@ impl LivenessChecker<KademliaNode> for FullReplication {
             .map(|(document, node)| format!("{node} is missing document {document:?}"));
         missing.take(10).join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("missing replica")
+    }
 }
 
 /// `found`: a lookup finds every document that was stored earlier and that some node still has.
@@ -465,6 +478,10 @@ impl LivenessChecker<KademliaNode> for DocumentAvailability {
         self.missed.map_or_else(String::new, |(time, document)| {
             format!("document {document:?} was stored, but a lookup at {time} did not find it")
         })
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("failed lookup")
     }
 }
 

@@ -171,4 +171,12 @@ impl LivenessChecker<KraftNode> for AllReplicasInSync {
             ),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.target {
+            _ if self.partition.state.version == 0 => "no assignment",
+            Some(_) => "unfinished reassignment",
+            None => "replica out of sync",
+        })
+    }
 }

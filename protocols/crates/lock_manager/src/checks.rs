@@ -143,6 +143,10 @@ impl LivenessChecker<LockManagerNode> for EventualLockRelease {
             format!("{owner:?} still holds lock {key:?}")
         })
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.waiting.nodes().next().is_some() { "lock held" } else { "too late" })
+    }
 }
 
 #[cfg(test)]

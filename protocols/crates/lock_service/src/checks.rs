@@ -1,6 +1,7 @@
 //! Safety and liveness checks for the lock service.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LastObservedValues;
 
@@ -164,6 +165,10 @@ struct HoldCount {
 
 impl HistoryChecker<Operation, Reply> for HoldCountChecker {
     fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
         let mut counts: SortedMap<(ClientId, Key), HoldCount> = SortedMap::new();
         for operation in history.operations() {
             let (key, acquires) = match operation.asked {
@@ -178,10 +183,14 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
                     let most = (before + count.unknown + acquires).saturating_sub(1 - acquires);
                     if times > most {
                         let (id, asked) = (operation.id, operation.asked);
-                        return HistoryVerdict::Violated(format!(
-                            "after request {id} (`{asked:?}`), the lock's hold count was \
+                        return Evidence::wrong_reply(
+                            id,
+                            format!(
+                                "after request {id} (`{asked:?}`), the lock's hold count was \
                              {times}, but should have been at most {most}"
-                        ));
+                            ),
+                        )
+                        .into();
                     }
                     *count = HoldCount { token, times, unknown: 0 };
                 }
@@ -190,7 +199,7 @@ impl HistoryChecker<Operation, Reply> for HoldCountChecker {
                 Outcome::Ok(_) | Outcome::Refused => {}
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 
@@ -230,5 +239,9 @@ impl LivenessChecker<LockServiceNode> for EventualLockRelease {
             (None, Some(since)) => format!("the last lock was not released until {since}"),
             (None, None) => "no manager is up".into(),
         }
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.held.is_some() { "lock held" } else { "no node up" })
     }
 }

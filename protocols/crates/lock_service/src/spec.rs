@@ -2,6 +2,7 @@
 //! are granted.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::queues::ArrivalOrderTracker;
@@ -147,6 +148,10 @@ pub struct NoEarlyTimeouts;
 
 impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
     fn judge(&mut self, history: &History<Operation, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Operation, Reply>) -> PropertyResult {
         for operation in history.operations() {
             let (Outcome::Ok(Reply::TimedOut), Some(ended)) = (&operation.outcome, operation.ended)
             else {
@@ -161,12 +166,14 @@ impl HistoryChecker<Operation, Reply> for NoEarlyTimeouts {
             let least = limit.map(|limit| Duration::from_nanos(limit.as_nanos() / 100 * 99));
             if least.is_none_or(|least| waited < least) {
                 let (id, asked) = (operation.id, operation.asked);
-                return HistoryVerdict::Violated(format!(
-                    "request {id} (`{asked:?}`) timed out after only {waited}"
-                ));
+                return Evidence::wrong_reply(
+                    id,
+                    format!("request {id} (`{asked:?}`) timed out after only {waited}"),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 

@@ -233,4 +233,8 @@ impl LivenessChecker<MvccNode> for EventualGarbageCollection {
         let nodes = self.waiting.nodes().map(|(node, ())| node).join(", ");
         format!("old versions have not been garbage collected on {nodes}")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("old versions")
+    }
 }

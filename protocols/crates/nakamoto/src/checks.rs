@@ -422,6 +422,10 @@ impl LivenessChecker<NakamotoNode> for ChainConvergence {
             )
         })
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("fork")
+    }
 }
 
 #[cfg(test)]

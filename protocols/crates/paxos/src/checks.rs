@@ -5,6 +5,7 @@ use std::ops::Bound;
 
 use sim_core::hash::OrderInsensitive;
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Config, Message, NodesByRole, Paxos, Proposal, Record, Request, Value};
@@ -226,6 +227,10 @@ pub(super) struct Validity;
 
 impl HistoryChecker<Request, Value> for Validity {
     fn judge(&mut self, history: &History<Request, Value>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, Value>) -> PropertyResult {
         let operations = history.operations();
         for operation in operations {
             let (Outcome::Ok(reply), Some(ended)) = (&operation.outcome, operation.ended) else {
@@ -234,12 +239,14 @@ impl HistoryChecker<Request, Value> for Validity {
             let proposed = operations.iter().take_while(|other| other.invoked < ended);
             if !proposed.into_iter().any(|other| other.asked == Request(*reply)) {
                 let id = operation.id;
-                return HistoryVerdict::Violated(format!(
-                    "{id} returned value {reply}, which no client had proposed"
-                ));
+                return Evidence::wrong_reply(
+                    id,
+                    format!("{id} returned value {reply}, which no client had proposed"),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 
@@ -306,6 +313,14 @@ impl LivenessChecker<Paxos> for LearnerTermination {
             }
             (None, None) => "no learner is up".into(),
         }
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.since {
+            _ if self.up.values().any(|knows| !knows) => "uninformed learner",
+            Some(_) => "too late",
+            None => "no node up",
+        })
     }
 }
 

@@ -164,4 +164,8 @@ impl LivenessChecker<PercolatorNode> for EventualLockRelease {
             .map(|(node, start)| format!("{node} still holds locks for transaction {start:?}"))
             .join(", ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("lock held")
+    }
 }

@@ -152,6 +152,15 @@ impl<M: StateMachine> LivenessChecker<PrimaryBackupNode<M>> for BackupConvergenc
             _ => format!("{primary} and {backup} do not have the same state yet"),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match (self.view.primary, self.view.backup) {
+            (None, _) | (_, None) => "no backup",
+            (primary, _) if self.held(primary).is_none() => "uninformed primary",
+            (_, backup) if self.held(backup).is_none() => "uninformed backup",
+            _ => "replicas differ",
+        })
+    }
 }
 
 #[cfg(test)]

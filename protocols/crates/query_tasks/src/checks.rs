@@ -1,6 +1,7 @@
 //! The query engine's invariant, and a history checker that verifies query results.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 
 use super::{ExecutionId, Message, Node, QueryResult, Record, RowRange, SumQuery, TaskAttempt};
@@ -55,6 +56,10 @@ pub(super) struct ExactlyOnceChecker;
 
 impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
     fn judge(&mut self, history: &History<SumQuery, QueryResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<SumQuery, QueryResult>) -> PropertyResult {
         for operation in history.operations() {
             let Outcome::Ok(QueryResult(actual)) = operation.outcome else { continue };
             let (SumQuery(rows), id) = (operation.asked, operation.id);
@@ -65,12 +70,12 @@ impl HistoryChecker<SumQuery, QueryResult> for ExactlyOnceChecker {
                 } else {
                     "were not counted"
                 };
-                return HistoryVerdict::Violated(format!(
+                return Evidence::wrong_reply(id, format!(
                     "{id} (`sum {rows}`) returned {actual} instead of {expected}: some rows {off}"
-                ));
+                )).into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 

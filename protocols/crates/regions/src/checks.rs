@@ -418,6 +418,10 @@ impl LivenessChecker<Server> for EventualReplication {
             .map(|(shard, node)| format!("{node}'s replica of {shard:?} is behind"));
         lagging.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replica behind")
+    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Consistency checks on the history of client operations.
 
 use sim_core::history::{Operation, Outcome};
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
 use sim_protocol_parts::kv::{Command, Kv, Output};
 use sim_protocol_parts::prelude::*;
@@ -15,7 +16,11 @@ pub struct LinearizabilityChecker;
 
 impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
     fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
-        Kv::linearizable().judge(&by_row(history))
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
+        Kv::linearizable().evaluate(&by_row(history))
     }
 }
 
@@ -101,6 +106,10 @@ pub struct BoundedStaleness;
 
 impl HistoryChecker<Request, Reply> for BoundedStaleness {
     fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
         let versions = versions(history);
         // For each row, the time of each acknowledgement and the highest version acknowledged by then.
         let mut writes: BTreeMap<Key, Vec<(Time, Version)>> = BTreeMap::new();
@@ -130,15 +139,19 @@ impl HistoryChecker<Request, Reply> for BoundedStaleness {
             if let Some((ended, version)) = older.checked_sub(1).map(|last| row[last])
                 && found < version
             {
-                return HistoryVerdict::Violated(format!(
-                    "{} read version {found:?} of {key:?}, although version {version:?} \
-                     had been acknowledged {} earlier",
+                return Evidence::wrong_reply(
                     operation.id,
-                    invoked.since(ended)
-                ));
+                    format!(
+                        "{} read version {found:?} of {key:?}, although version {version:?} \
+                     had been acknowledged {} earlier",
+                        operation.id,
+                        invoked.since(ended)
+                    ),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 
@@ -148,6 +161,10 @@ pub struct ReadYourWrites;
 
 impl HistoryChecker<Request, Reply> for ReadYourWrites {
     fn judge(&mut self, history: &ClientHistory) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
         let versions = versions(history);
         let mut seen: BTreeMap<(ClientId, Key), (Version, bool)> = BTreeMap::new();
         for operation in history.operations() {
@@ -167,18 +184,22 @@ impl HistoryChecker<Request, Reply> for ReadYourWrites {
                 if is_async && last.epoch < reply.version.epoch {
                     continue;
                 }
-                return HistoryVerdict::Violated(format!(
-                    "{id} read version {found:?} of {:?}, although its client had already \
+                return Evidence::wrong_reply(
+                    id,
+                    format!(
+                        "{id} read version {found:?} of {:?}, although its client had already \
                      seen version {last:?}",
-                    ask.key()
-                ));
+                        ask.key()
+                    ),
+                )
+                .into();
             }
             seen.insert(
                 (id.client, ask.key()),
                 (found, matches!(ask, ClientOperation::PutAsync(..))),
             );
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 

@@ -151,4 +151,8 @@ impl LivenessChecker<DiscoveryNode> for EventualDiscovery {
     fn waiting_for(&self) -> String {
         format!("{REGISTRY} lists {:?}, but the services that are up are {:?}", self.list, self.up)
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("wrong list")
+    }
 }

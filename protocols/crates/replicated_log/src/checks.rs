@@ -254,6 +254,10 @@ impl LivenessChecker<ReplicatedLogNode> for IsrConvergence {
     fn waiting_for(&self) -> String {
         format!("{} of {} replicas are in sync", self.in_sync, self.replicas)
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replica out of sync")
+    }
 }
 
 #[cfg(test)]

@@ -249,6 +249,10 @@ impl LivenessChecker<SagaNode> for SagaTermination {
             }
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.partial.is_empty() { "too late" } else { "partial trip" })
+    }
 }
 
 /// Checks the [`SagaTermination`] property on nodes that support named saga definitions.
@@ -266,6 +270,10 @@ impl LivenessChecker<NamedSagaNode> for NamedSagaTermination {
 
     fn waiting_for(&self) -> String {
         self.0.waiting_for()
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        self.0.obstacle()
     }
 }
 

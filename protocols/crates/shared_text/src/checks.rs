@@ -238,6 +238,10 @@ impl<C: NodeConfig> LivenessChecker<SharedTextNode<C>> for BoundedTombstones {
         });
         reasons.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("tombstones")
+    }
 }
 
 /// The edits that a node made or received in a step.

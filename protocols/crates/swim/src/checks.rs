@@ -340,6 +340,10 @@ impl LivenessChecker<SwimNode> for FailureDetectorCompleteness {
     fn waiting_for(&self) -> String {
         self.beliefs.mistakes(Health::Alive)
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("wrong belief")
+    }
 }
 
 /// `accuracy`: no running member is believed to be dead.
@@ -385,6 +389,10 @@ impl LivenessChecker<SwimNode> for FailureDetectorAccuracy {
 
     fn waiting_for(&self) -> String {
         self.beliefs.mistakes(Health::Dead)
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("wrong belief")
     }
 }
 

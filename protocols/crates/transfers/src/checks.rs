@@ -108,6 +108,14 @@ impl LivenessChecker<BankNode> for EventualSettlement {
         let locks = shards.flat_map(|shard| &shard.locks);
         locks.map(|(key, id)| format!("{id} still holds the lock on {key:?}")).join(", ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.sums() {
+            _ if self.since.is_some() => "too late",
+            (0, _) => "wrong total",
+            _ => "lock held",
+        })
+    }
 }
 
 /// Checks that a leader's reply matches the transaction's outcome, as committed by the shard that holds the

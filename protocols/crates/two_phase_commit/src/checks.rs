@@ -182,6 +182,14 @@ impl LivenessChecker<TwoPhaseCommitNode> for TransactionTermination {
             None => "no participant is in doubt".into(),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(if self.in_doubt.nodes().next().is_some() {
+            "participant in doubt"
+        } else {
+            "too late"
+        })
+    }
 }
 
 #[cfg(test)]

@@ -60,6 +60,10 @@ impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
             self.nodes.iter().map(|(node, copy)| format!("{node} stores {copy:?}"));
         descriptions.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replicas differ")
+    }
 }
 
 /// The former name of [`ConvergentReplica`], kept for backward compatibility.

@@ -218,6 +218,14 @@ impl LivenessChecker<Node> for StableLeader {
             _ => format!("{} each claim to be the leader", names.join(" and ")),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.leaders.len() {
+            0 => "no leader",
+            1 => "too late",
+            _ => "several leaders",
+        })
+    }
 }
 
 /// Checks that all running programs eventually publish the same values, and that they keep agreeing until the run ends.
@@ -311,5 +319,13 @@ impl LivenessChecker<Node> for ReplicaConvergence {
         let Some(first) = nodes.next() else { return "no program is up".into() };
         let other = nodes.find(|(_, values)| *values != first.1);
         [first].into_iter().chain(other).map(describe).collect::<Vec<_>>().join("; ")
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.fields.require_non_empty() {
+            Err(_) => "no fields",
+            Ok(_) if self.nodes.is_empty() => "no node up",
+            Ok(_) => "replicas differ",
+        })
     }
 }

@@ -158,6 +158,10 @@ impl LivenessChecker<Replica> for ReplicaConvergence {
         };
         self.up.iter().map(summary).join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replicas differ")
+    }
 }
 
 /// Formats as `count 5, register 7 @1200/n1`.

@@ -1,6 +1,7 @@
 //! Checks that every update is applied exactly once and is never lost.
 
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 
 use crate::{Command, Dot, DotSet, Replica, Reply};
@@ -87,6 +88,10 @@ struct CounterBoundsChecker;
 
 impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
     fn judge(&mut self, history: &History<Command, Reply>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Command, Reply>) -> PropertyResult {
         // Collect the reads and sort them by completion time. They must be checked in that order, but the history is
         // ordered by invocation time.
         let operations = history.operations();
@@ -109,13 +114,17 @@ impl HistoryChecker<Command, Reply> for CounterBoundsChecker {
                 most += amount.max(0);
             }
             if !(least..=most).contains(&value) {
-                return HistoryVerdict::Violated(format!(
-                    "{id} read {value}, but the updates requested by then allow \
+                return Evidence::wrong_reply(
+                    id,
+                    format!(
+                        "{id} read {value}, but the updates requested by then allow \
                      only values from {least} to {most}"
-                ));
+                    ),
+                )
+                .into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 

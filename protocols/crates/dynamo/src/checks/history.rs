@@ -1,6 +1,7 @@
 //! Checks of the guarantees that clients can observe in the request history.
 
 use sim_core::history::{Operation, Outcome};
+use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
@@ -26,6 +27,10 @@ fn at_quorum(operation: &Operation<Request, OperationResult>) -> Option<(Key, &O
 
 impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let mut ended: Vec<_> = history
             .operations()
             .iter()
@@ -52,14 +57,14 @@ impl HistoryChecker<Request, OperationResult> for NoStaleQuorumReads {
             both.merge(known);
             if both != result.copy {
                 let id = operation.id;
-                return HistoryVerdict::Violated(format!(
+                return Evidence::wrong_reply(id, format!(
                     "{id} read `{:?}` from key {key:?}, although an earlier quorum operation had \
                      already observed `{known:?}`",
                     result.copy
-                ));
+                )).into();
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }
 
@@ -69,6 +74,10 @@ pub struct NoReadsOfRejectedWrites;
 
 impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
     fn judge(&mut self, history: &History<Request, OperationResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Request, OperationResult>) -> PropertyResult {
         let (mut refused, mut written) = (BTreeMap::new(), BTreeSet::new());
         for operation in history.operations() {
             let ClientOperation::Command { command: Command::Put { key, value }, .. } =
@@ -83,7 +92,7 @@ impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
         }
         refused.retain(|write, _| !written.contains(write));
         if refused.is_empty() {
-            return HistoryVerdict::Holds;
+            return PropertyResult::Held;
         }
         for operation in history.operations() {
             let (
@@ -96,13 +105,18 @@ impl HistoryChecker<Request, OperationResult> for NoReadsOfRejectedWrites {
             for value in result.copy.values().values() {
                 if let Some(write) = refused.get(&(key, *value)) {
                     let id = operation.id;
-                    return HistoryVerdict::Violated(format!(
-                        "{id} read {key:?} = {value}, although the request that wrote \
+                    return Evidence::wrong_reply(
+                        id,
+                        format!(
+                            "{id} read {key:?} = {value}, although the request that wrote \
                          this value ({write}) was refused"
-                    ));
+                        ),
+                    )
+                    .with_requests([*write])
+                    .into();
                 }
             }
         }
-        HistoryVerdict::Holds
+        PropertyResult::Held
     }
 }

@@ -117,6 +117,10 @@ impl LivenessChecker<DynamoNode> for FullReplication {
         });
         keys.join("; ")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("misplaced key")
+    }
 }
 
 /// `members_are_up`: every member of the ring is up, so each key has all of its replicas.
@@ -173,5 +177,19 @@ impl LivenessChecker<DynamoNode> for NoDeadMembers {
             }
             (None, None) => "no node has a ring".into(),
         }
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.down() {
+            Some(_) => "member down",
+            None if self
+                .placement
+                .as_ref()
+                .is_some_and(|latest| latest.membership().next.is_some()) =>
+            {
+                "unfinished change"
+            }
+            None => "no ring",
+        })
     }
 }

@@ -78,6 +78,14 @@ impl<M: StateMachine> LivenessChecker<Raft<M>> for NoPendingReconfiguration {
         let pending = self.pending.unwrap_or("finished its last change too late");
         format!("{leader}, the leader of term {term}, {pending}")
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match (self.latest, self.pending) {
+            (None, _) => "no leader",
+            (_, Some(_)) => "unfinished change",
+            (_, None) => "too late",
+        })
+    }
 }
 
 #[cfg(test)]

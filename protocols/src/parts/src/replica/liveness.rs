@@ -55,6 +55,15 @@ impl<P: Replica> LivenessChecker<P> for StableLeader<P::Reign> {
             (None, _) => format!("{leaders:?} all believe that they are the leader"),
         }
     }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some(match self.leaders().count() {
+            _ if self.leader.is_some() => "too late",
+            0 => "no leader",
+            1 => "deposed leader",
+            _ => "several leaders",
+        })
+    }
 }
 
 impl<R: Copy + Ord> StableLeader<R> {
@@ -140,6 +149,10 @@ impl<P: Replica> LivenessChecker<P> for LogConvergence<P::Reign> {
             format!("{node} has last log index {} and commit index {}", held.last, held.committed)
         });
         descriptions.join("; ")
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("replicas differ")
     }
 }
 
