@@ -18,8 +18,8 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::{fmt, thread};
 
-use sim_core::check::fail_node;
-use sim_core::process::host::{Caveat, HostEnvironment};
+use sim_core::process::host::HostEnvironment;
+use sim_core::report::{Reason, ReasonKind, Warning, stop_run, warn};
 use sim_tokio_system::{
     DETECTS_ESCAPES, FatalCall, RealSocketAddress, SimulationEscape, print_error, terminate,
 };
@@ -95,16 +95,12 @@ impl SimulationEscapeLog {
         })
     }
 
-    fn report(&self, caveat: Caveat) {
+    fn report(&self, warning: Warning) {
         match &self.host {
-            Some(host) => host.caveats.borrow_mut().push(caveat),
-            None => print_error(&format!("warning: {}\n", caveat.text)),
+            Some(_) => warn(warning),
+            None => print_error(&format!("warning: {}\n", warning.text)),
         }
     }
-}
-
-const fn warning(text: String) -> Caveat {
-    Caveat { text, can_hide_violation: false, can_cause_violation: false }
 }
 
 /// The panic payload used to unwind a task whose node cannot continue.
@@ -131,12 +127,14 @@ impl SimulationEscapeMonitor {
     pub(crate) fn new(node: String) -> Self {
         let run = SimulationEscapeLog::current();
         if !DETECTS_ESCAPES && run.host.is_some() {
-            run.report(warning(message::UNDETECTED.into()));
+            run.report(Warning::new("undetected escapes", message::UNDETECTED));
         }
         if run.writers.borrow().contains(&node) {
             let first = &run.first.borrow()[&SimulationEscapeKind::File];
             let text = format!("a crash could not affect a node's files: {first}");
-            run.report(Caveat { can_hide_violation: true, ..warning(text) });
+            let mut warning = Warning::new("files that survive crashes", text);
+            warning.can_hide_violation = true;
+            run.report(warning);
         }
         Self {
             run,
@@ -193,7 +191,7 @@ impl SimulationEscapeMonitor {
                 self.sleeps.set(self.sleeps.get() + 1);
                 if self.sleeps.get() > MAX_SLEEPS {
                     let call = format_args!("`{function}` {MAX_SLEEPS} times without yielding");
-                    self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call));
+                    self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call).text);
                 }
                 allows(SimulationEscapeKind::Blocking, &"") && self.may_wait_for_thread()
             }
@@ -233,7 +231,9 @@ impl SimulationEscapeMonitor {
         if other.borrow().contains(&path) && !self.run.has_read_back.replace(true) {
             let first = &self.run.first.borrow()[&SimulationEscapeKind::File];
             let text = format!("the service reads files that other runs write too: {first}");
-            self.run.report(Caveat { can_cause_violation: true, ..warning(text) });
+            let mut warning = Warning::new("files shared between runs", text);
+            warning.can_cause_violation = true;
+            self.run.report(warning);
         }
         set.borrow_mut().insert(path);
     }
@@ -248,27 +248,26 @@ impl SimulationEscapeMonitor {
             return false;
         }
         if !self.run.first.borrow().contains_key(&kind) {
-            let text = kind.describe(&self.node, call);
-            self.note(format_args!("{text}"));
-            self.run.first.borrow_mut().insert(kind, text.clone());
+            let mut warning = kind.describe(&self.node, call);
+            self.note(format_args!("{}", warning.text));
+            self.run.first.borrow_mut().insert(kind, warning.text.clone());
             // Listening on a real port makes the verdict unreliable in both directions. It can hide a violation,
             // because simulated network faults do not affect the port. It can also cause a violation, because parallel
             // runs compete for the port.
             let is_port = kind == SimulationEscapeKind::Listener;
-            self.run.report(Caveat {
-                text,
-                can_hide_violation: is_port,
-                can_cause_violation: is_port,
-            });
+            (warning.can_hide_violation, warning.can_cause_violation) = (is_port, is_port);
+            warning.can_wake_tasks = kind == SimulationEscapeKind::Thread;
+            self.run.report(warning);
         }
         true
     }
 
-    fn refuse(&self, why: impl FnOnce() -> String) {
+    fn refuse(&self, why: impl FnOnce() -> Warning) {
         if self.refusal.borrow().is_none() {
-            let text = why();
-            self.refusal.replace(Some(text.clone()));
-            self.run.report(Caveat { text, can_hide_violation: true, can_cause_violation: true });
+            let mut warning = why();
+            (warning.can_hide_violation, warning.can_cause_violation) = (true, true);
+            self.refusal.replace(Some(warning.text.clone()));
+            self.run.report(warning);
         }
     }
 
@@ -293,10 +292,11 @@ impl SimulationEscapeMonitor {
         if thread::panicking() || self.has_ended.replace(true) {
             return;
         }
-        let text = SimulationEscapeKind::Exit.describe(&self.node, format_args!("`exit({code})`"));
+        let warning =
+            SimulationEscapeKind::Exit.describe(&self.node, format_args!("`exit({code})`"));
         self.flush_output();
         self.note(format_args!("the process exits with code {code}"));
-        self.run.report(warning(text));
+        self.run.report(warning);
         halt();
         resume_unwind(Box::new(TaskUnwindPayload));
     }
@@ -316,7 +316,8 @@ impl SimulationEscapeMonitor {
             self.flush_output();
         }
         if let Some(why) = &*self.refusal.borrow() {
-            fail_node(format!("sim cannot simulate this service, because {why}"));
+            let text = format!("sim cannot simulate this service, because {why}");
+            stop_run(Reason::new(ReasonKind::Escape, text));
         }
     }
 
@@ -326,7 +327,7 @@ impl SimulationEscapeMonitor {
         let text = panic.downcast_ref::<String>().map(String::as_str);
         let text = text.or_else(|| panic.downcast_ref::<&str>().copied());
         if text.is_some_and(|text| text.starts_with("there is no reactor running")) {
-            self.refuse(|| message::REAL_TOKIO.into());
+            self.refuse(|| Warning::new("real tokio", message::REAL_TOKIO));
         }
         self.after_poll();
         if !self.has_ended.get() {
@@ -343,11 +344,12 @@ impl SimulationEscapeMonitor {
         match call {
             FatalCall::Blocked(time) => {
                 let call = format_args!("`futex` and waited for {time:?} of real time");
-                self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call))
+                self.terminate(&SimulationEscapeKind::Blocking.describe(&self.node, call).text)
             }
             FatalCall::Exit(code) => self.terminate(
                 &SimulationEscapeKind::FatalExit
-                    .describe(&self.node, format_args!("`exit({code})`")),
+                    .describe(&self.node, format_args!("`exit({code})`"))
+                    .text,
             ),
             _ => {
                 print_error(&format!("node {} aborted the process{}\n", self.node, self.in_seed()))

@@ -44,6 +44,7 @@ use sim_core::files::FileOperation;
 use sim_core::process::host::HostEnvironment;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::{Never, StorageFormat};
+use sim_core::report::collect_warnings;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{Cluster, MachineId, Simulation, SimulationSetup, Time};
 use sim_tokio_system::on_new_thread;
@@ -233,8 +234,10 @@ impl Sim {
         on_new_thread(&mut || {
             let host =
                 HostEnvironment { seed: Some(self.settings.seed), ..HostEnvironment::default() };
-            caveats =
-                host.run(&mut || result = catch_unwind(AssertUnwindSafe(|| self.finish(&mut run))));
+            host.run(&mut || {
+                (result, caveats) =
+                    collect_warnings(|| catch_unwind(AssertUnwindSafe(|| self.finish(&mut run))));
+            });
         });
         self.fingerprint = run.fingerprint();
         if let Some(caveat) = caveats.iter().find(|caveat| caveat.can_hide_violation) {

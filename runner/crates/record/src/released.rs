@@ -133,6 +133,5 @@ pub(crate) fn warning_from_caveat(caveat: &Caveat) -> Warning {
     let mut warning = warning_from_text(&caveat.text);
     warning.can_hide_violation = caveat.can_hide_violation;
     warning.can_cause_violation = caveat.can_cause_violation;
-    warning.can_wake_tasks = warning.topic.ends_with("starts a thread");
     warning
 }

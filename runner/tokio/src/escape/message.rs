@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use sim_core::report::Warning;
+
 use super::caller::caller;
 
 pub(super) const UNDETECTED: &str = "real files, sockets and threads are not detected on this platform: \
@@ -12,7 +14,7 @@ pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `Uni
      for each crate other than sim-tokio that `cargo tree --depth 1 -i tokio@1.54.2` lists";
 
 /// The kinds of calls with which a service can bypass the simulation.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum SimulationEscapeKind {
     File,
     Listener,
@@ -25,8 +27,10 @@ pub(crate) enum SimulationEscapeKind {
 }
 
 impl SimulationEscapeKind {
-    /// Formats a message that names the calling crate, the node and the offending call, and suggests a fix.
-    pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> String {
+    /// Creates a warning that names the calling crate, the node and the offending call, and suggests a fix.
+    pub(super) fn describe(self, node: &str, call: fmt::Arguments<'_>) -> Warning {
+        let caller = caller();
+        let topic = format!("{self:?} by {caller}");
         let (action, fix) = match self {
             Self::File => (
                 "writes to the real disk",
@@ -44,15 +48,15 @@ impl SimulationEscapeKind {
                 ("exits where its task cannot be unwound", "Return an error instead")
             }
             Self::Exit => {
-                return format!(
-                    "{} exits: node {node} called {call}, and stayed down unless the scenario restarted it",
-                    caller()
+                let text = format!(
+                    "{caller} exits: node {node} called {call}, and stayed down unless the scenario restarted it"
                 );
+                return Warning::new(topic, text);
             }
         };
-        format!(
-            "{} {action}: node {node} called {call}. {fix}, or run the service as a Linux executable",
-            caller()
-        )
+        let text = format!(
+            "{caller} {action}: node {node} called {call}. {fix}, or run the service as a Linux executable"
+        );
+        Warning::new(topic, text)
     }
 }
