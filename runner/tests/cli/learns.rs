@@ -166,7 +166,7 @@ fn a_misbehaving_solution_does_not_affect_other_grades() {
         |code: &str| reference.replace("let limit =", &format!("{code} let limit ="));
     sandbox.write("right/solution.rs", &reference);
     sandbox
-        .write("hoards/solution.rs", &starting_with("std::hint::black_box(vec![0_u8; 1 << 29]);"));
+        .write("hoards/solution.rs", &starting_with("std::hint::black_box(vec![0_u8; 1 << 30]);"));
     let import =
         r#"#[link(wasm_import_module = "x")] unsafe extern "C" { fn y(); } unsafe { y() };"#;
     sandbox.write("imports/solution.rs", &starting_with(import));
@@ -175,7 +175,7 @@ fn a_misbehaving_solution_does_not_affect_other_grades() {
     let marks: Vec<Value> =
         output.out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    assert!(text(&marks[0]["failed"]["message"]).contains("256 MiB of memory"), "{output:#?}");
+    assert!(text(&marks[0]["failed"]["message"]).contains("1,024 MiB of memory"), "{output:#?}");
     assert!(text(&marks[1]["error"]).contains("it imports x.y"), "{output:#?}");
     assert_eq!([&marks[2]["passed"], &marks[2]["seeds"]], [3, 2], "{output:#?}");
 }

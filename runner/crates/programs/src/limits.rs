@@ -35,7 +35,7 @@ impl WasmLimit {
             Self::Instructions => 5_000_000_000,
             Self::Calls => 5_000_000,
             Self::Yields => 200_000,
-            Self::Memory => 256 * MIB,
+            Self::Memory => 1_024 * MIB,
             Self::Stack => 8 * MIB,
         }
     }

@@ -130,9 +130,8 @@ impl From<sim_linux::Termination> for Termination {
     fn from(end: sim_linux::Termination) -> Self {
         match end {
             sim_linux::Termination::Exited(code) => Self::Exited(code.into()),
-            sim_linux::Termination::Killed(_) | sim_linux::Termination::Failed(_) => {
-                Self::Failed(end.to_string())
-            }
+            sim_linux::Termination::Failed(limit) => Self::OverCapacity(limit),
+            sim_linux::Termination::Killed(_) => Self::Failed(end.to_string()),
             sim_linux::Termination::Unsupported(why) => Self::Unsupported(why),
         }
     }

@@ -8,6 +8,7 @@ use serde_json::Value;
 use sim_core::check::fail_node;
 use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
+use sim_core::report::{Reason, ReasonKind, stop_run};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Disk, Effect, SyncTicket};
 
@@ -317,12 +318,15 @@ impl Node {
         Wake::reschedule(cx, &mut self.wake_time, deadline);
     }
 
-    /// Fails the run because the program has terminated. A node's program is expected to run forever.
+    /// Ends the run because the program has terminated. A node's program is expected to run forever.
     fn end(&mut self, end: &Termination) -> ! {
-        if let Termination::Unsupported(why) = end {
-            fail_node(format!("sim cannot simulate the program on {}: {why}", self.name()));
-        }
-        self.fail(&end.to_string())
+        let (kind, why) = match end {
+            Termination::Exited(_) | Termination::Failed(_) => self.fail(&end.to_string()),
+            Termination::OverCapacity(why) => (ReasonKind::Limit, why),
+            Termination::Unsupported(why) => (ReasonKind::Unsupported, why),
+        };
+        let text = format!("sim cannot simulate the program on {}: {why}", self.name());
+        stop_run(Reason::new(kind, text))
     }
 
     /// Fails the run with the reason `why`, followed by an excerpt from the program's log.

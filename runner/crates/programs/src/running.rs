@@ -42,11 +42,9 @@ pub(crate) trait RunningProgram: fmt::Debug {
 pub(crate) enum Termination {
     Exited(u32),
     Failed(String),
+    /// The program needs more of a resource than the simulator provides. It may still be correct.
+    OverCapacity(String),
     /// The program did something that the simulator does not support. This does not mean that the program has a bug.
-    #[cfg_attr(
-        not(all(target_os = "linux", target_arch = "x86_64")),
-        expect(dead_code, reason = "only Linux programs end in this way")
-    )]
     Unsupported(String),
 }
 
@@ -55,7 +53,9 @@ impl fmt::Display for Termination {
         match self {
             Self::Exited(code) => write!(f, "exited with code {code}"),
             Self::Failed(why) => write!(f, "failed: {why}"),
-            Self::Unsupported(why) => write!(f, "cannot be simulated: {why}"),
+            Self::OverCapacity(why) | Self::Unsupported(why) => {
+                write!(f, "cannot be simulated: {why}")
+            }
         }
     }
 }
@@ -64,12 +64,18 @@ impl std::error::Error for Termination {}
 
 impl From<WasmLimit> for Termination {
     fn from(limit: WasmLimit) -> Self {
-        Self::Failed(limit.to_string())
+        match limit {
+            WasmLimit::Memory => Self::OverCapacity(limit.to_string()),
+            // These detect an endless loop or recursion, which would also stop the node on a real machine.
+            WasmLimit::Instructions | WasmLimit::Calls | WasmLimit::Yields | WasmLimit::Stack => {
+                Self::Failed(limit.to_string())
+            }
+        }
     }
 }
 
 impl From<sim_os::ResourceLimit> for Termination {
     fn from(limit: sim_os::ResourceLimit) -> Self {
-        Self::Failed(limit.to_string())
+        Self::OverCapacity(limit.to_string())
     }
 }

@@ -38,18 +38,18 @@ pub(crate) enum WasiCallError {
     /// The program ended with this exit code.
     Exited(u32),
     /// The program exceeded a limit or did something that the simulation forbids.
-    Failed(String),
+    Stopped(Termination),
 }
 
 impl From<WasmLimit> for WasiCallError {
     fn from(limit: WasmLimit) -> Self {
-        Self::Failed(limit.to_string())
+        Self::Stopped(limit.into())
     }
 }
 
 impl From<sim_os::ResourceLimit> for WasiCallError {
     fn from(limit: sim_os::ResourceLimit) -> Self {
-        Self::Failed(limit.to_string())
+        Self::Stopped(limit.into())
     }
 }
 
@@ -223,7 +223,7 @@ impl WasiState {
             WasiCallError::Errno(errno) => return Ok(Some(errno)),
             WasiCallError::Blocked(blocked_call) => self.blocked_call = Some(blocked_call),
             WasiCallError::Exited(code) => return Err(Termination::Exited(code)),
-            WasiCallError::Failed(why) => return Err(Termination::Failed(why)),
+            WasiCallError::Stopped(end) => return Err(end),
         }
         Ok(None)
     }
@@ -342,7 +342,7 @@ pub(crate) const FUNCTIONS: &[(&str, &str, WasiFunction)] = &[
 fn no_socket(_: &mut WasiState, _: &mut Memory<'_>, _: &[u64]) -> CallResult {
     let why = "it uses a socket; a simulated program must exchange lines of JSON on standard input and \
          output";
-    Err(WasiCallError::Failed(why.into()))
+    Err(WasiCallError::Stopped(Termination::Unsupported(why.into())))
 }
 
 /// Copies the strings to `at[1]`, and writes an array of pointers to them at `at[0]`.

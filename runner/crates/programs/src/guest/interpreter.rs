@@ -118,7 +118,7 @@ impl ResourceLimiter for HostState {
     fn memory_grow_failed(&mut self, error: &MemoryError) -> Result<(), LimiterError> {
         let why = "the machine that runs `sim` has no memory left for it; try fewer --jobs";
         match error {
-            MemoryError::OutOfSystemMemory => Err(self.deny(Termination::Failed(why.into()))),
+            MemoryError::OutOfSystemMemory => Err(self.deny(Termination::OverCapacity(why.into()))),
             _ => Ok(()),
         }
     }

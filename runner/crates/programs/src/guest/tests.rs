@@ -283,7 +283,6 @@ fn a_packed_file_can_be_read_and_not_written() {
 fn traps_and_forbidden_calls_are_reported() {
     for (main, why) in [
         ("(loop $forever (br $forever))", "it exceeded the limit of about 1,000,000 instructions"),
-        ("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))", "it uses a socket"),
         ("unreachable", "it aborted"),
         ("(drop (i32.load (i32.const 70000)))", "it accessed an address outside its memory"),
         ("(call_indirect (i32.const 0))", "it called through an invalid function pointer"),
@@ -307,6 +306,13 @@ fn traps_and_forbidden_calls_are_reported() {
 }
 
 #[test]
+fn a_socket_is_unsupported() {
+    for (_, end) in started("(drop (call $accept (i32.const 3) (i32.const 0) (i32.const 0)))") {
+        assert!(matches!(end, Some(Termination::Unsupported(_))), "{end:?}");
+    }
+}
+
+#[test]
 fn an_invalid_module_is_refused_with_the_reason() {
     let refused = |bytes: &[u8]| read(bytes).expect_err("the file is not a valid program");
     assert!(refused(b"MZ").contains("an executable for Windows or macOS"));
@@ -322,7 +328,7 @@ fn an_invalid_module_is_refused_with_the_reason() {
             "needs more than WASI",
         ),
         (main.into(), "does not export `memory`"),
-        (format!(r#"{main} (memory (export "memory") 20000)"#), "the limit of 256 MiB of memory"),
+        (format!(r#"{main} (memory (export "memory") 20000)"#), "the limit of 1,024 MiB of memory"),
         (
             format!(r#"{main} {memory} (@custom "sim:file:../a" "")"#),
             "an invalid section `sim:file:../a`",

@@ -9,10 +9,10 @@ mod usage;
 use std::fmt;
 use std::sync::Arc;
 
-use sim_core::check::fail_node;
 use sim_core::files::FileOperation;
 use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
+use sim_core::report::{Reason, ReasonKind, stop_run};
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
@@ -38,7 +38,8 @@ struct ConfigError {
 impl ConfigError {
     /// Ends the run as inconclusive, because the problem is not the server's fault.
     fn end_run(self) -> ! {
-        fail_node(format!("sim cannot simulate this run: {}", self.what))
+        let text = format!("sim cannot simulate this run: {}", self.what);
+        stop_run(Reason::new(ReasonKind::Unsupported, text))
     }
 }
 

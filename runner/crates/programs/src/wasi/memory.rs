@@ -1,6 +1,7 @@
 //! Bounds-checked access to a program's linear memory.
 
 use super::WasiCallError;
+use crate::running::Termination;
 
 /// The memory of a program. All numbers in it are little-endian.
 pub(crate) struct Memory<'a>(pub(crate) &'a mut [u8]);
@@ -71,5 +72,6 @@ fn range(at: u64, length: u64) -> std::ops::Range<usize> {
 }
 
 fn outside() -> WasiCallError {
-    WasiCallError::Failed("it passed an address outside its memory to a system call".into())
+    let why = "it passed an address outside its memory to a system call";
+    WasiCallError::Stopped(Termination::Failed(why.into()))
 }

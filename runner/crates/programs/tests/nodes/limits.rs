@@ -1,8 +1,8 @@
-//! Tests that a program fails if it exceeds a resource limit, and passes if it stays just within it.
+//! Tests that a run is inconclusive if its program exceeds a resource limit, and passes if it stays just within it.
 //!
 //! The limits on instructions, system calls and yields are tested in `src/guest/tests.rs`, with lower values.
 
-use crate::{sweep, violation};
+use crate::{SweepSummary, sweep, violation};
 
 const MIB: u64 = 1 << 20;
 
@@ -81,14 +81,19 @@ fn write(descriptor: u32, at: u64, length: u64) -> String {
     format!("(call $write (i32.const {descriptor}) (i32.const {at}) (i32.const {length}))")
 }
 
-/// Runs a test program in each runtime. For each run, yields the violation message and whether the program ran to
-/// completion.
-fn outcomes(main: &str) -> impl Iterator<Item = (String, bool)> {
+/// Runs a test program in each runtime.
+fn sweeps(main: &str) -> impl Iterator<Item = SweepSummary> {
     RUNTIMES.iter().map(move |runtime| {
         let scenario = format!(
             "config: {{ runtime: {runtime} }}\nrun: {{ for: 4s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}"
         );
-        let summary = sweep(&[program(main)], &scenario);
+sweep(&[program(main)], &scenario)
+})
+}
+
+/// For each runtime, yields the violation message and whether the program ran to completion.
+fn outcomes(main: &str) -> impl Iterator<Item = (String, bool)> {
+    sweeps(main).map(|summary| {
         (violation(&summary), summary.reached.get("point_1").is_some_and(|it| it.seeds == 1))
     })
 }
@@ -102,8 +107,10 @@ fn passes(main: &str) {
 
 #[track_caller]
 fn exceeds(main: &str, limit: &str) {
-    let expected = format!("the program on n0 failed: it exceeded the limit of {limit}");
-    for (message, _) in outcomes(main) {
+    let expected = format!("the program on n0: it exceeded the limit of {limit}");
+    for summary in sweeps(main) {
+        assert_eq!(violation(&summary), "");
+        let (_, message) = &summary.undecided["no_panic"].lowest[0];
         assert!(message.contains(&expected), "{message}");
     }
 }
@@ -148,8 +155,8 @@ fn wake_ups_are_limited() {
 #[test]
 fn memory_is_limited() {
     let grows = |pages: u64| format!("(drop (memory.grow (i32.const {pages})))");
-    passes(&grows(4_096 - 32));
-    exceeds(&grows(4_096 - 31), "256 MiB of memory");
+    passes(&grows(16_384 - 32));
+    exceeds(&grows(16_384 - 31), "1,024 MiB of memory");
 }
 
 #[test]

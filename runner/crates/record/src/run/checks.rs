@@ -219,3 +219,46 @@ impl<'a> PropertyChecks<'a> {
             || settings.expect.judges(builtin::NO_RUNAWAY)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use sim_protocols::raft::RaftSubject;
+
+    use super::super::seed_runner::tests::runs;
+    use super::*;
+
+    /// Returns the reason for which a violation is withdrawn, if it is.
+    fn excuse(keys: &str, kind: FailureKind, panic: Option<&str>) -> Option<ReasonKind> {
+        let text =
+            format!("{{ protocol: raft, nodes: 3, run: {{ for: 1s, seeds: 0..1 }}, {keys} }}");
+        let scenario = runs::<RaftSubject>(&text);
+        let origin = Origin { machine: None, panic: panic.map(String::from) };
+        match PropertyChecks::new(&scenario).interpret("", Evidence::new(kind, "x").into(), &origin)
+        {
+            PropertyResult::NotChecked(reason) => Some(reason.kind),
+            _ => None,
+        }
+    }
+
+    #[test]
+    fn the_event_limit_is_only_violated_if_the_scenario_requires_it() {
+        for (keys, expected) in [
+            ("expect: { always: all }", Some(ReasonKind::Limit)),
+            ("expect: { always: all }, limits: { events: 90_000_000 }", Some(ReasonKind::Limit)),
+            ("expect: { always: all }, limits: { events: 100 }", None),
+            ("expect: { always: [no_runaway] }", None),
+        ] {
+            assert_eq!(excuse(keys, FailureKind::EventLimit, None), expected, "{keys}");
+            assert_eq!(excuse(keys, FailureKind::Livelock, None), None, "{keys}");
+        }
+    }
+
+    #[test]
+    fn only_a_panic_in_a_built_in_checker_is_excused() {
+        let excuse = |kind, place| excuse("expect: { always: all }", kind, Some(place));
+        let ours = "protocols/crates/raft/src/checks.rs:7";
+        assert_eq!(excuse(FailureKind::CheckerPanic, ours), Some(ReasonKind::CheckerPanic));
+        assert_eq!(excuse(FailureKind::CheckerPanic, "src/checks.rs:7"), None);
+        assert_eq!(excuse(FailureKind::Panic, ours), None);
+    }
+}

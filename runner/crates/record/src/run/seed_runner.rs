@@ -277,7 +277,7 @@ fn operations(simulation: &dyn Simulator) -> OperationStats {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use super::*;
@@ -295,7 +295,7 @@ mod tests {
         clients: { count: 1, rate: 20/s, timeout: 1s, mix: { put: 1, get: 1 } }, \
         expect: { always: [linearizable] } }";
 
-    fn runs<S: RunnableSubject>(scenario: &str) -> RunnableScenario {
+    pub(in crate::run) fn runs<S: RunnableSubject>(scenario: &str) -> RunnableScenario {
         let engine = engine::of::<S>();
         let (facts, mut terms) = (engine.facts(), engine.terms());
         let source = ScenarioSource::new("x.yaml", scenario);
