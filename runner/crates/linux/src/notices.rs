@@ -30,10 +30,7 @@ pub enum Notice {
 impl fmt::Display for Notice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Declined(call) => write!(
-                f,
-                "the simulated kernel declined {call}, as a system without that feature would"
-            ),
+            Self::Declined(call) => write!(f, "the simulated kernel declined {call}"),
             Self::ChildCrashed { executable, end, .. } => {
                 write!(f, "a child process ({executable}) crashed: {end}")
             }

@@ -322,8 +322,10 @@ impl Node {
     fn end(&mut self, end: &Termination) -> ! {
         let (kind, why) = match end {
             Termination::Exited(_) | Termination::Failed(_) => self.fail(&end.to_string()),
-            Termination::OverCapacity(why) => (ReasonKind::Limit, why),
-            Termination::Unsupported(why) => (ReasonKind::Unsupported, why),
+            Termination::OverCapacity(why) => (ReasonKind::Limit, why.clone()),
+            Termination::Unsupported(why) => {
+                (ReasonKind::Unsupported, format!("{why}{}", self.log()))
+            }
         };
         let text = format!("sim cannot simulate the program on {}: {why}", self.name());
         stop_run(Reason::new(kind, text))
@@ -331,11 +333,15 @@ impl Node {
 
     /// Fails the run with the reason `why`, followed by an excerpt from the program's log.
     fn fail(&mut self, why: &str) -> ! {
-        let log = match &mut self.process {
+        let log = self.log();
+        fail_node(format!("the program on {} {why}{log}", self.name()))
+    }
+
+    fn log(&mut self) -> LogExcerpt {
+        match &mut self.process {
             NodeBackend::Program(guest) => guest.log(),
             _ => LogExcerpt::default(),
-        };
-        fail_node(format!("the program on {} {why}{log}", self.name()))
+        }
     }
 
     /// Routes a line of the program's output to its destination.
