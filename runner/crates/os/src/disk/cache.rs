@@ -27,6 +27,8 @@ pub(crate) enum SyncRequest {
         ino: InodeId,
         bytes: Range<usize>,
         commits: Sequence,
+        /// Whether writing the pages changes the inode, which needs a new commit.
+        allocates: bool,
     },
     /// Commits the journal up to the change `last`. Recent kernels force a commit for every sync of a directory.
     Journal {
@@ -158,7 +160,10 @@ impl PageCache {
         };
         let mut possible_length = None;
         let mut covered = match sync {
-            SyncRequest::File { ino, bytes, commits } => {
+            SyncRequest::File { ino, bytes, commits, allocates } => {
+                if allocates {
+                    self.last_commit = sequence;
+                }
                 let pages = pages_of(&bytes);
                 if bytes.end < self.visible.length(ino) {
                     possible_length = Some((ino, pages.end.min(self.visible.length(ino))));

@@ -50,9 +50,14 @@ impl Journal {
 
     /// Removes the changes to a directory, and to the entries on the `path` that leads to it.
     pub(super) fn take_directory(&mut self, directory: Parent, path: &[Entry]) -> Vec<Pending> {
+        let mut taken = match directory {
+            Parent::Stored(ino) => self.take_inode(ino),
+            Parent::Fixed(_) => Vec::new(),
+        };
         let inside = within(&self.by_entry, directory).map(|(_, changes)| changes);
         let above = path.iter().filter_map(|entry| self.by_entry.get(entry));
-        self.take(inside.chain(above).flatten().copied().collect())
+        taken.extend(self.take(inside.chain(above).flatten().copied().collect()));
+        taken
     }
 
     /// Removes the changes to all directories.

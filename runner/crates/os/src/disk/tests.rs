@@ -48,9 +48,33 @@ fn under_posix_each_directory_needs_its_own_sync() {
 }
 
 #[test]
+fn a_sync_of_a_directory_covers_its_permissions() {
+    for model in [Ext4, Posix] {
+        let mut rig = Rig::new(model);
+        rig.run(&[MakeDirectory("d")]);
+        let directory = rig.machine.fs().resolve(InodeId::ROOT, "d", true).unwrap();
+        rig.machine.fs().set_permissions(directory, 0o700).unwrap();
+        rig.run(&[Sync("d")]);
+        assert_eq!(rig.disk.state().cache.durable.inodes[&directory].attributes.permissions, 0o700);
+    }
+}
+
+#[test]
 fn a_synchronous_write_covers_only_its_pages() {
     let calls = [Write("a", 0, "2"), WriteSynced("a", 5_000, "3")];
     assert_eq!(states(Ext4, &[Append("a", "1")], &calls), ["a=1<4999>3", "a=2<4999>3"]);
+}
+
+#[test]
+fn a_synchronous_write_does_not_commit_an_append_to_another_page() {
+    let calls = [MakeDirectory("d"), Write("a", 9_000, "2"), WriteSynced("a", 0, "3")];
+    assert!(states(Ext4, &[Append("a", "1")], &calls).contains(&"a=3".into()));
+}
+
+#[test]
+fn a_delayed_allocation_commits_the_lengths_of_other_files() {
+    let calls = [Append("b", "1"), Append("a", "2"), Sync("a"), Append("a", "3"), SyncData("b")];
+    assert_eq!(states(Ext4, &[], &calls), ["a=2 b=1", "a=23 b=1", "a=2<1> b=1"]);
 }
 
 #[test]

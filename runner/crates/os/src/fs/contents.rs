@@ -6,7 +6,7 @@ use std::sync::Arc;
 use sim_core::files::{FileOperation, SparseFileContents};
 
 use super::{FileSystem, Inode, InodeData, InodeId, Location};
-use crate::disk::{Change, CrashModel, PAGE};
+use crate::disk::{Change, CrashModel, PAGE, pages_of};
 use crate::{Errno, ResourceLimit, Result};
 
 /// The resolution of file times on a kernel with `HZ=250`, in nanoseconds. A second overwrite within one tick leaves the
@@ -38,8 +38,11 @@ impl FileSystem {
         let earlier = unsynced.bytes.take().unwrap_or(at..end);
         unsynced.bytes = Some(earlier.start.min(at)..earlier.end.max(end));
         if changes_layout {
-            unsynced.layout = sequence;
-        } else if changes_time {
+            unsynced
+                .allocations
+                .extend(pages_of(&(at..end)).step_by(PAGE).map(|page| (page, sequence)));
+        }
+        if changes_time {
             unsynced.metadata = unsynced.metadata.max(sequence);
         }
         Ok(())

@@ -1,5 +1,6 @@
 //! Sends the file system's changes and syncs to its [`Disk`](crate::Disk).
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use sim_core::files::FileOperation;
@@ -36,8 +37,11 @@ impl SyncScope {
 pub(super) struct Unsynced {
     /// The last change to any metadata.
     pub(super) metadata: Sequence,
-    /// The last change to the length or the allocated blocks.
+    /// The creation or the last truncation.
     pub(super) layout: Sequence,
+    /// The last unsynced write that extended the file or filled a hole, by the offset of each page. ext4 delays the
+    /// allocation until the page is written back.
+    pub(super) allocations: BTreeMap<usize, Sequence>,
     /// A range that contains all unsynced writes.
     pub(super) bytes: Option<Range<usize>>,
 }
@@ -201,18 +205,24 @@ impl FileSystem {
     fn sync_file(&mut self, ino: InodeId, scope: SyncScope) -> Sequence {
         let name = self.stored_name(ino);
         let unsynced = &mut self.inode_mut(ino).unsynced;
-        let commits = unsynced.layout.max(if scope.all_metadata { unsynced.metadata } else { 0 });
+        let mut commits =
+            unsynced.layout.max(if scope.all_metadata { unsynced.metadata } else { 0 });
         if let Some(mut file) = name {
             let [start, end] = [scope.bytes.start, scope.bytes.end]
                 .map(|it| usize::try_from(it).unwrap_or(usize::MAX));
             let bytes = start..end.max(start);
             let pages = pages_of(&bytes);
+            let allocated: Vec<usize> =
+                unsynced.allocations.range(pages.clone()).map(|(page, _)| *page).collect();
+            let writes = allocated.iter().filter_map(|page| unsynced.allocations.remove(page));
+            commits = writes.fold(commits, Sequence::max);
+            let allocates = !allocated.is_empty();
             unsynced.bytes.take_if(|it| pages.start <= it.start && it.end <= pages.end);
             if unsynced.bytes.is_some() {
                 file += &format!(", only bytes {pages:?}");
             }
             self.submit(
-                Request::Sync(SyncRequest::File { ino, bytes, commits }),
+                Request::Sync(SyncRequest::File { ino, bytes, commits, allocates }),
                 Some(FileOperation::Sync { file }),
             );
             self.committed = self.committed.max(commits);
