@@ -1,7 +1,8 @@
 """Connects `sim` to a server's client library.
 
 `sim` sends requests as lines of JSON in Maelstrom's format. Subclass `Client`, and pass the class
-to `serve`. Requests run concurrently, each on a `Client` that no other request is using.
+to `serve`. Requests run concurrently, each on a `Client` that no other request is using. If an
+`assert` in your subclass fails during a request, the run violates `well_formed`.
 """
 
 from __future__ import annotations
@@ -69,6 +70,15 @@ class Client:
         return {}
 
 
+def is_own_assertion(error: Exception, client: Client) -> bool:
+    """Returns whether an `assert` failed in the client's module, and not in a library."""
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    module = trace.tb_frame.f_globals.get("__name__") if trace else None
+    return isinstance(error, AssertionError) and module == client.__module__
+
+
 def serve(connect: type[Client]) -> None:
     """Answers the requests on standard input."""
     idle: list[Client] = []
@@ -95,14 +105,23 @@ def serve(connect: type[Client]) -> None:
             print(f"cannot handle {message['body']}: {error!r}", file=sys.stderr, flush=True)
             os._exit(1)
         except Exception as error:  # noqa: BLE001 (each library has its own exceptions)
+            if client and message["body"]["type"] != "setup" and is_own_assertion(error, client):
+                reply(message, {"type": "assertion_failed", "text": repr(error)})
+                return
             # Without a connection, the request cannot have been sent.
             code = UNKNOWN if client else UNAVAILABLE
             reply(message, {"type": "error", "code": code, "text": repr(error)})
-            if client:
-                client.close()
+            # If the server has restarted, the idle connections are broken too, and would fail
+            # requests long after it has recovered.
+            with lock:
+                broken = [client, *idle]
+                idle.clear()
+            for other in filter(None, broken):
+                other.close()
             return
         if client:
-            idle.append(client)
+            with lock:
+                idle.append(client)
 
     reply(init, {})
     for line in sys.stdin:

@@ -24,4 +24,7 @@ swarm:
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
 run: { chaos: 14s, calm: 12s, seeds: 0..20 }
-expect: { always: [well_formed, linearizable, stays_up] }
+expect:
+  always: [well_formed, linearizable, stays_up]
+  # After the last fault, the servers have this long to recover.
+  eventually: { reply: 8s }

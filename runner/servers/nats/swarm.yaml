@@ -33,4 +33,7 @@ swarm:
   # Servers assume that a disk writes each sector atomically.
   disk: { torn_write: ~ }
 run: { chaos: 24s, calm: 20s, seeds: 0..20 }
-expect: { always: [well_formed, unique_ids, stays_up] }
+expect:
+  always: [well_formed, unique_ids, stays_up]
+  # After the last fault, the servers have this long to recover.
+  eventually: { reply: 15s }

@@ -32,4 +32,7 @@ swarm:
   # A failover takes a few seconds.
   faults: { partition: { every: 1s..4s, lasting: 3s..8s } }
 run: { chaos: 16s, calm: 8s, seeds: 0..20 }
-expect: { always: [well_formed, unique_ids] }
+expect:
+  always: [well_formed, unique_ids]
+  # After the last fault, the servers have this long to recover.
+  eventually: { reply: 6s }

@@ -5,7 +5,7 @@ protocol: service
 nodes: [service, client]
 network: { latency: 1ms..20ms, loss: 1% }
 disk: { fsync: 1ms..10ms }
-clients: { count: 4, rate: 40/s, timeout: 1s, until: 6s }
+clients: { count: 4, rate: 40/s, timeout: 1s, until: 8s }
 faults:
   - { partition: "service | client", at: 1s, until: 1500ms }
   - { disk_slow: service, fsync: 50ms..200ms, at: 2s, until: 3s }
@@ -13,3 +13,5 @@ faults:
 run: { for: 10s, seeds: 0..1_000 }
 expect:
   always: [linearizable]
+  # After the last fault, the service has this long to recover.
+  eventually: { reply: 2s }

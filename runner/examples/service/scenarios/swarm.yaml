@@ -5,7 +5,7 @@ protocol: service
 nodes: [service, client]
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
-clients: { count: 4, think: 50ms, timeout: 1s, until: 8s }
+clients: { count: 4, think: 50ms, timeout: 1s }
 swarm:
   keep_each: 50%
   network: { latency: 1ms..100ms, loss: 0%..10% }
@@ -18,3 +18,5 @@ swarm:
 run: { chaos: 8s, calm: 4s, seeds: 0..1_000 }
 expect:
   always: [linearizable]
+  # After the last fault, the service has this long to recover.
+  eventually: { reply: 2s }
