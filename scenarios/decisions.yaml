@@ -21,8 +21,8 @@ matrix:
     gossip: { protocol: gossip, expect: { always: all } }
     raft with leases: { config: { reads: lease, clock_bound: 100ppm } }
     # These disks sync fifty times a second. Shards are independent, so one group out of four gets a quarter of the
-    # requests.
-    raft with slow disks: { disk.fsync: 20ms }
+    # requests. A single group is so overloaded that a short sweep may never read what it wrote.
+    raft with slow disks: { disk.fsync: 20ms, expect.evidence: optional }
     raft with slow disks and shards: { disk.fsync: 20ms, clients.rate: 25/s }
     raft with slow disks and batches: { disk.fsync: 20ms, config: { disk: parallel, pipeline: 1 } }
     # The same disks with the full load, spread over three groups of three nodes.

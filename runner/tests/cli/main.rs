@@ -6,6 +6,7 @@ mod anywhere;
 mod budgets;
 mod checks;
 mod checks_in_depth;
+mod evidence;
 mod explains;
 mod explores;
 mod exports;

@@ -4,9 +4,9 @@
 mod events;
 mod finals;
 mod leases;
+mod refused_cas;
 mod siblings;
 mod slots;
-mod successes;
 mod workloads;
 
 use serde_json::Value;

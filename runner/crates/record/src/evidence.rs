@@ -13,6 +13,8 @@
 
 mod errors;
 mod gap;
+mod recovery;
+mod sweep;
 #[cfg(test)]
 mod tests;
 
@@ -23,6 +25,8 @@ use sim_core::history::DataFlow;
 
 use self::errors::ErrorCounts;
 pub use self::gap::EvidenceGap;
+pub(crate) use self::recovery::{MIN_SILENCE, RecoveryRule};
+pub(crate) use self::sweep::{EvidenceRule, SweepEvidence};
 
 /// How often a kind of request must fail, without ever being answered, to prevent a pass. In a short sweep, the few
 /// requests of a rare kind can all fall into an outage.
@@ -130,6 +134,18 @@ impl RequestEvidence {
     /// Returns everything that the requests have failed to show.
     pub fn gaps(&self) -> Vec<EvidenceGap> {
         self.gaps_except(&[])
+    }
+
+    fn merge(&mut self, other: &Self) {
+        for (kind, counts) in other.kinds() {
+            match self.kinds.get_mut(kind) {
+                Some(known) => known.merge(counts),
+                None => drop(self.kinds.insert(kind.into(), counts.clone())),
+            }
+        }
+        self.writes = self.writes.max(other.writes);
+        self.reads = self.reads.max(other.reads);
+        self.has_other |= other.has_other;
     }
 
     /// Like [`gaps`](Self::gaps), for a system that does not guarantee an answer to the given kinds of requests.

@@ -7,6 +7,7 @@
 
 #![forbid(unsafe_code)]
 
+pub(crate) mod availability;
 pub(crate) mod chained;
 pub mod checklist;
 pub mod coverage;

@@ -68,7 +68,7 @@ pub struct OperationStats {
     pub refused: u64,
     /// The number of operations that may or may not have taken effect, including those still pending at the end.
     pub unknown: u64,
-    /// The share of the run during which requests were being answered.
+    /// How much of the time with a pending request the system spent answering.
     pub served: AvailabilitySamples,
 }
 
@@ -83,12 +83,12 @@ impl OperationStats {
     }
 }
 
-/// Availability, measured in 100 ms intervals from the first request to the last.
+/// Availability, measured in 100 ms intervals.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct AvailabilitySamples {
-    /// The number of 100 ms intervals from the first request to the last.
+    /// The number of 100 ms intervals in which a request was pending.
     pub of: u64,
-    /// The number of intervals in which at least one request was answered.
+    /// The number of those intervals in which a request was answered, or was about to be without unusual delay.
     pub tenths: u64,
 }
 

@@ -136,7 +136,8 @@ pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
 fn always(summary: &SweepSummary, property: &'static str) -> PropertyResult {
     let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
     let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
-    let runs = summary.judged.get(property).copied().unwrap_or(0);
+    let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
+    let runs = summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
     let how = match (broken, undecided, runs) {
         (1.., ..) => ExpectationStatus::Broken,
         (_, 1.., _) => ExpectationStatus::Undecided,

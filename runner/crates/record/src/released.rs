@@ -12,6 +12,7 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warnin
 
 use self::offending_operations::operations_blamed;
 pub use self::offending_operations::operations_in;
+use crate::evidence::SweepEvidence;
 use crate::outcome::{RunOutcome, Verdict};
 use crate::report::{DetectionPoint, RunReport};
 
@@ -71,6 +72,7 @@ impl From<RunOutcome> for RunReport {
         Self {
             results,
             detected,
+            evidence: SweepEvidence::default(),
             warnings: Vec::new(),
             seed: outcome.seed,
             fingerprint: outcome.fingerprint,

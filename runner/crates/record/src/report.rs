@@ -5,6 +5,7 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind
 use sim_core::{MachineId, Time};
 
 use crate::coverage::Coverage;
+use crate::evidence::SweepEvidence;
 use crate::measure::MeasuredValue;
 use crate::outcome::OperationStats;
 use crate::signature::FailureGroupKey;
@@ -38,6 +39,8 @@ pub struct RunReport {
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
     pub(crate) detected: DetectionPoint,
+    /// What the requests show about whether the system worked. Replays and variations of a run leave this empty.
+    pub(crate) evidence: SweepEvidence,
 }
 
 /// Where in a run its violation, if any, was detected.

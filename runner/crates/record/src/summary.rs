@@ -1,5 +1,6 @@
 //! The aggregated results of a sweep.
 
+mod evidence;
 pub mod over_time;
 pub mod shard;
 
@@ -18,6 +19,7 @@ use sim_core::time::Duration;
 use self::over_time::{RunTimeSeries, TimeSeries};
 use crate::coverage::{Coverage, HitCounts};
 use crate::estimate::Estimate;
+use crate::evidence::{EvidenceRule, SweepEvidence};
 use crate::histogram::Histogram;
 use crate::measure::MeasuredQuantity;
 use crate::outcome::{AvailabilitySamples, RunOutcome};
@@ -74,6 +76,8 @@ pub(crate) struct VerdictContext {
     /// Whether a sweep can pass even if a scheduled decision is never applied, or a conditional fault is never
     /// triggered.
     pub(crate) is_schedule_optional: bool,
+    /// The evidence that the properties of histories need, or `None` if the scenario is exempt.
+    pub(crate) evidence: Option<EvidenceRule>,
 }
 
 /// The aggregated results of a sweep's runs.
@@ -108,7 +112,7 @@ pub struct SweepSummary {
     pub refused: u64,
     /// The number of operations that may or may not have taken effect.
     pub unknown: u64,
-    /// The share of simulated time during which requests were being answered.
+    /// How much of the time with a pending request the system spent answering.
     pub served: AvailabilitySamples,
     /// For each violated property, the seeds whose runs violated it, in ascending order.
     pub failures: BTreeMap<&'static str, FailingSeeds>,
@@ -125,6 +129,8 @@ pub struct SweepSummary {
     anomalies: BTreeMap<&'static str, BTreeMap<String, FailureGroup>>,
     /// Time series of requests and faults, for the runs that recorded them.
     over_time: TimeSeries,
+    /// What the requests show about whether the system worked.
+    evidence: SweepEvidence,
 }
 
 /// The former name of [`SweepSummary`], kept for backward compatibility.
@@ -274,6 +280,7 @@ impl SweepSummary {
             warning_topics: BTreeMap::new(),
             anomalies: BTreeMap::new(),
             over_time: TimeSeries::default(),
+            evidence: SweepEvidence::default(),
         }
     }
 
@@ -306,7 +313,7 @@ impl SweepSummary {
         self.expected.iter().filter_map(move |range| Some((range, estimate(range.name)?)))
     }
 
-    /// Like [`add_report`](Self::add_report), but for an outcome, which lacks the run's warnings.
+    /// Like [`add_report`](Self::add_report), but for an outcome, which lacks the run's warnings and evidence.
     pub fn add(&mut self, outcome: &RunOutcome) {
         self.add_report(&outcome.clone().into());
     }
@@ -314,6 +321,7 @@ impl SweepSummary {
     /// Adds one run to the summary. Runs must be added in seed order.
     pub fn add_report(&mut self, outcome: &RunReport) {
         self.ran += 1;
+        self.evidence.merge(&outcome.evidence);
         outcome.warnings.iter().for_each(|warning| self.warn(warning));
         self.simulated_ns += u128::from(outcome.ended.as_nanos());
         self.absorb(outcome.seed, outcome.fingerprint);

@@ -104,6 +104,7 @@ impl SweepSummary {
         for row in property_results(self) {
             checklist.record((row.tense, row.property), self.status(&row));
         }
+        self.record_evidence(&mut checklist);
         checklist
     }
 

@@ -15,6 +15,7 @@ pub mod plot;
 pub mod scenario_report;
 pub mod service;
 pub mod suite;
+mod tally;
 mod verdict;
 
 use std::path::{Path, PathBuf};

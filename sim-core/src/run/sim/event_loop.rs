@@ -189,10 +189,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             Event::FaultBegins { fault } => {
                 self.absorb(FingerprintTag::FaultBegins, fault, 0);
+                self.state.last_fault = self.state.now;
                 self.begin_fault(fault);
             }
             Event::FaultEnds { fault } => {
                 self.absorb(FingerprintTag::FaultEnds, fault, 0);
+                self.state.last_fault = self.state.now;
                 self.end_fault(fault);
             }
             Event::TrapSet { trap } => {

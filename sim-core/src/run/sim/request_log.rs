@@ -43,6 +43,6 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Returns the last time at which a fault began or ended.
     pub(crate) const fn last_fault(&self) -> Time {
-        self.state.deadlines.last_fault()
+        self.state.last_fault
     }
 }

@@ -39,6 +39,8 @@ pub(super) struct RunState {
     pub(super) requests: RequestLog,
     pub(super) begins_when_free: bool,
     pub(super) deadlines: Deadlines,
+    /// The last time at which a fault actually began or ended. Deadlines count from the last time at which one could.
+    pub(super) last_fault: Time,
     pub(super) counters: RunCounters,
     /// When each coverage point was first reached.
     pub(super) firsts: Vec<Time>,
@@ -104,6 +106,7 @@ impl RunState {
             requests: RequestLog::default(),
             begins_when_free: false,
             deadlines: Deadlines::new(&world, reply_within),
+            last_fault: Time::ZERO,
             counters: RunCounters::default(),
             firsts: Vec::new(),
             fingerprint: Fingerprint::default(),

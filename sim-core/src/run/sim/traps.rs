@@ -308,6 +308,7 @@ impl RunState {
             self.counters.fault(blow.family());
         }
         self.counters.sprung(number);
+        self.last_fault = self.now;
         let state = &mut self.traps.states[number];
         state.sprung += 1;
         state.ready = self.now.saturating_add(rest);

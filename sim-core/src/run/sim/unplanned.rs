@@ -95,6 +95,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Restarts the liveness deadlines after an unscheduled crash, and schedules the restart of the process.
     pub(super) fn begin_unplanned_crash(&mut self, seat: MachineId, crash: UnscheduledCrash) {
         self.state.deadlines.fault_changed(self.state.now);
+        self.state.last_fault = self.state.now;
         let UnscheduledCrash { number: crash, lasting, over } = crash;
         if let Some(lasting) = lasting {
             let end = self.state.now.saturating_add(lasting).min(over.max(self.state.now));
@@ -105,6 +106,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn end_unplanned_crash(&mut self, seat: MachineId, crash: u32) {
         self.state.deadlines.fault_changed(self.state.now);
+        self.state.last_fault = self.state.now;
         self.release(seat, FaultCause::UnscheduledCrash(crash));
     }
 }

@@ -11,7 +11,7 @@ use sim_histories::{
 
 use super::events::{JepsenHistory, NOTHING};
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
-use super::{HistoryEntry, result, successes};
+use super::{HistoryEntry, refused_cas, result};
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation};
 
@@ -23,14 +23,12 @@ const FINAL_STATE_ANOMALIES: [&str; 4] =
 pub(super) fn echoes(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Echo(_) | Operation::EchoText(_));
-    check_requiring_success(history, is_relevant, |operations| {
-        check_safety(operations, workload("echo"))
-    })
+    check_relevant(history, is_relevant, |operations| check_safety(operations, workload("echo")))
 }
 
 pub(super) fn unique_ids(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_relevant = |operation: &Operation| matches!(operation, Operation::Generate);
-    check_requiring_success(history, is_relevant, |operations| {
+    check_relevant(history, is_relevant, |operations| {
         check_safety(operations, workload("unique-ids"))
     })
 }
@@ -42,7 +40,7 @@ pub(super) fn all_delivered(
     let is_relevant = |operation: &Operation| {
         matches!(operation, Operation::Broadcast(_) | Operation::Messages(_))
     };
-    check_requiring_success(history, is_relevant, |operations| {
+    check_relevant(history, is_relevant, |operations| {
         check_final_state(operations, faults_ended, "broadcast", "messages finally")
     })
 }
@@ -50,7 +48,7 @@ pub(super) fn all_delivered(
 pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
-    check_requiring_success(history, is_relevant, |operations| {
+    check_relevant(history, is_relevant, |operations| {
         check_final_state(operations, faults_ended, "g-set", "elements finally")
     })
 }
@@ -58,7 +56,7 @@ pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd)
 pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Add(_) | Operation::Count(_));
-    check_requiring_success(history, is_relevant, |operations| {
+    check_relevant(history, is_relevant, |operations| {
         check_final_state(operations, faults_ended, "pn-counter", "count finally")
     })
 }
@@ -77,7 +75,7 @@ pub(super) fn logs_keep_order(
                 | Operation::Commit
         )
     };
-    check_requiring_success(history, is_relevant, |operations| {
+    check_relevant(history, is_relevant, |operations| {
         // Leave commits out of the checked history, because their effect is only visible in later polls.
         let others: Vec<&HistoryEntry> =
             operations.iter().copied().filter(|entry| entry.asked != Operation::Commit).collect();
@@ -96,9 +94,7 @@ pub(super) fn logs_keep_order(
 
 /// Checks that the register operations are linearizable.
 ///
-/// A run that has no `cas` operations is assumed to be a `sim learn` exercise, and the check is relaxed in two ways.
-/// First, registers may start at 0. Second, it is acceptable for a type of request never to succeed, because the
-/// exercises send writes that are not meant to be acknowledged.
+/// In a run without `cas` operations, registers may start at 0, as they do in the `sim learn` exercises.
 pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
@@ -119,12 +115,14 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
     };
     let spec =
         CheckOptions { model: Model::CasRegister, consistency: None, initial: Some(initial) };
-    let check = |operations: &[&HistoryEntry]| check_safety(operations, spec);
-    if has_cas {
-        check_requiring_success(history, is_relevant, check)
-    } else {
-        check_relevant(history, is_relevant, check)
-    }
+    check_relevant(history, is_relevant, |operations| match check_safety(operations, spec) {
+        HistoryVerdict::Holds if refused_cas::is_always_refused(operations) => {
+            HistoryVerdict::Unknown(
+                "no `cas` request succeeded, although several expected the right value".into(),
+            )
+        }
+        verdict => verdict,
+    })
 }
 
 pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> HistoryVerdict {
@@ -147,7 +145,7 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Hi
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
     };
-    match check_requiring_success(
+    match check_relevant(
         history,
         |operation| matches!(operation, Operation::Txn(_)),
         |operations| check_safety(operations, spec),
@@ -179,18 +177,6 @@ struct CheckOptions {
 fn workload(name: &str) -> CheckOptions {
     let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
     CheckOptions { model, consistency: None, initial: None }
-}
-
-/// Like [`check_relevant`], but the result is inconclusive if some request type never succeeded.
-fn check_requiring_success(
-    history: &[HistoryEntry],
-    is_relevant: impl Fn(&Operation) -> bool,
-    check: impl Fn(&[&HistoryEntry]) -> HistoryVerdict,
-) -> HistoryVerdict {
-    check_relevant(history, is_relevant, |operations| match check(operations) {
-        violated @ HistoryVerdict::Violated(_) => violated,
-        other => successes::missing(operations).map_or(other, HistoryVerdict::Unknown),
-    })
 }
 
 /// Runs `check` on the operations in the history for which `is_relevant` returns `true`.
@@ -347,11 +333,11 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_of_request_must_succeed_if_it_can() {
+    fn a_cas_must_succeed_if_it_can() {
         let with_cas = |from: u64, last: &str| {
             format!(
                 "1 0 1 write 0 7 => null; 1 2 3 read 0 => 7; 1 4 5 cas 0 {from} 7 => refused; \
-                 1 6 7 cas 0 {from} 7 => unknown; 1 8 9 cas 0 {from} 7 => {last}"
+                 1 6 7 cas 0 {from} 7 => refused; 1 8 9 cas 0 {from} 7 => {last}"
             )
         };
         assert_all(
@@ -360,15 +346,6 @@ mod tests {
                 (&with_cas(7, "refused"), "unknown: no `cas` request succeeded"),
                 (&with_cas(7, "null"), "holds"),
                 (&with_cas(1, "refused"), "holds"),
-            ],
-        );
-        let commits = "1 0 1 send 0 7 => 0; 1 2 3 commit => refused; 1 4 5 commit => refused; \
-                       1 6 7 commit => refused; 2 2000 2001 drain 1 => {\"0\":[[0,7]]}";
-        assert_all(
-            |history| logs_keep_order(history, NO_FAULTS),
-            &[
-                (commits, "unknown: no `commit_offsets` request succeeded"),
-                (&commits.replacen("refused", "null", 1), "holds"),
             ],
         );
     }

@@ -56,6 +56,8 @@ pub enum EvidenceGap {
         /// The most frequent error of the requests at the end of these runs.
         error: Option<String>,
     },
+    /// The system stopped answering in time, because requests arrived faster than it could serve them.
+    Overloaded,
     /// No request was answered after the last fault of any run, but none had to be.
     RecoveryNotTested,
     /// Some runs come from the shards of a release that collected no evidence.
@@ -74,6 +76,7 @@ impl EvidenceGap {
             Self::OnlyReads
             | Self::OnlyWrites
             | Self::FewAnswers { .. }
+            | Self::Overloaded
             | Self::RecoveryNotTested
             | Self::NotCollected => false,
         }
@@ -89,6 +92,7 @@ impl EvidenceGap {
             Self::OnlyWrites => "only_writes",
             Self::FewAnswers { .. } => "few_answers",
             Self::StoppedAnswering { .. } => "stopped_answering",
+            Self::Overloaded => "overloaded",
             Self::RecoveryNotTested => "recovery_not_tested",
             Self::NotCollected => "not_collected",
         }
@@ -101,9 +105,11 @@ impl EvidenceGap {
             | Self::NoWriteObserved { error }
             | Self::FewAnswers { error, .. }
             | Self::StoppedAnswering { error, .. } => error.as_deref(),
-            Self::OnlyReads | Self::OnlyWrites | Self::RecoveryNotTested | Self::NotCollected => {
-                None
-            }
+            Self::OnlyReads
+            | Self::OnlyWrites
+            | Self::Overloaded
+            | Self::RecoveryNotTested
+            | Self::NotCollected => None,
         }
     }
 }
@@ -128,6 +134,9 @@ impl fmt::Display for EvidenceGap {
                 many(*tested, "checked run"),
                 after.map(|fault| format!(" with a {}", fault.name())).unwrap_or_default(),
             ),
+            Self::Overloaded => {
+                f.write_str("the system was overloaded, and stopped answering in time")
+            }
             Self::RecoveryNotTested => f.write_str(
                 "recovery was not tested, because no request was answered after the last fault",
             ),

@@ -87,6 +87,8 @@ pub trait PreparedScenario: Send + Sync {
     #[doc(hidden)]
     fn doubts(&self, report: &RunReport) -> Vec<String> {
         let mut summary = self.summary(0..1, 1);
+        // A single run, such as a shrunk case, is exempt from the evidence rule.
+        summary.conditions.evidence = None;
         summary.add_report(report);
         match summary.verdict() {
             SweepVerdict::Inconclusive(reasons) => reasons,

@@ -1,5 +1,6 @@
 //! Connects a compiled scenario to the engine.
 
+mod evidence_rule;
 mod outline;
 mod prepared;
 
@@ -214,6 +215,7 @@ impl RunnableScenario {
             scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
             may_end_early: !world.until.is_empty(),
             is_schedule_optional: self.scenario.is_schedule_optional,
+            evidence: self.evidence_rule(),
         }
     }
 

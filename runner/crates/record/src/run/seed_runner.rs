@@ -14,9 +14,11 @@ use sim_core::schedule::DecisionSchedule;
 use super::caveats;
 use super::checks::{CheckedRun, PropertyChecks};
 use super::runnable::RunnableScenario;
+use crate::availability::AvailabilityMeter;
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
-use crate::outcome::{AvailabilitySamples, OperationStats, RunOutcome};
+use crate::evidence::{EvidenceRule, SweepEvidence};
+use crate::outcome::{OperationStats, RunOutcome};
 use crate::recording::{DecisionLog, Recording};
 use crate::report::{DetectionPoint, RunReport};
 use crate::round_trips::RoundTripRecorder;
@@ -36,6 +38,7 @@ pub(crate) struct SeedRunner<'a> {
     /// The source location of the run's panic, if any.
     place: Option<String>,
     checks: PropertyChecks<'a>,
+    evidence_rule: Option<EvidenceRule>,
     /// A reader for each quantity that the scenario measures.
     meters: Vec<QuantitySource>,
     /// Records round trips if the scenario measures them.
@@ -79,6 +82,8 @@ impl SimulationWorker for SeedRunner<'_> {
             simulation.follow(Box::new(observers));
         }
         let mut outcome = self.finish(seed);
+        let (names, rule) = (self.runs.facts.operations, self.evidence_rule.as_ref());
+        outcome.evidence = SweepEvidence::of_run(&*self.simulation, seed, names, rule);
         outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
         if self.notes.signatures && outcome.violated().is_some() {
             outcome.signature = Some(self.signature(seed, outcome.detected.machine));
@@ -118,6 +123,7 @@ impl<'a> SeedRunner<'a> {
             simulation,
             schedule: None,
             checks: PropertyChecks::new(runs),
+            evidence_rule: runs.evidence_rule(),
             meters,
             round_trips,
             place,
@@ -204,6 +210,7 @@ impl<'a> SeedRunner<'a> {
             results,
             warnings,
             detected,
+            evidence: SweepEvidence::default(),
             culprit: None,
             signature: None,
             coverage: None,
@@ -244,35 +251,21 @@ impl<'a> SeedRunner<'a> {
 /// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
 /// were requested.
 fn operations(simulation: &dyn Simulator) -> OperationStats {
-    const TENTH: u64 = 100_000_000;
     let mut operations = OperationStats::default();
-    let (mut first, mut last) = (None, 0);
-    // `served` lists the 100 ms intervals in which a reply arrived, numbered from the time of the first request.
-    // Consecutive replies usually fall in the same interval, so `before` remembers the last interval to avoid adding it
-    // again.
-    let (mut served, mut before) = (Vec::new(), u64::MAX);
+    let mut availability = AvailabilityMeter::default();
     simulation.operations(&mut |operation| {
-        let invoked = operation.invoked.time.as_nanos() / TENTH;
-        let first = *first.get_or_insert(invoked);
-        last = invoked;
-        match (&operation.outcome, operation.ended) {
+        let ended = operation.ended.map(|ended| ended.time);
+        availability.add(operation.invoked.time, ended, operation.is_answered());
+        match (&operation.outcome, ended) {
             (OperationOutcome::Ok(_), Some(ended)) => {
-                operations.latencies.push(ended.time.since(operation.arrived));
-                let answered = ended.time.as_nanos() / TENTH - first;
-                if answered != before {
-                    served.push(answered);
-                    before = answered;
-                }
+                operations.latencies.push(ended.since(operation.arrived))
             }
             (OperationOutcome::Refused, _) => operations.refused += 1,
             _ => operations.unknown += 1,
         }
     });
-    served.sort_unstable();
-    served.dedup();
-    let of = last - first.unwrap_or(0) + 1;
-    let tenths = served.iter().filter(|tenth| **tenth < of).count() as u64;
-    operations.served = AvailabilitySamples { of, tenths };
+    let load_end = simulation.world().clients.until;
+    operations.served = availability.finish(&operations.latencies, load_end, simulation.now());
     operations
 }
 

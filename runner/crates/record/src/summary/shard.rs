@@ -19,6 +19,7 @@ use sim_core::time::Time;
 use super::over_time::TimeSeries;
 use super::{Failure, FailureGroup, SweepSummary, add_to_group};
 use crate::coverage::{Coverage, HitCounts};
+use crate::evidence::SweepEvidence;
 use crate::file_parts::StoredViolation;
 use crate::histogram::Histogram;
 use crate::outcome::AvailabilitySamples;
@@ -47,6 +48,9 @@ pub struct ShardSummary {
     /// Defaults to empty, because shard files from earlier releases do not have this field.
     #[serde(default)]
     over_time: TimeSeries,
+    /// Defaults to empty, for the same reason.
+    #[serde(default)]
+    evidence: SweepEvidence,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -167,6 +171,7 @@ impl ShardSummary {
                 .map(|(&name, found)| (InternedName(name), (found.count, found.lowest.clone())))
                 .collect(),
             over_time: summary.over_time.clone(),
+            evidence: summary.evidence.clone(),
             warnings: summary.warnings().to_vec(),
             warning_topics: summary.warning_topics.clone(),
         }
@@ -217,6 +222,7 @@ impl ShardSummary {
         summary.served.of += self.served.of;
         summary.served.tenths += self.served.tenths;
         summary.over_time.merge(self.over_time);
+        summary.evidence.merge(&self.evidence);
         for text in &self.warnings {
             let stored = self.warning_topics.iter().find(|(_, first)| *first == text);
             summary.warn(

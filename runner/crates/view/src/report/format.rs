@@ -20,7 +20,7 @@ pub enum ReportFormat {
     Github,
     /// A Markdown report for a CI job summary. It is appended to the file
     Markdown,
-    /// A self-contained HTML report, with charts of availability and latency over simulated time
+    /// A self-contained HTML report, with charts of success rate and latency over simulated time
     Html,
 }
 

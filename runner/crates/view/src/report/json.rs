@@ -12,8 +12,10 @@ use sim_core::Duration;
 use sim_core::fault::FaultCategory;
 
 use crate::report::figures::EstimateReport;
+use crate::report::tally::Tally;
 use crate::report::{ExecutionDetails, SweepReport};
 use sim_record::coverage::{Coverage, HitCounts};
+use sim_record::evidence::EvidenceGap;
 use sim_record::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::run::stopwatch::{per_second, speed_up};
@@ -39,6 +41,8 @@ pub struct JsonSweepReport<'a> {
     fingerprint: String,
     simulated_ns: String,
     properties: Vec<PropertyReport>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    missing_evidence: Vec<MissingEvidence>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     measured: Vec<EstimateReport>,
     exercised: SimulationTotals,
@@ -73,6 +77,16 @@ struct PropertyReport {
     undecided: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     times: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tally: Option<Tally>,
+}
+
+/// Something that the requests have failed to show.
+#[derive(Serialize)]
+struct MissingEvidence {
+    kind: &'static str,
+    prevents_pass: bool,
+    text: String,
 }
 
 /// Counts of events, faults, messages and requests, summed over all runs.
@@ -107,6 +121,16 @@ struct RequestStatistics {
     refused: u64,
     unknown: u64,
     latency_ns: Option<LatencyPercentiles>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    by_kind: BTreeMap<String, RequestOutcomes>,
+}
+
+/// The outcomes of the generated requests of one kind.
+#[derive(Serialize)]
+struct RequestOutcomes {
+    answered: u64,
+    failed: u64,
+    most_frequent_error: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -240,7 +264,11 @@ impl<'a> JsonSweepReport<'a> {
             exit_code: report.ending.word.exit_code(),
             fingerprint: hex(summary.fingerprint),
             simulated_ns: summary.simulated_ns.to_string(),
-            properties: property_results(summary).into_iter().map(PropertyReport::from).collect(),
+            properties: property_results(summary)
+                .iter()
+                .map(|row| PropertyReport::new(row, summary))
+                .collect(),
+            missing_evidence: summary.evidence_gaps().iter().map(MissingEvidence::new).collect(),
             measured: summary.estimates.iter().map(EstimateReport::of).collect(),
             exercised: SimulationTotals::new(summary),
             schedule: decisions(summary),
@@ -289,8 +317,14 @@ impl<'a> JsonSweepReport<'a> {
     }
 }
 
-impl From<PropertyResult> for PropertyReport {
-    fn from(row: PropertyResult) -> Self {
+impl MissingEvidence {
+    fn new(gap: &EvidenceGap) -> Self {
+        Self { kind: gap.name(), prevents_pass: gap.prevents_pass(), text: gap.to_string() }
+    }
+}
+
+impl PropertyReport {
+    fn new(row: &PropertyResult, summary: &SweepSummary) -> Self {
         let is_counted = matches!(row.tense, ExpectationKind::Sometimes | ExpectationKind::Often);
         Self {
             name: row.property,
@@ -301,6 +335,7 @@ impl From<PropertyResult> for PropertyReport {
             broken: row.broken,
             undecided: row.undecided,
             times: is_counted.then_some(row.times),
+            tally: Tally::of(row, summary),
         }
     }
 }
@@ -315,6 +350,11 @@ impl SimulationTotals {
             summary.expectations.words.messages.iter().copied().zip(totals.kinds.iter().copied());
         let points = summary.reached.iter().map(|(point, reached)| {
             (*point, HitCount { times: reached.times, seeds: reached.seeds })
+        });
+        let requests = summary.requests_by_kind().map(|(kind, counts)| {
+            let (answered, failed) = (counts.answered, counts.failed);
+            let most_frequent_error = counts.most_frequent_error();
+            (kind.to_owned(), RequestOutcomes { answered, failed, most_frequent_error })
         });
         let latency = |permille| summary.latencies.permille(permille).map(Duration::as_nanos);
         Self {
@@ -338,6 +378,7 @@ impl SimulationTotals {
                 ok: summary.latencies.count(),
                 refused: summary.refused,
                 unknown: summary.unknown,
+                by_kind: requests.collect(),
                 latency_ns: latency(500).zip(latency(990)).map(|(p50, p99)| LatencyPercentiles {
                     p50,
                     p99,

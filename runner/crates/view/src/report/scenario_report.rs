@@ -5,10 +5,10 @@ use sim_core::Duration;
 
 use super::html::SweepStatistics;
 use super::json::JsonSweepReport;
+use super::tally::violation_sentence;
 use super::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human};
 use sim_record::property_results::{groups, property_results};
 use sim_scenario::lines::line_of;
-use sim_text::words::{grouped, many};
 
 /// The result of a scenario.
 pub struct ScenarioReport {
@@ -88,16 +88,15 @@ pub fn broken(
 ) -> Vec<UnmetExpectation> {
     let summary = report.summary;
     let mut broken = Vec::new();
-    for (property, failures) in groups(summary) {
+    for (property, _) in groups(summary) {
         let Some(shown) = summary.shown(property).filter(|_| !summary.is_lesson(property)) else {
             continue;
         };
-        let (runs, of) = (grouped(failures.count), many(summary.ran, "run"));
         let mut text: Vec<String> = human::example(shown);
         text.push(session.replay(report, shown.seed));
         broken.push(UnmetExpectation {
             line: line_of(written, property),
-            title: format!("{property} was violated in {runs} of {of}"),
+            title: violation_sentence(summary, property),
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
         });
     }

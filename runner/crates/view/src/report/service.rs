@@ -16,7 +16,7 @@ pub struct ServiceMetrics {
     pub(crate) answered: u64,
     /// The number of requests that were refused or not answered in time.
     pub(crate) unanswered: u64,
-    /// The number of 100 ms intervals that were sampled, and how many of them contained a reply.
+    /// The number of 100 ms intervals in which a request was pending, and how many of them were served.
     pub(crate) served: AvailabilitySamples,
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
@@ -50,8 +50,8 @@ impl ServiceMetrics {
         ["messages", "half in", "99% in", "answers/s", "available"];
 
     /// Formats the five metrics: the total number of messages divided by the number of replies, the p50 latency, the
-    /// p99 latency, the replies per simulated second, and the availability. Availability is the percentage of 100 ms
-    /// intervals with at least one reply.
+    /// p99 latency, the replies per simulated second, and the availability. Availability is the share of the time with a
+    /// pending request in which the system was answering.
     pub(crate) fn figures(&self) -> [String; 5] {
         let none = || String::from("–");
         let answered = u128::from(self.answered);

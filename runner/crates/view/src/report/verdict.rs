@@ -1,6 +1,7 @@
 //! Determines the final verdict of a sweep, along with the text to display and the process exit code.
 
 use super::DeterminismResult;
+use super::tally::violation_sentence;
 use sim_record::checklist::ChecklistVerdict;
 use sim_record::property_results::groups;
 use sim_record::run::signals;
@@ -193,10 +194,11 @@ fn describe_violations(summary: &SweepSummary, expected: bool) -> String {
     let failed = failed.into_iter().filter(|(property, _)| summary.is_lesson(property) == expected);
     let (names, counts): (Vec<&str>, Vec<u64>) =
         failed.map(|(property, failures)| (property, failures.count)).unzip();
-    if names.is_empty() {
-        return String::new();
+    match names[..] {
+        [] => return String::new(),
+        [property] => return violation_sentence(summary, property),
+        _ => {}
     }
-    let were = if names.len() == 1 { "was" } else { "were" };
     let of = many(summary.ran, "run");
-    format!("{} {were} violated in {} of {of}", listed(&names), grouped(counts.iter().sum()))
+    format!("{} were violated in {} of {of}", listed(&names), grouped(counts.iter().sum()))
 }

@@ -7,6 +7,7 @@ use sim_core::Duration;
 use sim_core::fault::FaultCategory;
 
 use crate::report::fault_counts::noun;
+use crate::report::tally::{Tally, violation_sentence};
 use crate::report::{ExecutionDetails, SweepReport, human};
 use sim_record::property_results::{ExpectationKind, PropertyResult, groups, property_results};
 use sim_record::summary::over_time::{IntervalTotals, TimeSeries};
@@ -47,7 +48,7 @@ pub struct SweepStatistics {
 /// The runs that violated one property.
 #[derive(Serialize)]
 struct ViolatedProperty {
-    property: &'static str,
+    heading: String,
     is_expected: bool,
     runs: u64,
     causes: Vec<FailureGroupData>,
@@ -71,8 +72,8 @@ struct PropertyRow {
     result: &'static str,
     /// The number of runs in which the property held or the coverage point was reached.
     runs: u64,
-    violated: u64,
-    undecided: u64,
+    /// The tally of a property, in words. This is `None` for a coverage point or a quantity.
+    tally: Option<String>,
 }
 
 /// Time series for the charts. Each vector has one entry per interval of simulated time.
@@ -93,7 +94,7 @@ impl SweepStatistics {
         let summary = report.summary;
         let (words, totals) = (&summary.expectations.words, &summary.totals);
         let violated = |(property, failures): (&'static str, &FailingSeeds)| ViolatedProperty {
-            property,
+            heading: violation_sentence(summary, property),
             is_expected: summary.is_lesson(property),
             runs: failures.count,
             causes: causes(report, session, property, failures),
@@ -169,8 +170,7 @@ fn property(result: &PropertyResult, summary: &SweepSummary) -> PropertyRow {
         tense: result.tense.name(),
         result: result.how.name(),
         runs: result.runs,
-        violated: result.broken,
-        undecided: result.undecided,
+        tally: Tally::of(result, summary).map(|tally| tally.phrases().join(", ")),
     }
 }
 

@@ -1,7 +1,7 @@
 // @ts-check
 "use strict";
 
-// The faults, availability and latency of all runs of a sweep, on one axis of simulated time.
+// The faults, success rate and latency of all runs of a sweep, on one axis of simulated time.
 
 /** Adds the charts to an element that is already in the document. @param {HTMLElement} parent @param {Series} series */
 function drawOverTime(parent, series) {
@@ -32,7 +32,7 @@ function drawOverTime(parent, series) {
     }
     if (shares.some((share) => share !== null)) {
       const share = steps("good", { label: "answered", fill: colour("good") + "26", value: (_, value) => (value === null ? "–" : percent(value, 100)) });
-      add("Availability: requests that were answered, by when they arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(shares)], series: [share] });
+      add("Success rate: requests that were answered, by when they arrived", { height: 150, values: [0, 100], unit: "percent", data: [starts, closed(shares)], series: [share] });
     }
     if (latencies.length) {
       const lines = [steps("past", { label: "p50 (solid)", value: duration }), steps("future", { label: "p99 (dashed)", value: duration, dash: [5, 3] })];
@@ -49,7 +49,7 @@ function faultTrack([name, thousandths]) {
     make("span", { "aria-hidden": true }, make("b", {}, name), label.slice(name.length)));
 }
 
-/** Describes the interval with the lowest availability. @param {Series} series */
+/** Describes the interval with the lowest success rate. @param {Series} series */
 function worstInterval({ width, answered, unanswered }) {
   if (!unanswered.some((count) => count > 0)) return answered.some((count) => count > 0) ? "Every request that ended was answered." : "No request ended.";
   const shares = answered.map((count, index) => (unanswered[index] ? count / (count + unanswered[index]) : 1));
@@ -57,5 +57,5 @@ function worstInterval({ width, answered, unanswered }) {
   let last = first;
   while (shares[last + 1] === shares[first]) last++;
   const period = `from ${rough(first * width)} to ${rough((last + 1) * width)}`;
-  return `Availability was lowest for the requests that arrived ${period}: ${percent(shares[first], 1)} of them were answered.`;
+  return `The success rate was lowest for the requests that arrived ${period}: ${percent(shares[first], 1)} of them were answered.`;
 }

@@ -43,7 +43,7 @@ interface Details {
 }
 
 interface Violated {
-  property: string;
+  heading: string;
   is_expected: boolean;
   runs: number;
   causes: { name: string; runs: number; example: string; replay: string }[];
@@ -54,8 +54,7 @@ interface Property {
   tense: string;
   result: "held" | "broken" | "unmet" | "not_judged" | "undecided";
   runs: number;
-  violated: number;
-  undecided: number;
+  tally: string | null;
 }
 
 interface Series {

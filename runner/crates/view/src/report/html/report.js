@@ -44,7 +44,7 @@ function showScenario(parent, { ran, elapsed, text, details }) {
     hint([`Protocol ${details.protocol}, ${ran} in ${elapsed}`, ...details.overrides].join(" · ")),
     make("p", { className: "about" }, details.about),
     tiles(headlineFigures(details)),
-    ...(details.violations.length ? [section("Violations by cause", ...details.violations.map((it) => violated(it, details.runs)))] : []),
+    ...(details.violations.length ? [section("Violations by cause", ...details.violations.map(violated))] : []),
     section("Over simulated time, across all seeds", ...(overTime
       ? [make("p", {}, worstInterval(overTime)), charts, hint("A run ends at its first violation. Faults that a role or an event triggers have no fixed time. They are only counted below.")]
       : [hint(details.runs ? "Some of these runs come from shards of an earlier release, which did not record this." : "No run has finished.")])),
@@ -77,11 +77,11 @@ function headlineFigures({ runs, violations, faults, answered, refused, unknown,
   return figures;
 }
 
-/** @param {Violated} violation @param {number} all */
-function violated({ property, is_expected: isExpected, runs, causes }, all) {
+/** @param {Violated} violation */
+function violated({ heading, is_expected: isExpected, runs, causes }) {
   const rest = runs - causes.reduce((sum, cause) => sum + cause.runs, 0);
   return make("article", { className: isExpected ? "violation expected" : "violation" },
-    make("h3", {}, `${property} was violated in ${grouped(runs)} of ${counted(all, "run")}${isExpected ? ", as expected" : ""}`),
+    make("h3", {}, heading + (isExpected ? ", as expected" : "")),
     ...causes.map((cause, rank) => make("div", { className: "cause" },
       make("details", { open: rank === 0 }, make("summary", {}, make("b", {}, counted(cause.runs, "run")), " " + cause.name), make("pre", {}, cause.example)),
       copyButton(cause.replay))),
@@ -89,24 +89,20 @@ function violated({ property, is_expected: isExpected, runs, causes }, all) {
 }
 
 /** @param {Details} details */
-function propertyTable({ properties, runs: all }) {
+function propertyTable({ properties }) {
   const row = (/** @type {Property} */ property) => {
     const sign = { held: "✓", broken: "✗", unmet: "✗", not_judged: "?", undecided: "?" }[property.result];
     return make("tr", { className: property.result },
-      make("td", { className: "hint" }, property.tense), make("th", { scope: "row" }, property.name), make("td", { className: "result" }, sign + " " + resultOf(property, all)));
+      make("td", { className: "hint" }, property.tense), make("th", { scope: "row" }, property.name), make("td", { className: "result" }, sign + " " + resultOf(property)));
   };
   return make("table", {}, ...properties.map(row));
 }
 
-/** @param {Property} property @param {number} all */
-function resultOf({ tense, result, runs, violated: broken, undecided }, all) {
-  if (result === "undecided") return "undecided in " + counted(undecided, "run");
+/** @param {Property} property */
+function resultOf({ tense, result, runs, tally }) {
+  if (tally) return tally + (tense === "violated" && result === "held" ? ", as expected" : "");
   if (tense === "measured") return result === "held" ? "in range" : result === "unmet" ? "out of range" : "not checked";
-  if (tense === "sometimes" || tense === "often") return `reached in ${counted(runs, "run")}${result === "not_judged" ? "; too few seeds to tell" : ""}`;
-  if (broken) return `violated in ${counted(broken, "run")}${tense === "violated" ? ", as expected" : ""}`;
-  if (result === "not_judged") return "not checked";
-  if (tense === "violated") return "never violated";
-  return `held in ${runs < all ? grouped(runs) + " of " : ""}${counted(all, "run")}`;
+  return `reached in ${counted(runs, "run")}${result === "not_judged" ? "; too few seeds to tell" : ""}`;
 }
 
 /** @param {Counts} counts @param {(count: number) => string} format @param {number} whole The count of a full bar. */

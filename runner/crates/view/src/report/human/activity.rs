@@ -35,6 +35,7 @@ pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
             ("with unknown outcome", summary.unknown),
         ];
         lines.extend(paragraph("requests", &breakdown("in total", &requests)));
+        lines.extend(failed_requests(summary));
         if let Some(waited) = summary.reached.get(builtin::CLIENT_BUSY) {
             let waited = format!("{} had to wait for a busy client", many(waited.times, "request"));
             lines.extend(paragraph("", &[waited]));
@@ -47,6 +48,15 @@ pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
         }
     }
     lines
+}
+
+/// Shows how many of the generated requests of each kind failed, as in `3 of 120 put`.
+fn failed_requests(summary: &SweepSummary) -> Vec<String> {
+    let failed = summary.requests_by_kind().filter(|(_, counts)| counts.failed > 0);
+    let items = failed.map(|(kind, counts)| {
+        format!("{} of {} {kind}", grouped(counts.failed), grouped(counts.answered + counts.failed))
+    });
+    paragraph("  failed", &items.collect::<Vec<_>>())
 }
 
 /// Formats the message counts. Each line shows a total, followed by the counts that add up to it.

@@ -1,9 +1,11 @@
 //! The sections of the terminal report that show the result of each property and the measured quantities.
 
+use anstyle::Style;
 use sim_core::check::builtin;
 
 use super::{INDENT, paragraph};
 use crate::report::figures::EstimateReport;
+use crate::report::tally::Tally;
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::measure::QuantityKind;
 use sim_record::property_results::{
@@ -11,75 +13,120 @@ use sim_record::property_results::{
 };
 use sim_record::summary::SweepSummary;
 use sim_text::table::{Cell, aligned};
-use sim_text::words::{grouped, many};
+use sim_text::words::{WIDTH, grouped, many};
 
 /// Formats a table with the result of each property that the scenario checks.
 pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<String> {
-    let mut before = None;
-    let row = |row: &PropertyResult| {
+    let results = property_results(summary);
+    let names: Vec<String> = results.iter().map(|row| name_of(row, summary)).collect();
+    let widest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
+    let room = WIDTH.saturating_sub(INDENT + widest + 2);
+    let (mut rows, mut notes, mut before) = (Vec::new(), Vec::new(), None);
+    for (index, (row, name)) in results.iter().zip(names).enumerate() {
         let label =
             if before.replace(row.tense) == Some(row.tense) { "" } else { row.tense.name() };
-        let name = match row.within {
-            Some(within) => format!("{} within {within}", row.property),
-            None if row.tense == ExpectationKind::Measured => {
-                format!("{} {}", row.property, summary.compared(row.property).0)
-            }
-            None if row.tense == ExpectationKind::Often => {
-                format!("{} in {}", row.property, summary.least(row.property))
-            }
-            None if row.property == builtin::SCRIPT => "script expectations".into(),
-            None => row.property.into(),
-        };
-        [
-            format!("{label:INDENT$}").trim_end().into(),
-            name.into(),
-            result_cell(row, summary, invariants),
-        ]
-    };
-    let mut rows: Vec<[Cell; 3]> = property_results(summary).iter().map(row).collect();
-    if let Some(row) = rows.first_mut() {
         // Pad the label column, so that this table lines up with the next section.
-        let label = std::mem::take(&mut row[0]);
-        row[0] = label.at_least(INDENT - 2);
+        let mut heading = [Cell::from(label).at_least(INDENT - 2), name.into()];
+        let cells = match Tally::of(row, summary) {
+            Some(tally) => fitted(property_result(row, tally, summary, invariants), room),
+            None => vec![expectation_result(row, summary)],
+        };
+        for cell in cells {
+            let [label, name] = std::mem::take(&mut heading);
+            rows.push([label, name, cell]);
+        }
+        let note = why_partly_checked(row, summary);
+        if results[index + 1..].iter().all(|later| why_partly_checked(later, summary) != note) {
+            notes.extend(note.map(|note| (rows.len(), note)));
+        }
     }
     let mut lines = aligned(&rows);
-    if summary.broken_runs() > 0 {
-        return lines;
-    }
-    let results = property_results(summary);
-    // Insert the lower note first, so that the index of the upper one stays valid.
-    for (kind, why) in [
-        (
-            ExpectationKind::Eventually,
-            "(only runs that end in a long fault-free period check this)",
-        ),
-        (ExpectationKind::Always, "(only complete runs with a reply check the client history)"),
-    ] {
-        let is_partly_checked = |row: &PropertyResult| {
-            row.tense == kind && row.how == ExpectationStatus::Held && row.runs < summary.ran
-        };
-        if let Some(last) = results.iter().rposition(is_partly_checked) {
-            lines.insert(last + 1, format!("{:INDENT$}{why}", ""));
-        }
+    for (line, note) in notes.into_iter().rev() {
+        lines.insert(line, format!("{:INDENT$}({note})", ""));
     }
     lines
 }
 
-/// Formats the result of one property, such as `held in 100 runs`.
-fn result_cell(row: &PropertyResult, summary: &SweepSummary, invariants: &[&str]) -> Cell {
+fn name_of(row: &PropertyResult, summary: &SweepSummary) -> String {
+    let name = row.property;
+    match (row.within, row.tense) {
+        (Some(within), _) => format!("{name} within {within}"),
+        (None, ExpectationKind::Measured) => format!("{name} {}", summary.compared(name).0),
+        (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(name)),
+        (None, _) if name == builtin::SCRIPT => "script expectations".into(),
+        (None, _) => name.into(),
+    }
+}
+
+/// Explains why some runs of a sweep without violations did not check a property.
+fn why_partly_checked(row: &PropertyResult, summary: &SweepSummary) -> Option<&'static str> {
+    let why = match row.tense {
+        ExpectationKind::Eventually => "only runs that end in a long fault-free period check this",
+        ExpectationKind::Always => "only complete runs with a reply check the client history",
+        _ => return None,
+    };
+    let is_partly_checked = row.how == ExpectationStatus::Held && row.runs < summary.ran;
+    (is_partly_checked && summary.broken_runs() == 0).then_some(why)
+}
+
+/// Joins phrases into one cell, or returns a cell for each if they need more than `room` columns.
+fn fitted((phrases, style): (Vec<String>, Style), room: usize) -> Vec<Cell> {
+    let separator = if phrases.join(", ").len() <= room { ", " } else { ",\n" };
+    phrases.join(separator).lines().map(|line| Cell::styled(line, style)).collect()
+}
+
+/// Describes the result of a property, such as `held in 100 runs`.
+fn property_result(
+    row: &PropertyResult,
+    tally: Tally,
+    summary: &SweepSummary,
+    invariants: &[&str],
+) -> (Vec<String>, Style) {
+    let mut phrases = tally.phrases();
+    let style = match row.how {
+        ExpectationStatus::Held => {
+            if row.tense == ExpectationKind::Violated {
+                phrases[0].push_str(", as expected");
+            }
+            Style::new()
+        }
+        ExpectationStatus::Broken => {
+            phrases[0] = format!("VIOLATED in {}", tally.share());
+            BAD
+        }
+        ExpectationStatus::Unmet => {
+            phrases[0] = format!("NOT VIOLATED in {}", many(row.runs, "run"));
+            BAD
+        }
+        ExpectationStatus::Undecided => {
+            phrases.push(format!("of which {} UNDECIDED", grouped(row.undecided)));
+            DOUBTFUL
+        }
+        // Every run ended early because a different property was violated. If this property is an invariant, it held
+        // until then, but that is not enough evidence to report it as passed.
+        ExpectationStatus::NotJudged if summary.broken_runs() == summary.ran && summary.ran > 0 => {
+            phrases[0] = String::from(match row.property {
+                property if invariants.contains(&property) => {
+                    "no violation before the runs stopped"
+                }
+                builtin::SCRIPT => "unfinished: another property failed",
+                _ => "not checked: another property failed",
+            });
+            Style::new()
+        }
+        ExpectationStatus::NotJudged => {
+            phrases[0] = format!("NOT CHECKED in {}", many(summary.ran, "run"));
+            DOUBTFUL
+        }
+    };
+    (phrases, style)
+}
+
+/// Formats the result of a coverage point or a quantity.
+fn expectation_result(row: &PropertyResult, summary: &SweepSummary) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
-    let broken = grouped(row.broken);
     match (row.tense, row.how) {
-        (ExpectationKind::Violated, ExpectationStatus::Held) => {
-            format!("violated in {broken} of {of}, as expected").into()
-        }
-        (ExpectationKind::Violated, ExpectationStatus::Unmet) => {
-            Cell::styled(format!("NOT VIOLATED in {of}"), BAD)
-        }
-        (_, ExpectationStatus::Broken) => {
-            Cell::styled(format!("VIOLATED in {broken} of {of}"), BAD)
-        }
         (ExpectationKind::Measured, how) => {
             let (_, value) = summary.compared(row.property);
             match how {
@@ -106,40 +153,10 @@ fn result_cell(row: &PropertyResult, summary: &SweepSummary, invariants: &[&str]
             let enough = grouped(summary.expectations.enough_seeds);
             format!("only {runs} (enforced with {enough}+ seeds)").into()
         }
-        (ExpectationKind::Sometimes, _) => {
+        _ => {
             let enough = grouped(summary.expectations.enough_seeds);
             format!("not reached (an error with {enough}+ seeds)").into()
         }
-        (_, ExpectationStatus::Undecided) => {
-            let undecided = many(row.undecided, "run");
-            Cell::styled(
-                format!("UNDECIDED in {undecided}, held in {}", grouped(row.runs)),
-                DOUBTFUL,
-            )
-        }
-        // Every run ended early because a different property was violated. If this property is an invariant, it held
-        // until then, but that is not enough evidence to report it as passed.
-        (_, ExpectationStatus::NotJudged)
-            if summary.broken_runs() == summary.ran && summary.ran > 0 =>
-        {
-            match row.property {
-                property if invariants.contains(&property) => {
-                    "no violation before the runs stopped"
-                }
-                builtin::SCRIPT => "unfinished: another property failed",
-                _ => "not checked: another property failed",
-            }
-            .into()
-        }
-        (_, ExpectationStatus::NotJudged) => Cell::styled("NEVER CHECKED", DOUBTFUL),
-        (kind, _)
-            if row.runs < summary.ran
-                && (kind == ExpectationKind::Eventually || summary.broken_runs() == 0) =>
-        {
-            let others = grouped(summary.ran - row.runs);
-            format!("held in {runs}, not checked in {others}").into()
-        }
-        _ => format!("held in {runs}").into(),
     }
 }
 

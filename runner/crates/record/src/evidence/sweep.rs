@@ -1,0 +1,116 @@
+//! Collects evidence from simulated runs.
+
+use serde::{Deserialize, Serialize};
+use sim_core::client::ErrorReply;
+use sim_core::engine::{OperationView, Simulator};
+use sim_core::{Duration, Time};
+
+use super::recovery::{RecoveryEvidence, RecoveryRule};
+use super::{EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
+
+/// The evidence that a scenario needs in order to pass.
+#[derive(Clone, Debug)]
+pub(crate) struct EvidenceRule {
+    /// The properties that count as not checked if evidence is missing.
+    pub(crate) properties: Vec<&'static str>,
+    /// The kinds of requests that the protocol may refuse or leave unanswered.
+    pub(crate) unanswered: Vec<&'static str>,
+    pub(crate) recovery: RecoveryRule,
+    /// If requests arrive at a fixed rate, the median latency from which the system counts as overloaded. Queues then grow
+    /// until every request times out, even in a correct system. One that hangs answers quickly until it stops.
+    pub(crate) overload_latency: Option<Duration>,
+}
+
+/// The evidence of one or more runs.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) struct SweepEvidence {
+    runs: u64,
+    pub(crate) requests: RequestEvidence,
+    recovery: RecoveryEvidence,
+}
+
+impl SweepEvidence {
+    /// Examines a finished run of a protocol whose operations have the given `names`. Without a rule, this only counts
+    /// the requests.
+    ///
+    /// A scripted request can provide evidence, such as a final read. Its failure is not counted, because a script may
+    /// send requests that are meant to fail.
+    pub(crate) fn of_run(
+        run: &dyn Simulator,
+        seed: u64,
+        names: &[&str],
+        rule: Option<&EvidenceRule>,
+    ) -> Self {
+        let mut requests = RequestEvidence::default();
+        let mut kinds = vec![RequestCounts::default(); names.len()];
+        let (mut last_answer, mut last_unanswered) = (Time::ZERO, Time::ZERO);
+        let mut visited = 0;
+        run.operations(&mut |operation| {
+            visited += 1;
+            let end = match (operation.is_answered(), operation.kind) {
+                (true, _) => RequestEnd::Succeeded,
+                (false, None) => return,
+                (false, Some(_)) => {
+                    last_unanswered = operation.invoked.time;
+                    RequestEnd::Failed(error_of(operation))
+                }
+            };
+            // Classifying an operation allocates, so stop as soon as the run has shown enough.
+            if rule.is_some() && requests.reads != Progress::Achieved {
+                requests.add_flow(run.data_flow(visited - 1));
+            }
+            let Some(ended) = operation.ended else { return };
+            if operation.is_answered() {
+                last_answer = last_answer.max(ended.time);
+            }
+            if let Some(kind) = operation.kind {
+                kinds[kind].count(end);
+            }
+        });
+        let sent =
+            names.iter().zip(kinds).filter(|(_, counts)| counts.answered + counts.failed > 0);
+        requests.kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
+        let recovery = rule.map(|rule| {
+            RecoveryEvidence::of(run, seed, rule.recovery, last_answer, last_unanswered)
+        });
+        Self { runs: 1, requests, recovery: recovery.unwrap_or_default() }
+    }
+
+    /// Adds the evidence of later seeds.
+    pub(crate) fn merge(&mut self, later: &Self) {
+        self.runs += later.runs;
+        self.requests.merge(&later.requests);
+        self.recovery.merge(&later.recovery);
+    }
+
+    /// Whether there is evidence of each of a sweep's runs. Shards of earlier releases have none.
+    pub(crate) const fn covers(&self, runs: u64) -> bool {
+        self.runs == runs
+    }
+
+    /// Returns everything that the runs have failed to show.
+    pub(crate) fn gaps(
+        &self,
+        rule: &EvidenceRule,
+        median_latency: Option<Duration>,
+    ) -> Vec<EvidenceGap> {
+        let is_overloaded =
+            rule.overload_latency.is_some_and(|limit| median_latency >= Some(limit));
+        let mut gaps = self.requests.gaps_except(&rule.unanswered);
+        if !gaps.iter().any(EvidenceGap::prevents_pass) {
+            gaps.extend(self.recovery.gap().map(|gap| match gap {
+                EvidenceGap::StoppedAnswering { .. } if is_overloaded => EvidenceGap::Overloaded,
+                gap => gap,
+            }));
+        }
+        gaps
+    }
+}
+
+/// Returns the error message that an operation ended with, if any.
+pub(super) fn error_of<'a>(operation: &OperationView<'a>) -> Option<&'a str> {
+    match operation.error {
+        Some(ErrorReply::Failed(message)) => Some(message),
+        _ => None,
+    }
+}

@@ -1,0 +1,52 @@
+//! Counts the runs in which a property held, was violated or was not checked. Every report format uses these counts.
+
+use serde::Serialize;
+
+use sim_record::property_results::{ExpectationKind, PropertyResult, property_results};
+use sim_record::summary::SweepSummary;
+use sim_text::words::{grouped, many};
+
+/// The results of one property in the runs of a sweep. The counts add up to the number of runs.
+#[derive(Clone, Copy, Serialize)]
+pub(super) struct Tally {
+    held: u64,
+    violated: u64,
+    /// Includes the runs in which the checker gave up, and those that another violation ended.
+    not_checked: u64,
+}
+
+impl Tally {
+    /// Returns the tally of a property, or `None` for a coverage point or a quantity.
+    pub(super) fn of(row: &PropertyResult, summary: &SweepSummary) -> Option<Self> {
+        use ExpectationKind::{Always, Eventually, Violated};
+        let not_checked = summary.ran.saturating_sub(row.runs + row.broken);
+        let tally = Self { held: row.runs, violated: row.broken, not_checked };
+        matches!(row.tense, Always | Eventually | Violated).then_some(tally)
+    }
+
+    /// Compares the violations with the runs that checked the property, as in `9 of 10 runs`.
+    pub(super) fn share(self) -> String {
+        format!("{} of {}", grouped(self.violated), many(self.held + self.violated, "run"))
+    }
+
+    /// Describes the tally in one or two phrases, such as `violated in 9 of 10 runs` and `not checked in 70`.
+    pub(super) fn phrases(self) -> Vec<String> {
+        let first = match (self.violated, self.held) {
+            (0, 0) => return vec![format!("not checked in {}", many(self.not_checked, "run"))],
+            (0, _) => format!("held in {}", many(self.held, "run")),
+            _ => format!("violated in {}", self.share()),
+        };
+        let rest =
+            (self.not_checked > 0).then(|| format!("not checked in {}", grouped(self.not_checked)));
+        std::iter::once(first).chain(rest).collect()
+    }
+}
+
+/// Describes a violated property, as in `reply was violated in 9 of 10 runs, not checked in 70`.
+pub(super) fn violation_sentence(summary: &SweepSummary, property: &str) -> String {
+    let rows = property_results(summary);
+    let tally =
+        rows.iter().filter(|row| row.property == property).find_map(|row| Tally::of(row, summary));
+    let tally = tally.expect("every violated property has a result");
+    format!("{property} was {}", tally.phrases().join(", "))
+}
