@@ -77,6 +77,7 @@ step_programs() {
     needs_release_build
     build_examples
     check_examples "$sim" interpreter
+    sabotage_wasi_program
 }
 
 # Runs `sim`, and checks its exit code and that its output matches a regular expression.
@@ -124,6 +125,7 @@ step_linux() {
         return
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
+    sabotage_linux_program
     with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored
     with_oldest_rust cargo test --workspace --lib real_ext4 -- --ignored 2>&1 | tee "$scratch/ext4.log"
     if grep -q SKIPPED "$scratch/ext4.log"; then

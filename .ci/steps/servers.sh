@@ -9,8 +9,8 @@ has_client_libraries() {
 
 lint_clients() {
     local client
-    show "$clients/bin/ruff" check --no-cache runner/servers
-    for client in runner/servers/*/client.py; do
+    show "$clients/bin/ruff" check --no-cache runner/servers runner/tests/sabotage
+    for client in runner/servers/*/client.py runner/tests/sabotage/sabotaged.py; do
         show "$clients/bin/mypy" --strict --untyped-calls-exclude redis --cache-dir "$scratch/mypy" \
             runner/servers/adapter.py "$client"
     done
@@ -38,7 +38,7 @@ passes_twice() {
 # The sweep finds a violation, which replays. Sets `failure` to its file.
 violates() { # the property, the scenario, and further flags
     rm -rf failing
-    expect_sim 1 "^FAILED: $1" run "${@:2}" --set "expect.always=[$1]" --seeds 100 --fail-fast --out failing
+    expect_sim 1 "^FAILED: $1" run "${@:2}" --set "expect={ always: [$1] }" --seeds 100 --fail-fast --out failing
     failure=$(find failing -name "$1-*.json" | head -n 1)
     expect_sim 1 "VIOLATED: $1" replay "$failure"
 }
@@ -53,6 +53,7 @@ released_starters=$PWD/runner/tests/released/f9257e88
 
 check_redis() {
     passes_twice
+    sabotage_server
     released_starter_passes redis
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
@@ -63,6 +64,7 @@ check_redis() {
 
 check_etcd() {
     passes_twice
+    sabotage_server
     released_starter_passes etcd
     violates linearizable swarm.yaml --set config.env.READS=serializable
     violates linearizable swarm.yaml --set config.vars.no_fsync=true
@@ -71,6 +73,7 @@ check_etcd() {
 
 check_postgres() {
     passes_twice
+    sabotage_server
     released_starter_passes postgres
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }

@@ -69,8 +69,8 @@ step_loader() {
 # The tutorial, the crates that a release of `sim new` wrote and, at night, also those that it writes today.
 step_starters() {
     # The tokio service builds the simulator once more, together with an HTTP client and server.
-    local tests=(released:: --skip tokio_service)
-    ! is_nightly || tests=(released:: own::)
+    local tests=(released:: sabotage:: --skip tokio_service)
+    ! is_nightly || tests=(released:: sabotage:: own::)
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 --skip under_ptrace "${tests[@]}"
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }

@@ -28,6 +28,7 @@ mod released;
 mod replays;
 mod results;
 mod round_trips;
+mod sabotage;
 mod scenarios;
 mod schedules;
 mod servers;

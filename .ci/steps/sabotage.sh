@@ -1,0 +1,40 @@
+# Broken programs and servers must not pass. The Rust starters have the same test in runner/tests/cli/sabotage.rs and
+# runner/tokio/examples/tests/sabotage.rs.
+
+sabotage=$PWD/runner/tests/sabotage
+
+sabotage_store() { # a build of store.c
+    local sweep=(run "$sabotage/store.yaml" --program "$1" --out "$scratch/sabotage" --set)
+    expect_sim 0 '^PASSED: all expectations met' "${sweep[@]}" 'config.args=[intact]'
+    expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[writes_fail]'
+    expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[reads_fail]'
+    expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[hangs_after_restart]'
+    expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]'
+    expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[forgets]'
+}
+
+sabotage_linux_program() {
+    show cc -Wall -Werror -O2 "$sabotage/store.c" -o "$scratch/store"
+    sabotage_store "$scratch/store"
+}
+
+sabotage_wasi_program() {
+    has_zig || { skip "the sabotaged WASI program: Zig cannot be installed"; return; }
+    PYTHONPATH=$tools ZIG_GLOBAL_CACHE_DIR=$scratch/zig ZIG_LOCAL_CACHE_DIR=$scratch/zig \
+        show python3 -m ziglang cc -target wasm32-wasi -O2 "$sabotage/store.c" -o "$scratch/store.wasm"
+    sabotage_store "$scratch/store.wasm"
+}
+
+# Runs in the folder of a starter. One seed is enough, because a crash is added to the faults that it draws.
+sabotage_server() {
+    local broken sweep=(
+        run swarm.yaml --seeds 1 --out sabotage --set config.client=sabotaged.py
+        --set 'faults=[{ crash: n0, at: 9s, until: 9500ms }]' --set
+    )
+    cp "$sabotage/sabotaged.py" .
+    expect_sim 0 '^PASSED' "${sweep[@]}" config.env.SABOTAGE=intact
+    for broken in writes_fail reads_fail hangs_after_restart stops_halfway; do
+        expect_sim 1 '^FAILED: reply' "${sweep[@]}" "config.env.SABOTAGE=$broken"
+    done
+    expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" config.env.SABOTAGE=forgets
+}
