@@ -12,6 +12,7 @@ mod workloads;
 use serde_json::Value;
 use sim_core::check::{HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
+use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{CheckerFactory, Property};
 use sim_histories::Consistency;
 
@@ -157,10 +158,14 @@ type HistoryEntry = sim_core::history::Operation<Operation, OperationResult>;
 /// Adapts a function to the checker trait.
 struct FnChecker<F>(F);
 
-impl<F: Fn(&History<Operation, OperationResult>) -> HistoryVerdict>
+impl<F: Fn(&History<Operation, OperationResult>) -> PropertyResult>
     HistoryChecker<Operation, OperationResult> for FnChecker<F>
 {
     fn judge(&mut self, history: &History<Operation, OperationResult>) -> HistoryVerdict {
+        self.evaluate(history).into()
+    }
+
+    fn evaluate(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
         self.0(history)
     }
 }
@@ -168,25 +173,25 @@ impl<F: Fn(&History<Operation, OperationResult>) -> HistoryVerdict>
 type BoxedChecker = Box<dyn HistoryChecker<Operation, OperationResult>>;
 
 fn checker(
-    check: impl Fn(&History<Operation, OperationResult>) -> HistoryVerdict + 'static,
+    check: impl Fn(&History<Operation, OperationResult>) -> PropertyResult + 'static,
 ) -> BoxedChecker {
     Box::new(FnChecker(check))
 }
 
-/// Creates a history checker from `rule`, which returns `Err` with a description if it finds a violation.
-fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), String>) -> BoxedChecker {
+/// Creates a history checker from `rule`, which returns `Err` with the evidence if it finds a violation.
+fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), Evidence>) -> BoxedChecker {
     checker(move |history| to_check_result(rule(history.operations())))
 }
 
 /// Creates a checker from a function whose result may be inconclusive.
-fn check(property: fn(&[HistoryEntry]) -> HistoryVerdict) -> BoxedChecker {
+fn check(property: fn(&[HistoryEntry]) -> PropertyResult) -> BoxedChecker {
     checker(move |history| property(history.operations()))
 }
 
 /// Creates a checker for a property of the final state. The `property` function receives the history and the time at
 /// which the last fault ended.
 fn final_state(
-    property: fn(&[HistoryEntry], finals::LastFaultEnd) -> HistoryVerdict,
+    property: fn(&[HistoryEntry], finals::LastFaultEnd) -> PropertyResult,
 ) -> BoxedChecker {
     checker(move |history| property(history.operations(), history.faults_ended()))
 }
@@ -195,8 +200,8 @@ fn transactions(consistency: Consistency) -> BoxedChecker {
     checker(move |history| workloads::isolated(history.operations(), consistency))
 }
 
-fn to_check_result(result: Result<(), String>) -> HistoryVerdict {
-    result.err().map_or(HistoryVerdict::Holds, HistoryVerdict::Violated)
+fn to_check_result(result: Result<(), Evidence>) -> PropertyResult {
+    result.err().map_or(PropertyResult::Held, PropertyResult::Violated)
 }
 
 /// Returns the operation's result, if it got a well-formed reply.
@@ -217,16 +222,18 @@ fn describe(entry: &HistoryEntry) -> String {
     }
 }
 
-/// Formats the evidence for a violation, with one operation per line.
-fn evidence<'a>(operations: impl IntoIterator<Item = &'a HistoryEntry>) -> String {
-    operations.into_iter().map(|entry| format!("\n  {}", describe(entry))).collect()
+/// Builds the evidence of an anomaly. Its text ends with one operation per line.
+fn evidence(anomaly: &'static str, details: &str, operations: &[&HistoryEntry]) -> Evidence {
+    let lines: String = operations.iter().map(|entry| format!("\n  {}", describe(entry))).collect();
+    Evidence::anomaly(anomaly, format!("{anomaly}: {details}{lines}"))
+        .with_requests(operations.iter().map(|entry| entry.id))
 }
 
 /// Checks that every reply matches its workload's schema.
-fn well_formed(history: &[HistoryEntry]) -> Result<(), String> {
+fn well_formed(history: &[HistoryEntry]) -> Result<(), Evidence> {
     history.iter().try_for_each(|entry| match &entry.outcome {
         Outcome::Ok(OperationResult::Malformed(why)) => {
-            Err(format!("{} {:?}: {why}", entry.id, entry.asked))
+            Err(Evidence::wrong_reply(entry.id, format!("{} {:?}: {why}", entry.id, entry.asked)))
         }
         _ => Ok(()),
     })
@@ -236,6 +243,7 @@ fn well_formed(history: &[HistoryEntry]) -> Result<(), String> {
 mod tests {
     use sim_core::history::HistoryTimestamp;
     use sim_core::id::ClientId;
+    use sim_core::report::FailureKind;
     use sim_core::{Duration, RequestId, Time};
 
     use super::*;
@@ -270,7 +278,9 @@ mod tests {
     }
 
     /// Returns the name of the anomaly that a check reported, or the string `holds` if the check passed.
-    pub(super) fn verdict(verdict_of: Result<(), String>) -> String {
-        verdict_of.map_or_else(|why| why.split(':').next().unwrap().into(), |()| "holds".into())
+    pub(super) fn verdict(verdict_of: Result<(), Evidence>) -> String {
+        let Err(evidence) = verdict_of else { return "holds".into() };
+        let FailureKind::Anomaly(name) = evidence.kind else { panic!("{evidence}") };
+        name.into()
     }
 }

@@ -7,6 +7,7 @@ use std::fmt::Write as _;
 use serde_json::Value;
 use sim_core::RequestId;
 use sim_core::history::Outcome;
+use sim_core::report::Evidence;
 use sim_histories::ViolationExplanation;
 
 use super::finals::FinalReadFilter;
@@ -67,8 +68,8 @@ impl JepsenHistory {
         events
     }
 
-    /// Formats a violation, followed by the operations involved.
-    pub(super) fn format_violation(&self, why: &ViolationExplanation) -> String {
+    /// Converts a violation into evidence whose text lists the operations involved.
+    pub(super) fn evidence(&self, why: &ViolationExplanation) -> Evidence {
         let reasons: Vec<String> =
             why.because.iter().map(|reason| self.with_request_ids(reason)).collect();
         let mut text = format!("{}: {}", why.anomaly, reasons.join("\n"));
@@ -77,7 +78,10 @@ impl JepsenHistory {
                 self.line(operation.line).map_or(&operation.words, |(_, evidence)| evidence);
             write!(text, "\n  {evidence}").expect("writing to a string cannot fail");
         }
-        text
+        // A group of failures is named without Adya's code, such as the `(G1b)` in `intermediate read (G1b)`.
+        let name = why.anomaly.split_once(" (G").map_or(&*why.anomaly, |(name, _)| name);
+        let lines = why.operations.iter().filter_map(|operation| self.line(operation.line));
+        Evidence::anomaly(name.to_owned(), text).with_requests(lines.map(|(id, _)| *id))
     }
 
     /// Returns the operation on the given 1-based line.

@@ -3,8 +3,8 @@
 //! An eventually consistent program may return stale data. A stale read is therefore only a violation if it began after
 //! all writes and faults had ended, and after the nodes had time to converge.
 
-use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
+use sim_core::report::{PropertyResult, ReasonKind};
 use sim_core::{Duration, Time};
 
 use super::{HistoryEntry, result};
@@ -40,8 +40,8 @@ pub(super) fn check(
     operations: &[&HistoryEntry],
     faults_ended: LastFaultEnd,
     example: &str,
-    check: impl Fn(FinalReadFilter<'_>) -> HistoryVerdict,
-) -> HistoryVerdict {
+    check: impl Fn(FinalReadFilter<'_>) -> PropertyResult,
+) -> PropertyResult {
     let is_write =
         |entry: &&HistoryEntry| !entry.asked.is_read() && entry.outcome != Outcome::Refused;
     let writes: Vec<&HistoryEntry> = operations.iter().copied().filter(is_write).collect();
@@ -63,16 +63,19 @@ pub(super) fn check(
     };
 
     let settled = check(&is_settled);
-    if matches!(settled, HistoryVerdict::Violated(_)) {
+    if matches!(settled, PropertyResult::Violated(_)) {
         return settled;
     }
     let declared: Vec<&HistoryEntry> = reads().filter(|read| is_declared(&read.asked)).collect();
     if let Some((read, write)) = declared.iter().find_map(|read| Some((read, unfinished(read)?))) {
-        return HistoryVerdict::Unknown(format!(
-            "the final read {} `{:?}` began before {} `{:?}` had ended; send it at least {PAUSE} after \
+        return PropertyResult::not_checked(
+            ReasonKind::Precondition,
+            format!(
+                "the final read {} `{:?}` began before {} `{:?}` had ended; send it at least {PAUSE} after \
              all writes and faults",
-            read.id, read.asked, write.id, write.asked
-        ));
+                read.id, read.asked, write.id, write.asked
+            ),
+        );
     }
     if reads().any(is_settled) && declared.iter().all(|read| is_settled(read)) {
         return settled;
@@ -87,12 +90,18 @@ pub(super) fn check(
     };
     let fix = format!("send `{example}` at least {PAUSE} after all writes and faults");
     if !reads().any(is_late) {
-        return HistoryVerdict::Unknown(format!("no final read succeeded; {fix}"));
+        return PropertyResult::not_checked(
+            ReasonKind::NoProgress,
+            format!("no final read succeeded; {fix}"),
+        );
     }
     match check(&is_late) {
-        HistoryVerdict::Violated(_) => HistoryVerdict::Unknown(format!(
-            "the last reads are out of date, but the nodes may still have been converging; {fix}"
-        )),
+        PropertyResult::Violated(_) => PropertyResult::not_checked(
+            ReasonKind::Precondition,
+            format!(
+                "the last reads are out of date, but the nodes may still have been converging; {fix}"
+            ),
+        ),
         other => other,
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::Value;
 use sim_core::history::{HistoryTimestamp, Outcome};
 use sim_core::id::ClientId;
+use sim_core::report::Evidence;
 use sim_core::{Duration, Time};
 
 use super::{HistoryEntry, evidence, result};
@@ -72,7 +73,7 @@ fn grants(history: &[HistoryEntry]) -> Vec<(LockAttempt<'_>, u64, HistoryTimesta
 }
 
 /// Checks that two clients are never entitled to use the lock at the same time.
-pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
+pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let mut holder: Option<LockAttempt<'_>> = None;
     for (claim, _, arrived) in grants(history) {
         let until = holder.as_ref().map_or(Time::ZERO, LockAttempt::safe_until);
@@ -83,12 +84,13 @@ pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
         let (new, old) = (claim.acquire, holder.as_ref().map(|held| held.acquire));
         if let Some(old) = old.filter(|old| old.id.client != new.id.client && arrived.time < until)
         {
-            return Err(format!(
-                "two holders: {} acquired the lock at {}, while {} held it until {until}{}",
-                new.id.client,
-                arrived.time,
-                old.id.client,
-                evidence([old, new])
+            return Err(evidence(
+                "two holders",
+                &format!(
+                    "{} acquired the lock at {}, while {} held it until {until}",
+                    new.id.client, arrived.time, old.id.client
+                ),
+                &[old, new],
             ));
         }
         if claim.safe_until() > until {
@@ -100,7 +102,7 @@ pub(super) fn one_holder(history: &[HistoryEntry]) -> Result<(), String> {
 
 /// Checks that fencing tokens increase: if one successful `acquire` completes before another is sent, the later request
 /// must get a higher token.
-pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
+pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let grants = grants(history);
     // `highest[i]` is the grant with the highest token in `grants[..=i]`.
     let mut highest: Vec<(&HistoryEntry, u64)> = Vec::new();
@@ -108,11 +110,10 @@ pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
         let new = claim.acquire;
         let before = grants.partition_point(|(.., arrived)| arrived.order < new.invoked.order);
         if let Some((old, was)) = highest[..before].last().filter(|(_, was)| was >= token) {
-            return Err(format!(
-                "old token: {} received token {token} after {} had received {was}{}",
-                new.id,
-                old.id,
-                evidence([*old, new])
+            return Err(evidence(
+                "old token",
+                &format!("{} received token {token} after {} had received {was}", new.id, old.id),
+                &[*old, new],
             ));
         }
         let earlier = highest.last().copied().filter(|(_, was)| was > token);
@@ -122,7 +123,7 @@ pub(super) fn tokens_rise(history: &[HistoryEntry]) -> Result<(), String> {
 }
 
 /// Checks that an `acquire` request is refused only if another client might be holding the lock at the time.
-pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), String> {
+pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let claims = claims(history);
     for refused in history {
         let (Operation::Acquire, Outcome::Refused, Some(ended)) =
@@ -136,12 +137,14 @@ pub(super) fn refused_only_if_held(history: &[HistoryEntry]) -> Result<(), Strin
             own[..sent].iter().rev().take(2).any(|it| it.may_last_until(refused.invoked.time))
         };
         if !claims.iter().any(|(client, own)| *client != refused.id.client && may_hold(own)) {
-            return Err(format!(
-                "needless refusal: {} was refused the lock at {}, although no other client held \
-                 it{}",
-                refused.id,
-                refused.invoked.time,
-                evidence([refused])
+            return Err(evidence(
+                "needless refusal",
+                &format!(
+                    "{} was refused the lock at {}, although no other client held \
+                 it",
+                    refused.id, refused.invoked.time
+                ),
+                &[refused],
             ));
         }
     }

@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
+use sim_core::report::{Evidence, PropertyResult};
 
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
 use super::{HistoryEntry, evidence, result, to_check_result};
@@ -28,8 +28,8 @@ fn read(entry: &HistoryEntry) -> Option<(u32, Vec<u64>)> {
 fn check_final_state(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
-    rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), String>,
-) -> HistoryVerdict {
+    rule: fn(&[HistoryEntry], FinalReadFilter<'_>) -> Result<(), Evidence>,
+) -> PropertyResult {
     let is_relevant =
         |entry: &&HistoryEntry| matches!(entry.asked, Operation::Get(..) | Operation::Put(..));
     let operations: Vec<&HistoryEntry> = history.iter().filter(is_relevant).collect();
@@ -74,7 +74,7 @@ impl<'a> PutOperationIndex<'a> {
 pub(super) fn no_lost_write(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
-) -> HistoryVerdict {
+) -> PropertyResult {
     if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
         check_final_state(history, faults_ended, returns_puts)
     } else {
@@ -82,7 +82,7 @@ pub(super) fn no_lost_write(
     }
 }
 
-fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
+fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), Evidence> {
     let puts = PutOperationIndex::of(history);
     // `all` holds the acknowledged puts of each key. `own` holds each client's puts since its last get of the key.
     let mut all: BTreeMap<u32, Vec<(&HistoryEntry, u64)>> = BTreeMap::new();
@@ -99,10 +99,10 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
         let superseded = puts.superseded(key, &values, oldest.invoked.order);
         let is_lost = |value: &u64| !values.contains(value) && !superseded.contains(value);
         if let Some((put, value)) = due.iter().find(|(_, value)| is_lost(value)) {
-            return Err(format!(
-                "lost write: {} returns neither {value} nor a value that supersedes it{}",
-                entry.id,
-                evidence([*put, entry])
+            return Err(evidence(
+                "lost write",
+                &format!("{} returns neither {value} nor a value that supersedes it", entry.id),
+                &[*put, entry],
             ));
         }
     }
@@ -111,7 +111,7 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
 
 /// Checks that every value returned by a `get` was actually written, appears only once, and is not superseded by
 /// another value in the same result.
-pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
+pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let puts = PutOperationIndex::of(history);
     for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {
         let mut siblings = BTreeMap::new();
@@ -121,17 +121,20 @@ pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
                 Some(Some(_)) => "repeated value",
                 Some(None) => continue,
             };
-            return Err(format!("{wrong}: {} returns {value}{}", get.id, evidence([get])));
+            return Err(evidence(wrong, &format!("{} returns {value}", get.id), &[get]));
         }
         let since = siblings.values().map(|put| put.invoked.order).min().unwrap_or_default();
         for (value, newer) in &siblings {
             let superseded = puts.superseded(key, &[*value], since);
             if let Some((stale, older)) = siblings.iter().find(|(it, _)| superseded.contains(it)) {
-                return Err(format!(
-                    "stale sibling: {} returns {stale} together with {value}, which supersedes \
-                     it{}",
-                    get.id,
-                    evidence([*older, *newer, get])
+                return Err(evidence(
+                    "stale sibling",
+                    &format!(
+                        "{} returns {stale} together with {value}, which supersedes \
+                     it",
+                        get.id
+                    ),
+                    &[*older, *newer, get],
                 ));
             }
         }
@@ -143,22 +146,21 @@ pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), String> {
 pub(super) fn same_siblings(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
-) -> HistoryVerdict {
+) -> PropertyResult {
     check_final_state(history, faults_ended, gets_agree)
 }
 
-fn gets_agree(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), String> {
+fn gets_agree(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), Evidence> {
     let mut first = BTreeMap::new();
     for get in history.iter().filter(|entry| is_final(entry)) {
         let Some((key, values)) = read(get) else { continue };
         let values = BTreeSet::from_iter(values);
         let (other, expected) = first.entry(key).or_insert_with(|| (get, values.clone()));
         if *expected != values {
-            return Err(format!(
-                "replicas differ: {} and {} return different values for key {key}{}",
-                other.id,
-                get.id,
-                evidence([*other, get])
+            return Err(evidence(
+                "replicas differ",
+                &format!("{} and {} return different values for key {key}", other.id, get.id),
+                &[*other, get],
             ));
         }
     }
@@ -170,11 +172,11 @@ mod tests {
     use super::super::tests::{NO_FAULTS, history, verdict};
     use super::*;
 
-    fn outcome(judgement: HistoryVerdict) -> String {
+    fn outcome(judgement: PropertyResult) -> String {
         match judgement {
-            HistoryVerdict::Holds => verdict(Ok(())),
-            HistoryVerdict::Violated(why) => verdict(Err(why)),
-            HistoryVerdict::Unknown(_) => "unknown".into(),
+            PropertyResult::Held => verdict(Ok(())),
+            PropertyResult::Violated(why) => verdict(Err(why)),
+            _ => "unknown".into(),
         }
     }
 

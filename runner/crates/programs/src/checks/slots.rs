@@ -3,11 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_core::report::Evidence;
+
 use super::{HistoryEntry, evidence, result};
 use crate::operation::Operation;
 
 /// Checks that all replies for a slot contain the same value, and that a client proposed this value for that slot.
-pub(super) fn one_value_chosen(history: &[HistoryEntry]) -> Result<(), String> {
+pub(super) fn one_value_chosen(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let proposal = |entry: &HistoryEntry| match entry.asked {
         Operation::Propose(slot, value) => Some((slot, value)),
         _ => None,
@@ -17,18 +19,18 @@ pub(super) fn one_value_chosen(history: &[HistoryEntry]) -> Result<(), String> {
     for entry in history {
         let Some(((slot, _), value)) = proposal(entry).zip(result(entry)) else { continue };
         if value.as_u64().is_none_or(|value| !proposed.contains(&(slot, value))) {
-            return Err(format!(
-                "unknown value: no client proposed {value} for slot {slot}{}",
-                evidence([entry])
+            return Err(evidence(
+                "unknown value",
+                &format!("no client proposed {value} for slot {slot}"),
+                &[entry],
             ));
         }
         let (first, was) = *chosen.entry(slot).or_insert((entry, value));
         if was != value {
-            return Err(format!(
-                "two values: slot {slot} has {was} for {} and {value} for {}{}",
-                first.id,
-                entry.id,
-                evidence([first, entry])
+            return Err(evidence(
+                "two values",
+                &format!("slot {slot} has {was} for {} and {value} for {}", first.id, entry.id),
+                &[first, entry],
             ));
         }
     }

@@ -2,8 +2,8 @@
 //! uses.
 
 use serde_json::Value;
-use sim_core::check::HistoryVerdict;
 use sim_core::history::Outcome;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_histories::{
     CheckRequest, CheckSettings, Consistency, Format, HistoryError, Model, Verdict,
     ViolationExplanation,
@@ -20,13 +20,13 @@ use crate::operation::{Access, Operation};
 const FINAL_STATE_ANOMALIES: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
-pub(super) fn echoes(history: &[HistoryEntry]) -> HistoryVerdict {
+pub(super) fn echoes(history: &[HistoryEntry]) -> PropertyResult {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Echo(_) | Operation::EchoText(_));
     check_relevant(history, is_relevant, |operations| check_safety(operations, workload("echo")))
 }
 
-pub(super) fn unique_ids(history: &[HistoryEntry]) -> HistoryVerdict {
+pub(super) fn unique_ids(history: &[HistoryEntry]) -> PropertyResult {
     let is_relevant = |operation: &Operation| matches!(operation, Operation::Generate);
     check_relevant(history, is_relevant, |operations| {
         check_safety(operations, workload("unique-ids"))
@@ -36,7 +36,7 @@ pub(super) fn unique_ids(history: &[HistoryEntry]) -> HistoryVerdict {
 pub(super) fn all_delivered(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
-) -> HistoryVerdict {
+) -> PropertyResult {
     let is_relevant = |operation: &Operation| {
         matches!(operation, Operation::Broadcast(_) | Operation::Messages(_))
     };
@@ -45,7 +45,7 @@ pub(super) fn all_delivered(
     })
 }
 
-pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
+pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> PropertyResult {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Insert(_) | Operation::Elements(_));
     check_relevant(history, is_relevant, |operations| {
@@ -53,7 +53,7 @@ pub(super) fn all_elements(history: &[HistoryEntry], faults_ended: LastFaultEnd)
     })
 }
 
-pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> HistoryVerdict {
+pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) -> PropertyResult {
     let is_relevant =
         |operation: &Operation| matches!(operation, Operation::Add(_) | Operation::Count(_));
     check_relevant(history, is_relevant, |operations| {
@@ -64,7 +64,7 @@ pub(super) fn right_sum(history: &[HistoryEntry], faults_ended: LastFaultEnd) ->
 pub(super) fn logs_keep_order(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
-) -> HistoryVerdict {
+) -> PropertyResult {
     let is_relevant = |operation: &Operation| {
         matches!(
             operation,
@@ -95,7 +95,7 @@ pub(super) fn logs_keep_order(
 /// Checks that the register operations are linearizable.
 ///
 /// In a run without `cas` operations, registers may start at 0, as they do in the `sim learn` exercises.
-pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
+pub(super) fn linearizable(history: &[HistoryEntry]) -> PropertyResult {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
     };
@@ -116,16 +116,17 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> HistoryVerdict {
     let spec =
         CheckOptions { model: Model::CasRegister, consistency: None, initial: Some(initial) };
     check_relevant(history, is_relevant, |operations| match check_safety(operations, spec) {
-        HistoryVerdict::Holds if refused_cas::is_always_refused(operations) => {
-            HistoryVerdict::Unknown(
-                "no `cas` request succeeded, although several expected the right value".into(),
+        PropertyResult::Held if refused_cas::is_always_refused(operations) => {
+            PropertyResult::not_checked(
+                ReasonKind::NoProgress,
+                "no `cas` request succeeded, although several expected the right value",
             )
         }
         verdict => verdict,
     })
 }
 
-pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> HistoryVerdict {
+pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> PropertyResult {
     // Use the requests rather than the replies to choose the model, because a buggy program could put any kind of
     // access in a reply.
     let has = |predicate: fn(&Access) -> bool| {
@@ -152,12 +153,12 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Hi
     ) {
         // Add a hint if a read returned 0 although that value was never written. This is a common mistake in Go, where
         // a map returns 0 for a missing key.
-        HistoryVerdict::Violated(why)
-            if why.starts_with("garbage read") && was_read(&|it| *it == 0) =>
+        PropertyResult::Violated(mut evidence)
+            if evidence.kind == FailureKind::Anomaly("garbage read".into())
+                && was_read(&|it| *it == 0) =>
         {
-            HistoryVerdict::Violated(format!(
-                "{why}\nA read of a key that has no value must return null, not 0."
-            ))
+            evidence.text.push_str("\nA read of a key that has no value must return null, not 0.");
+            evidence.into()
         }
         judgement => judgement,
     }
@@ -183,34 +184,38 @@ fn workload(name: &str) -> CheckOptions {
 fn check_relevant(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
-    check: impl Fn(&[&HistoryEntry]) -> HistoryVerdict,
-) -> HistoryVerdict {
+    check: impl Fn(&[&HistoryEntry]) -> PropertyResult,
+) -> PropertyResult {
     let operations: Vec<&HistoryEntry> =
         history.iter().filter(|entry| is_relevant(&entry.asked)).collect();
     if history.is_empty() {
-        return HistoryVerdict::Holds;
+        return PropertyResult::Held;
     }
     if operations.is_empty() {
-        return HistoryVerdict::Unknown(
-            "no client sent a request that belongs to this workload".into(),
+        return PropertyResult::not_checked(
+            ReasonKind::Precondition,
+            "no client sent a request that belongs to this workload",
         );
     }
     let malformed = operations
         .iter()
         .find(|entry| matches!(entry.outcome, Outcome::Ok(OperationResult::Malformed(_))));
     match (check(&operations), malformed) {
-        (HistoryVerdict::Holds | HistoryVerdict::Unknown(_), Some(entry)) => {
-            HistoryVerdict::Unknown(format!(
-                "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
-                entry.id
-            ))
+        (PropertyResult::Held | PropertyResult::NotChecked(_), Some(entry)) => {
+            PropertyResult::not_checked(
+                ReasonKind::Precondition,
+                format!(
+                    "the reply to {} is malformed; add `well_formed` to `expect.always` to see why",
+                    entry.id
+                ),
+            )
         }
         (judgement, _) => judgement,
     }
 }
 
 /// Checks a guarantee that applies throughout the run, rather than only to the final state.
-fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> HistoryVerdict {
+fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> PropertyResult {
     run(operations, spec, &|_| false, &|_| true)
 }
 
@@ -221,7 +226,7 @@ fn check_final_state(
     faults_ended: LastFaultEnd,
     name: &str,
     example: &str,
-) -> HistoryVerdict {
+) -> PropertyResult {
     finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|entry| is_final(entry));
         let is_proven = |why: &ViolationExplanation| {
@@ -237,9 +242,9 @@ fn run(
     spec: CheckOptions,
     is_final: FinalReadFilter<'_>,
     is_proven: &dyn Fn(&ViolationExplanation) -> bool,
-) -> HistoryVerdict {
+) -> PropertyResult {
     if operations.is_empty() {
-        return HistoryVerdict::Unknown("no request could be checked".into());
+        return PropertyResult::not_checked(ReasonKind::NoProgress, "no request could be checked");
     }
     let events = JepsenHistory::of(operations, is_final);
     let check = || -> Result<_, HistoryError> {
@@ -255,24 +260,28 @@ fn run(
         Ok(checked) => checked,
         Err(HistoryError::Text { what, .. } | HistoryError::Whole { what, .. }) => {
             let what = events.with_request_ids(&what);
-            return HistoryVerdict::Violated(format!(
-                "the replies do not fit the workload: {what}"
-            ));
+            let anomaly = "the replies do not fit the workload";
+            return Evidence::anomaly(anomaly, format!("{anomaly}: {what}")).into();
         }
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
-        Verdict::Holds => HistoryVerdict::Holds,
+        Verdict::Holds => PropertyResult::Held,
         Verdict::Violated(first) => {
             match [&first].into_iter().chain(&checked.anomalies).find(|why| is_proven(why)) {
-                Some(why) => HistoryVerdict::Violated(events.format_violation(why)),
-                None => HistoryVerdict::Unknown("no final read succeeded".into()),
+                Some(why) => PropertyResult::Violated(events.evidence(why)),
+                None => {
+                    PropertyResult::not_checked(ReasonKind::NoProgress, "no final read succeeded")
+                }
             }
         }
-        Verdict::Exhausted => HistoryVerdict::Unknown(
-            "the search for a valid order of operations took too long".into(),
+        Verdict::Exhausted => PropertyResult::not_checked(
+            ReasonKind::CheckerBudget,
+            "the search for a valid order of operations took too long",
         ),
-        Verdict::Unknown(why) => HistoryVerdict::Unknown(events.with_request_ids(&why)),
+        Verdict::Unknown(why) => {
+            PropertyResult::not_checked(ReasonKind::Undecided, events.with_request_ids(&why))
+        }
     }
 }
 
@@ -282,12 +291,13 @@ mod tests {
     use super::*;
 
     /// Asserts that the verdict for each history starts with the expected text.
-    fn assert_all(property: fn(&[HistoryEntry]) -> HistoryVerdict, cases: &[(&str, &str)]) {
+    fn assert_all(property: fn(&[HistoryEntry]) -> PropertyResult, cases: &[(&str, &str)]) {
         for (lines, expected) in cases {
             let found = match property(&history(lines)) {
-                HistoryVerdict::Holds => "holds".to_owned(),
-                HistoryVerdict::Violated(why) => format!("violated: {why}"),
-                HistoryVerdict::Unknown(why) => format!("unknown: {why}"),
+                PropertyResult::Held => "holds".to_owned(),
+                PropertyResult::Violated(why) => format!("violated: {why}"),
+                PropertyResult::NotChecked(why) => format!("unknown: {why}"),
+                other => panic!("{other:?}"),
             };
             assert!(found.starts_with(expected), "{lines}\n{found}");
         }
@@ -297,12 +307,12 @@ mod tests {
     fn a_read_is_final_only_after_the_faults_and_a_pause() {
         let stale = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 0");
         let ended = |millis| Some(sim_core::Time::ZERO + sim_core::Duration::from_millis(millis));
-        assert!(matches!(right_sum(&stale, ended(4_000)), HistoryVerdict::Violated(_)));
+        assert!(matches!(right_sum(&stale, ended(4_000)), PropertyResult::Violated(_)));
         for faults_ended in [ended(4_001), None] {
-            assert!(matches!(right_sum(&stale, faults_ended), HistoryVerdict::Unknown(_)));
+            assert!(matches!(right_sum(&stale, faults_ended), PropertyResult::NotChecked(_)));
         }
         let current = history("1 0 1 add 2 => null; 2 5000 5001 count finally => 2");
-        assert!(matches!(right_sum(&current, None), HistoryVerdict::Holds));
+        assert!(matches!(right_sum(&current, None), PropertyResult::Held));
     }
 
     #[test]
@@ -431,12 +441,12 @@ mod tests {
     #[test]
     fn a_malformed_reply_is_neither_a_result_nor_a_pass() {
         let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
-        assert_eq!(unique_ids(&history), HistoryVerdict::Holds);
+        assert_eq!(unique_ids(&history), PropertyResult::Held);
         for entry in &mut history[1..] {
             entry.outcome = Outcome::Ok(OperationResult::Malformed(String::new()));
         }
         assert!(
-            matches!(unique_ids(&history), HistoryVerdict::Unknown(why) if why.contains("c2#2"))
+            matches!(unique_ids(&history), PropertyResult::NotChecked(why) if why.text.contains("c2#2"))
         );
     }
 }
