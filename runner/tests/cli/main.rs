@@ -27,6 +27,7 @@ mod plays;
 mod released;
 mod replays;
 mod results;
+mod rewording;
 mod round_trips;
 mod sabotage;
 mod scenarios;
