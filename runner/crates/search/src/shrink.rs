@@ -171,14 +171,27 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
     search.end(found)
 }
 
-/// Simplifies a run that is already as short as possible. Removes the settings and decisions that the failure does not
-/// need, but keeps all requests and faults.
-pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
+/// Starts a search that requires a failure on every seed, if the original scenario has one.
+fn on_every_seed<'a>(options: &ShrinkOptions<'a>) -> Shrinker<'a> {
     let mut search = Shrinker::of(options);
     let whole = search.best.clone();
     if search.first_of(pins::EVERY, &[whole]).is_some() {
         search.seeds = pins::EVERY;
     }
+    search
+}
+
+/// Like [`tidy`], but removes nothing.
+pub fn unchanged(options: &ShrinkOptions<'_>) -> ShrinkResult {
+    let search = on_every_seed(options);
+    let found = Counterexample::of(&search);
+    search.end(found)
+}
+
+/// Simplifies a run that is already as short as possible. Removes the settings and decisions that the failure does not
+/// need, but keeps all requests and faults.
+pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
+    let mut search = on_every_seed(options);
     loop {
         let mut changed = lists::drop_entries(&mut search, "schedule");
         changed |= settings::drop_settings(&mut search);

@@ -193,7 +193,9 @@ impl CounterexampleWriter<'_> {
             );
         }
         let flaw = self.catalogue.flaw_of(&*retold, &text);
-        let tidied = shrink::tidy(&ShrinkOptions {
+        // Removing an entry from the schedule could let a message overtake another on an ordered link.
+        let finish = if self.order == LinkOrder::Any { shrink::tidy } else { shrink::unchanged };
+        let tidied = finish(&ShrinkOptions {
             catalogue: self.catalogue,
             has_drawn_faults: false,
             control: &ReferenceImplementation::of_scenario(&text),
@@ -204,8 +206,7 @@ impl CounterexampleWriter<'_> {
             jobs: self.jobs,
             needs_faults: false,
             time: Duration::from_secs(20),
-            // Removing an entry from the schedule could let a message overtake another on an ordered link.
-            runs: if self.order == LinkOrder::Any { u64::MAX } else { 0 },
+            runs: u64::MAX,
             stop: signals::install_handlers(),
             progress: &Spinner::new(self.args.quiet, "initial run"),
             known: &SharedBestResult::default(),
