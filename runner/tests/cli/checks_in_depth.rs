@@ -67,3 +67,33 @@ fn a_busy_register_is_decided() {
     sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 3, write: 3}"]).assert_code(0);
     sandbox.sim(&["run", "busy.yaml", "--set", "config={read: 1, write: 1}"]).assert_code(1);
 }
+
+#[test]
+fn a_pass_needs_evidence_that_the_system_worked() {
+    let timeouts = "1 cas [1 2] > info :error :timeout; ".repeat(10);
+    for (calls, reason) in [
+        ("0 txn [[:append 1 1]] > fail :error :full; 0 txn [[:r 1 []]]", ":full"),
+        ("0 write 1 > fail; 0 read 0", "no write succeeded"),
+        ("0 write 1 > info; 0 read 0", "no write succeeded"),
+        ("0 read 0; 0 write 1", "no read returned"),
+        (&format!("0 write 1; 0 read 1; {timeouts}"), ":timeout"),
+    ] {
+        let report = check(calls, &[]);
+        assert_eq!(report["verdict"], "unknown", "{report}");
+        assert!(report["why"].to_string().contains(reason), "{report}");
+        let report = check(calls, &["--evidence", "optional"]);
+        assert_eq!(report["verdict"], "holds", "{report}");
+        assert!(report["assumptions"].to_string().contains(reason), "{report}");
+    }
+    let refusals = format!("0 write 1; 0 read 1; {}", "1 cas [3 2] > fail; ".repeat(10));
+    for calls in
+        [&refusals, "0 write 0; 0 read 0", "0 write 1 > info; 1 read 1", "0 write 1; 0 cas [1 2]"]
+    {
+        assert_eq!(check(calls, &[])["verdict"], "holds", "{calls}");
+    }
+}
+
+#[test]
+fn a_late_read_of_an_unwritten_value_is_not_taken_for_the_initial_value() {
+    assert_eq!(check("0 txn [[:w 1 1]]; 0 txn [[:r 1 2]]", &[])["anomaly"], "garbage read");
+}

@@ -39,6 +39,7 @@
 #![forbid(unsafe_code)]
 
 mod accesses;
+mod activity;
 mod calls;
 mod checking;
 mod explain_operations;
@@ -71,6 +72,7 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
+pub use self::activity::CallActivity;
 pub use self::checking::{
     Assumption, CheckReport, CheckSettings, ConsistencyGuarantee, inapplicable,
 };

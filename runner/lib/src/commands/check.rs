@@ -2,6 +2,7 @@
 
 pub(super) mod consistency;
 mod etcd;
+pub(super) mod evidence;
 mod history;
 mod jepsen_folder;
 pub(super) mod model;
@@ -75,7 +76,7 @@ fn finish(
     args: &CheckArgs,
     path: &Path,
 ) -> Result<RenderedVerdict, CheckError> {
-    let judged = decided.with_weaker_models();
+    let judged = decided.with_weaker_models(args);
     if let Some(page) = &args.html {
         files::write_atomically(page, &check_report::page::page(&judged)).map_err(|error| {
             let (what, help) = (error.to_string(), "pass a different path to --html".into());

@@ -58,7 +58,13 @@ pub(super) fn check(
     let mut initial = InitialValues::inferred(history);
     let mut inferred = run(history, settings, &mut initial, should_continue)?;
     let guesses = initial.guesses(history);
-    if guesses.is_empty() && inferred.verdict != Verdict::Holds {
+    // A value that is first read after a write has completed is more likely garbage than an initial value.
+    let are_late = history.has_times
+        && from_zero.is_none()
+        && guesses.keys().all(|register| initial.known_value(*register).is_none());
+    if guesses.is_empty() && inferred.verdict != Verdict::Holds
+        || are_late && inferred.is_violated()
+    {
         return Ok(conventional);
     }
     // If the history fails either way, report the check that assumes an initial value of 0. That check describes a late

@@ -8,6 +8,7 @@ use sim_histories::Format as HistoryFormat;
 
 use super::duration;
 use crate::commands::check::consistency::ConsistencyArg;
+use crate::commands::check::evidence::EvidenceArg;
 use crate::commands::check::model::ModelNameParser;
 
 #[derive(Args, Debug)]
@@ -45,6 +46,10 @@ pub(crate) struct CheckArgs {
     /// The amount that a bank's balances must add up to [default: 100, as in Jepsen]
     #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true, conflicts_with = "trace")]
     pub(crate) total: Option<i64>,
+
+    /// Whether a pass needs evidence that writes succeeded and that reads saw them
+    #[arg(long, value_name = "RULE", default_value = "required", conflicts_with = "trace")]
+    pub(crate) evidence: EvidenceArg,
 
     /// The wall-clock time limit for each file
     #[arg(long, value_name = "DURATION", value_parser = duration, default_value = "60s")]

@@ -9,7 +9,7 @@ use sim_histories::{
 };
 
 use super::consistency::ConsistencyArg;
-use super::{CheckError, jepsen_folder, model, open, weaker};
+use super::{CheckError, evidence, jepsen_folder, model, open, weaker};
 use crate::commands::args::CheckArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory::used;
@@ -27,10 +27,10 @@ pub(super) struct DecidedHistory {
 
 impl DecidedHistory {
     /// Completes the report of a violation with the consistency models that do hold.
-    pub(super) fn with_weaker_models(self) -> CheckedHistory {
+    pub(super) fn with_weaker_models(self, args: &CheckArgs) -> CheckedHistory {
         let Self { mut report, settings, limits, .. } = self;
         let limits = if settings.lists_anomalies { limits } else { limits.for_follow_up() };
-        weaker::search(&mut report, &settings, &|| limits.should_continue());
+        weaker::search(&mut report, &settings, args.files.len(), &|| limits.should_continue());
         report
     }
 }
@@ -84,6 +84,7 @@ fn check_file(
     let should_continue = || limits.should_continue();
     let mut checked = history.check(&settings, &should_continue).map_err(error)?;
     checked.assumptions.extend(requested);
+    evidence::review(&history, settings.model, args.evidence, &mut checked);
     let why = match &checked.verdict {
         Verdict::Unknown(why) => why.clone(),
         Verdict::Exhausted => limits.describe_exceeded(),

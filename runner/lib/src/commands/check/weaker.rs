@@ -4,23 +4,29 @@ use sim_core::check::consistency::Anomaly;
 use sim_histories::{CheckSettings, ConsistencyGuarantee, ShouldContinue, Verdict};
 use sim_view::check_report::CheckedHistory;
 
-/// The number of search steps that each weaker model gets for each operation. Unlike a time limit, this gives the same
-/// report on every machine.
+/// The number of search steps that a weaker model of registers gets for each operation. Tests of registers usually
+/// repeat a few values, which makes this search exponential even for a short history. Tests of transactions write unique
+/// values, so there the time limit is enough.
 const STEPS_PER_OPERATION: u64 = 256;
 
+/// Short histories get at least an equal share of this many steps, which together take a fraction of a second.
+const STEPS_PER_COMMAND: u64 = 1 << 21;
+
 /// Adds the strongest common model that holds to the report of a violation. With `--anomalies`, checks every model
-/// without a limit on the steps.
+/// without a limit on the steps. `files` is the number of histories that the command checks.
 pub(super) fn search(
     report: &mut CheckedHistory,
     settings: &CheckSettings,
+    files: usize,
     should_continue: ShouldContinue<'_>,
 ) {
     let CheckedHistory { history, verdict, keeps, weaker_undecided, promises, .. } = report;
     let Verdict::Violated(found) = verdict else { return };
     let mut other = settings.clone();
     (other.lists_anomalies, other.lists_order) = (false, false);
-    if !settings.lists_anomalies {
-        other.budget = STEPS_PER_OPERATION * history.operations() as u64;
+    if !settings.lists_anomalies && !settings.model.has_transactions() {
+        other.budget = (STEPS_PER_OPERATION * history.operations() as u64)
+            .max(STEPS_PER_COMMAND / files as u64);
     }
     // Returns `None` if the guarantee does not apply to the history.
     let mut check = |guarantee| {
