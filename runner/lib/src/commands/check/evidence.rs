@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 use sim_histories::{Assumption, CheckReport, Model, RecordedHistory, Verdict};
-use sim_record::evidence::{RequestEnd, RequestEvidence};
+use sim_record::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
 
 /// The value of `--evidence`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]
@@ -10,6 +10,10 @@ pub(crate) enum EvidenceArg {
     Required,
     Optional,
 }
+
+/// A history with fewer operations need not read what it wrote. Like a script, it is usually written to ask about one
+/// interleaving, such as a write skew in which both transactions read the initial state.
+const SHORT_HISTORY: usize = 10;
 
 /// Withholds a pass if the history lacks required evidence. Any other gap is reported as an assumption.
 pub(super) fn review(
@@ -30,7 +34,9 @@ pub(super) fn review(
     }
     let mut missing = Vec::new();
     for gap in evidence.gaps() {
-        if gap.prevents_pass() && requirement == EvidenceArg::Required {
+        let is_excused = matches!(gap, EvidenceGap::NoWriteObserved { .. })
+            && history.operations() < SHORT_HISTORY;
+        if gap.prevents_pass() && !is_excused && requirement == EvidenceArg::Required {
             missing.push(gap.to_string());
         } else {
             let text = format!("the test ran as intended, although {gap}");
