@@ -4,6 +4,7 @@
 //! the cluster, so they never need to scan all nodes after a step.
 
 pub mod consistency;
+mod limits;
 pub mod linearizable;
 pub mod minimal;
 pub mod workload;
@@ -17,6 +18,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 
 pub use self::failure::fail_node;
+pub use self::limits::CheckLimits;
 pub use self::released::isolation;
 use crate::contract::context::Effect;
 use crate::contract::protocol::{Cluster, Protocol};
@@ -566,6 +568,17 @@ pub trait HistoryChecker<O, R> {
     /// method. If you override it, implement `judge` as `self.evaluate(history).into()`.
     fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
         self.judge(history).into()
+    }
+
+    /// Like [`evaluate`](Self::evaluate), but gives up at the given limits. Only a checker that can take long, or that
+    /// wraps such a checker, needs to override this.
+    fn evaluate_within(
+        &mut self,
+        history: &History<O, R>,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        let _ = limits;
+        self.evaluate(history)
     }
 }
 

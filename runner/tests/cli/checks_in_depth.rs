@@ -75,7 +75,7 @@ fn a_pass_needs_evidence_that_the_system_worked() {
         ("0 txn [[:append 1 1]] > fail :error :full; 0 txn [[:r 1 []]]", ":full"),
         ("0 write 1 > fail; 0 read 0", "no write succeeded"),
         ("0 write 1 > info; 0 read 0", "no write succeeded"),
-        ("0 read 0; 0 write 1", "no read returned"),
+        (&("0 read 0; ".repeat(10) + "0 write 1"), "no read returned"),
         (&format!("0 write 1; 0 read 1; {timeouts}"), ":timeout"),
     ] {
         let report = check(calls, &[]);
@@ -96,4 +96,19 @@ fn a_pass_needs_evidence_that_the_system_worked() {
 #[test]
 fn a_late_read_of_an_unwritten_value_is_not_taken_for_the_initial_value() {
     assert_eq!(check("0 txn [[:w 1 1]]; 0 txn [[:r 1 2]]", &[])["anomaly"], "garbage read");
+}
+
+/// All accounts form one object that is not a register, so concurrent transfers need the general search.
+const TRANSFERS: &str = "protocol: transfers\nnodes: 3\nnetwork: { latency: 1ms..20ms }\n\
+                         clients: { count: 3, rate: 20/s }\nrun: { for: 2s, seeds: 0..1 }\n\
+                         expect: { always: [strictly_serializable] }\n";
+
+#[test]
+fn the_limit_of_the_search_can_be_set() {
+    let sandbox = Sandbox::new();
+    sandbox.write("bank.yaml", TRANSFERS);
+    sandbox.sim(&["run", "bank.yaml"]).assert_code(0);
+    let out = sandbox.sim(&["run", "bank.yaml", "--set", "limits.search=1"]).assert_code(3).words();
+    assert!(out.contains("raise `limits.search`"), "{out}");
+    sandbox.sim(&["run", "bank.yaml", "--set", "limits.search=0"]).assert_code(2);
 }

@@ -60,7 +60,7 @@ pub use self::register::RegisterAccess;
 use self::register::{Decision, Limits, RegisterHistory};
 use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
-use crate::check::{HistoryChecker, HistoryVerdict};
+use crate::check::{CheckLimits, HistoryChecker, HistoryVerdict};
 use crate::observe::history::{History, Operation};
 use crate::values::report::{PropertyResult, ReasonKind};
 
@@ -468,8 +468,8 @@ pub fn judge<M: Model + 'static>() -> Box<dyn HistoryChecker<M::Operation, M::Re
     Box::new(Checker::<M>::new(BUDGET))
 }
 
-/// The number of configurations that [`judge`] may visit per key. A search of this size takes about 20 MB of memory and
-/// tens of milliseconds.
+/// The number of configurations that [`judge`] may visit per key by default. A search of this size takes tens of
+/// milliseconds if the state is a number, and seconds if it is a collection.
 const BUDGET: u64 = 200_000;
 
 impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
@@ -478,12 +478,27 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
     }
 
     fn evaluate(&mut self, history: &History<M::Operation, M::Result>) -> PropertyResult {
-        match self.check(history) {
+        self.evaluate_within(history, CheckLimits::default())
+    }
+
+    fn evaluate_within(
+        &mut self,
+        history: &History<M::Operation, M::Result>,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        let (own, budget) = (self.budget, limits.configurations.unwrap_or(self.budget));
+        self.budget = budget;
+        let verdict = self.check_while(history, limits.should_continue);
+        self.budget = own;
+        match verdict {
             Verdict::Linearizable => PropertyResult::Held,
             Verdict::Violated(counterexample) => counterexample.evidence().into(),
             Verdict::Unknown { explored } => PropertyResult::not_checked(
                 ReasonKind::CheckerBudget,
-                format!("the search gave up after {explored} configurations"),
+                format!(
+                    "the search gave up after {explored} configurations; raise `limits.search` above {budget}, or send \
+                     fewer concurrent requests"
+                ),
             ),
         }
     }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::drawn::RequestGeneratorArgs;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
-use crate::check::{HistoryVerdict, Violation};
+use crate::check::{CheckLimits, HistoryVerdict, Violation};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::environment::world::EnvironmentSettings;
@@ -129,6 +129,11 @@ pub trait Simulator {
     /// Like [`judge`](Self::judge), but also identifies the anomaly and the requests that show it.
     fn evaluate(&mut self, property: &str) -> PropertyResult {
         self.judge(property).into()
+    }
+    /// Like [`evaluate`](Self::evaluate), but gives up at the given limits.
+    fn evaluate_within(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
+        let _ = limits;
+        self.evaluate(property)
     }
     /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<MetricValue>;
@@ -436,13 +441,17 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     }
 
     fn evaluate(&mut self, property: &str) -> PropertyResult {
+        self.evaluate_within(property, CheckLimits::default())
+    }
+
+    fn evaluate_within(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
         let place = self.checkers.iter().position(|(name, _)| *name == property);
         // Remove the checker from the cache while it runs. If it panics, it is then dropped instead of being reused.
         let (name, mut judge) = match place {
             Some(place) => self.checkers.swap_remove(place),
             None => new_checker::<S>(property).expect("the protocol has this property"),
         };
-        let judgement = judge.evaluate(self.simulation().history());
+        let judgement = judge.evaluate_within(self.simulation().history(), limits);
         self.checkers.push((name, judge));
         judgement
     }

@@ -1,5 +1,6 @@
 //! Consistency checks on the history of client operations.
 
+use sim_core::check::CheckLimits;
 use sim_core::history::{Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -21,6 +22,14 @@ impl HistoryChecker<Request, Reply> for LinearizabilityChecker {
 
     fn evaluate(&mut self, history: &ClientHistory) -> PropertyResult {
         Kv::linearizable().evaluate(&by_row(history))
+    }
+
+    fn evaluate_within(
+        &mut self,
+        history: &ClientHistory,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        Kv::linearizable().evaluate_within(&by_row(history), limits)
     }
 }
 

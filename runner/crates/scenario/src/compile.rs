@@ -201,6 +201,7 @@ pub(super) fn scenario(
     let calm = run.end.map(|end| FaultFreePhase { from: world.calm_from(), end, waits });
     let queue = clients::queue(&document);
     let expect = expect::expect(&mut diagnostics, &document, vocabulary, calm.as_ref());
+    let search_limit = run::search_limit(&mut diagnostics, &document);
     let answered_within = expect::answered_within(&mut diagnostics, &document);
     let is_schedule_optional =
         expect::is_optional(&mut diagnostics, &document, "schedule", |expect| &expect.schedule);
@@ -281,6 +282,7 @@ pub(super) fn scenario(
         asks,
         traffic,
         answered_within,
+        search_limit,
         is_schedule_optional,
         is_evidence_optional,
         queue,

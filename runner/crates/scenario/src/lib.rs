@@ -124,6 +124,8 @@ pub struct CompiledScenario {
     pub traffic: TrafficLimits,
     /// If set, every request must be answered within this time, even while faults are active.
     pub answered_within: Option<Duration>,
+    /// The number of configurations that a linearizability search may visit per key, if the scenario sets one.
+    pub search_limit: Option<u64>,
     /// Whether a sweep can pass even if an entry in the scenario's `schedule` never takes effect.
     pub is_schedule_optional: bool,
     /// Whether a sweep can pass even if its requests do not show that the system worked.

@@ -425,6 +425,7 @@ pub(super) struct RunSpec {
 pub(super) struct LimitsSpec {
     pub(super) events: OptionalField<u64>,
     pub(super) events_at_one_instant: OptionalField<u32>,
+    pub(super) search: OptionalField<u64>,
 }
 
 /// The `expect` section, which lists the properties and coverage points to check.

@@ -183,7 +183,7 @@ fn on_every_seed<'a>(options: &ShrinkOptions<'a>) -> Shrinker<'a> {
 
 /// Like [`tidy`], but removes nothing.
 pub fn unchanged(options: &ShrinkOptions<'_>) -> ShrinkResult {
-    let search = on_every_seed(options);
+    let mut search = on_every_seed(options);
     let found = Counterexample::of(&search);
     search.end(found)
 }

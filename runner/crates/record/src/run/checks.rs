@@ -4,13 +4,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
 
 use sim_core::MachineId;
-use sim_core::check::builtin;
+use sim_core::check::{CheckLimits, builtin};
 use sim_core::engine::Simulator;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
 use sim_core::world::RunLimits;
 
 use super::runnable::RunnableScenario;
-use super::{panics, reply_deadline};
+use super::{panics, reply_deadline, watch};
 use crate::released;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
@@ -143,13 +143,18 @@ impl<'a> PropertyChecks<'a> {
     /// Checks the properties of the history, up to the first that is violated.
     fn check_history(&self, simulation: &mut dyn Simulator, has_reply: bool, run: &mut CheckedRun) {
         for &property in &self.of_history {
-            let evaluate = AssertUnwindSafe(|| match self.scenario.scenario.answered_within {
-                Some(within) if property == builtin::ANSWERED_WITHIN => {
-                    reply_deadline::check(self.scenario, simulation, within)
-                }
-                _ => simulation.evaluate(property),
+            let (evaluated, panic) = watch::check(simulation, |simulation, should_continue| {
+                let mut limits = CheckLimits::default();
+                limits.configurations = self.scenario.scenario.search_limit;
+                limits.should_continue = should_continue;
+                let evaluate = AssertUnwindSafe(|| match self.scenario.scenario.answered_within {
+                    Some(within) if property == builtin::ANSWERED_WITHIN => {
+                        reply_deadline::check(self.scenario, simulation, within)
+                    }
+                    _ => simulation.evaluate_within(property, limits),
+                });
+                panics::quietly(|| catch_unwind(evaluate))
             });
-            let (evaluated, panic) = panics::quietly(|| catch_unwind(evaluate));
             let origin = Origin { machine: None, panic: panic.filter(|_| evaluated.is_err()) };
             let result = match evaluated {
                 // A history without replies satisfies any checker.

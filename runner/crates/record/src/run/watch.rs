@@ -133,6 +133,26 @@ fn run_batches(
     }
 }
 
+/// Calls `check` with a function that it can poll to learn whether the finished run is still wanted. If the watcher
+/// cancels the run, the result is discarded, so that no verdict depends on the wall clock.
+pub(crate) fn check<T>(
+    simulation: &mut dyn Simulator,
+    check: impl FnOnce(&mut dyn Simulator, &dyn Fn() -> bool) -> T,
+) -> T {
+    let (now, end) = (simulation.now(), simulation.world().end);
+    let progress = RunProgress { now, end, events: simulation.counters().events };
+    let is_cancelled = Cell::new(false);
+    let result = check(simulation, &|| {
+        let watch = WATCH.with_borrow(Option::clone);
+        is_cancelled.set(is_cancelled.get() || watch.is_some_and(|it| it(progress).is_break()));
+        !is_cancelled.get()
+    });
+    if is_cancelled.get() {
+        resume_unwind(Box::new(Cancellation));
+    }
+    result
+}
+
 /// Calls `work`, and reports the progress of any simulations that it runs to the `watch` callback. Returns `None` if
 /// `watch` cancels a run. If calls to this function are nested, the outer callbacks are invoked as well.
 pub fn watched<T>(

@@ -129,3 +129,14 @@ pub(super) fn limits(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocum
     }
     limits
 }
+
+pub(super) fn search_limit(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+) -> Option<u64> {
+    let limit = section(&document.limits)?.search.as_ref()?;
+    if limit.value == Some(0) {
+        diagnostics.error(&limit.span, "the search limit must be at least 1", write("200_000"));
+    }
+    limit.value
+}

@@ -279,15 +279,18 @@ impl CandidateTester<'_> {
         self.catalogue.prepare(&ScenarioSource::new("shrunk.yaml", text)).ok()
     }
 
-    /// Returns whether the shrinker should add its event limit to the candidate. Candidates that set their own limits
-    /// are left unchanged.
+    /// Returns whether the shrinker should add its event limit to the candidate. Candidates that set their own event
+    /// limits are left unchanged.
     fn bounds(&self, draft: &CandidateScenario) -> bool {
-        !draft.has("limits") && self.property != builtin::NO_RUNAWAY
+        let limits = draft.get("limits").map_or(&[][..], |limits| limits.entries());
+        limits.iter().all(|(key, _)| key.text() == Some("search"))
+            && self.property != builtin::NO_RUNAWAY
     }
 
     fn bounded(&self, draft: &CandidateScenario) -> CandidateScenario {
         let most = || scalar(self.max_events.to_string());
-        let limits = map([("events", most()), ("events_at_one_instant", most())]);
+        let mut limits = map([("events", most()), ("events_at_one_instant", most())]);
+        limits.set("search", draft.get("limits").and_then(|own| own.get("search")).cloned());
         draft.with("limits", Some(limits))
     }
 
