@@ -78,7 +78,7 @@ fn invariants_scripts_and_deadlines_do_not_depend_on_messages() {
     let raft = "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms..5ms }\nrun: { for: 3s, seeds: 0..4 }\n";
     let clients = "clients: { count: 2, rate: 5/s, timeout: 1s, mix: { put: 1, get: 1 } }";
     let outage = "faults: [{ partition: 'A | B | C', at: 0s, until: 2s }]";
-    let script = "script: [{ at: 1s, through: A, do: put x 1 }, { at: 2s, through: B, do: get x, expect: 2 }]";
+    let script = "script: [{ at: 1s, through: A, do: put x 1 }, { at: 2s, through: B, do: get x, expect: value 2 }]";
     for (property, rest) in [
         ("script", format!("{script}\nexpect: {{ always: [linearizable] }}")),
         ("stable_leader", format!("{outage}\nexpect: {{ eventually: {{ stable_leader: 5ms }} }}")),
