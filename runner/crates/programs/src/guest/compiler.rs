@@ -89,7 +89,7 @@ impl CompiledModule {
                 Ok(program) => {
                     run(program, system).await.map_or_else(ended, |()| Termination::Exited(0))
                 }
-                Err(why) => Termination::Failed(why),
+                Err(why) => Termination::Unsupported(why),
             }
         })))
     }
