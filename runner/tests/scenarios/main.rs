@@ -23,6 +23,7 @@ mod roles;
 mod stories;
 mod swarm_all;
 mod swarm_defaults;
+mod swarm_faults;
 mod transcripts;
 
 use std::fs;

@@ -185,10 +185,14 @@ pub(super) fn scenario(
         chaos: run.chaos.unwrap_or(Time::ZERO),
         end,
         until: measure::until(&mut diagnostics, &document, vocabulary),
-        seeded_ties: run::seeded_ties(&mut diagnostics, &document),
+        seeded_ties: run::is_seeded(&mut diagnostics, &document.ties).unwrap_or(false),
         limits: run::limits(&mut diagnostics, &document),
     };
     clients::check_rate(&mut diagnostics, &document, &world);
+    let seeded_resume =
+        run::is_seeded(&mut diagnostics, &document.resume).unwrap_or(world.seeded_ties);
+    let kills_and_jumps = swarm::kills_and_jumps(&mut diagnostics, &document, world.chaos);
+    let final_reads = swarm::final_reads(&mut diagnostics, &document, preset.is_some());
     let (script, asks) =
         clients::script(&mut diagnostics, (&topology, vocabulary), &document, end, terms);
     let schedule = schedule::schedule(&mut diagnostics, &topology, vocabulary, &document);
@@ -270,9 +274,10 @@ pub(super) fn scenario(
         quorum_remains,
     };
     let configs = configs.clone();
-    let tactics = || SwarmRandomizer::new(written, facts, &outline.expect, !spared.is_empty());
+    let tactics =
+        || SwarmRandomizer::new(written, facts, &outline, terms, (!spared.is_empty(), final_reads));
     let tactics = preset.is_some().then(tactics);
-    let unvaried = unvaried(tree, facts, &outline, tactics.as_ref());
+    let unvaried = unvaried(tree, facts, &outline, tactics.as_ref(), &kills_and_jumps);
     let compiled = CompiledScenario {
         outline,
         configs,
@@ -291,6 +296,8 @@ pub(super) fn scenario(
         implied,
         warnings,
         unvaried,
+        seeded_resume,
+        kills_and_jumps,
         tactics,
         preset,
     };

@@ -18,6 +18,7 @@ use sim_yaml::{Node, Value, document, list, map, scalar};
 use super::compile::{FaultTypeDefinition, merged};
 use super::config_variations::ConfigVariations;
 use super::schedule_entry::{ScheduleEntryFields, step_name};
+use super::tactics::GeneratedRequest;
 use super::{CompiledScenario, yaml};
 use sim_text::names::NodeNames;
 
@@ -52,11 +53,16 @@ pub fn explicit(
         builder.limit_triggers();
         builder.faults(&generated_faults(base, world), &world.traps[base.traps.len()..], facts);
         builder.workload(base, facts.operations);
+        builder.script(&scenario.final_reads(world, seed));
         builder.core();
         builder.deadlines();
     }
     for key in ["clock", "explore", "matrix", "measure"] {
         builder.set(key, None);
+    }
+    // A saved failure without this key is taken to predate it.
+    if scenario.seeded_resume {
+        builder.set("resume", Some(scalar("seeded")));
     }
     builder.schedule(decisions);
     let lasting = world.end.since(Time::ZERO).to_string();
@@ -95,9 +101,10 @@ pub fn key_order(key: &Node) -> usize {
 }
 
 /// The usual order of a scenario's keys.
-const ORDER: [&str; 18] = [
+const ORDER: [&str; 19] = [
     "about", "protocol", "nodes", "groups", "config", "network", "disk", "clock", "clients",
-    "script", "faults", "schedule", "swarm", "explore", "run", "ties", "limits", "expect",
+    "script", "faults", "schedule", "swarm", "explore", "run", "ties", "resume", "limits",
+    "expect",
 ];
 
 /// Sets `regardless: true` on each fault that starts or ends an outage. This allows the fault to target a node that is
@@ -174,6 +181,18 @@ impl ScenarioBuilder<'_> {
         entries.retain(|(key, _)| key.text() != Some("clock"));
         entries.push((scalar("clock"), clock));
         Node { value: Value::Map(entries), span: 0..0, borrowed: false }
+    }
+
+    fn script(&mut self, generated: &[GeneratedRequest<'_>]) {
+        let mut script = self.written("script");
+        script.extend(generated.iter().map(|(line, text)| {
+            map([
+                ("at", scalar(line.at.since(Time::ZERO).to_string())),
+                ("through", scalar(self.names.node(line.through))),
+                ("do", scalar(*text)),
+            ])
+        }));
+        self.set("script", (!script.is_empty()).then(|| list(script)));
     }
 
     fn schedule(&mut self, decisions: &[ScheduleEntryFields]) {

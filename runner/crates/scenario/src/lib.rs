@@ -21,6 +21,7 @@ mod error;
 mod explicit;
 mod fault_spec;
 pub mod json_schema;
+mod kills_and_jumps;
 pub mod lines;
 mod matrix;
 mod overrides;
@@ -74,6 +75,7 @@ pub use self::counterexample::counterexample_scenario;
 pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
+use self::kills_and_jumps::KillsAndJumps;
 pub use self::matrix::{Matrix, MatrixCell};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
@@ -84,7 +86,7 @@ pub use self::source::{ScenarioSource, Source};
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
 use self::swarm_all::Preset;
-use self::tactics::SwarmRandomizer;
+use self::tactics::{GeneratedRequest, SwarmRandomizer};
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_text::words::many;
@@ -142,6 +144,9 @@ pub struct CompiledScenario {
     pub warnings: Vec<String>,
     /// For a randomised scenario, a description of each condition that is not randomised, such as a fixed cluster size.
     pub unvaried: Vec<String>,
+    /// Whether the seed orders the inputs that are waiting at the end of a pause.
+    pub seeded_resume: bool,
+    pub(crate) kills_and_jumps: KillsAndJumps,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
     pub(crate) tactics: Option<SwarmRandomizer>,
     /// The defaults of `swarm: all`, if the scenario uses it.
@@ -345,8 +350,22 @@ impl CompiledScenario {
         if let Some(preset) = &self.preset {
             preset.adjust(base, &mut world);
         }
+        if let Some(swarm) = &self.outline.swarm {
+            self.kills_and_jumps.add(swarm, base, &mut world, &keys);
+        }
         world.seat_twins();
         world
+    }
+
+    /// Returns the requests that a seed adds to the script, each with its text. `world` is the seed's environment.
+    pub fn final_reads(&self, world: &EnvironmentSettings, seed: u64) -> Vec<GeneratedRequest<'_>> {
+        let tactics = self.tactics.as_ref();
+        tactics.map_or_else(Vec::new, |tactics| tactics.script(&self.outline.world, world, seed))
+    }
+
+    /// Whether some seeds have [final reads](Self::final_reads).
+    pub fn has_final_reads(&self) -> bool {
+        self.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
     }
 
     /// Returns the keys that `swarm: all` would vary if the scenario did not set them.
@@ -507,9 +526,14 @@ where
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
     let has_extra_checks = answered_within.is_some() || !measured.is_empty();
-    if *traffic != TrafficLimits::default() || has_extra_checks || waits {
+    let KillsAndJumps { kill, jump } = &compiled.kills_and_jumps;
+    let has_extra_faults = compiled.preset.is_none()
+        && (!kill.is_never()
+            || jump.is_some()
+            || compiled.seeded_resume && !compiled.outline.world.seeded_ties);
+    if has_extra_faults || *traffic != TrafficLimits::default() || has_extra_checks || waits {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured` or `queue`";
+             `measured`, `queue`, `resume`, or random kills and jumps";
         return Err(
             source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
         );

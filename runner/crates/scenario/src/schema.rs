@@ -42,6 +42,7 @@ pub(super) struct ScenarioDocument {
     pub(super) run: OptionalField<RunSpec>,
     pub(super) measure: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) ties: OptionalField<String>,
+    pub(super) resume: OptionalField<String>,
     pub(super) limits: OptionalField<LimitsSpec>,
     pub(super) expect: OptionalField<ExpectationsSpec>,
     /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.
@@ -292,6 +293,7 @@ pub(super) struct WorkloadParameterRanges {
     pub(super) think: OptionalField<InclusiveRange<Duration>>,
     pub(super) keys: OptionalField<OneOrMore<Spanned<u32>>>,
     pub(super) mix: OptionalField<String>,
+    pub(super) final_reads: OptionalField<bool>,
 }
 
 /// The `swarm.priorities` section, which reorders messages by slowing down a node or link.
@@ -321,6 +323,7 @@ pub(super) struct RandomFaultsSpec {
     pub(super) pause: OptionalField<RandomOutageSpec>,
     pub(super) clog: OptionalField<RandomLinkStallSpec>,
     pub(super) clock_stops: OptionalField<RandomOutageSpec>,
+    pub(super) jump: OptionalField<RandomJumpSpec>,
     pub(super) disk_fails: OptionalField<RandomOutageSpec>,
     pub(super) disk_full: OptionalField<RandomOutageSpec>,
     pub(super) disk_slow: OptionalField<DiskSlowdownSpec>,
@@ -377,6 +380,16 @@ pub(super) struct RandomCrashSpec {
     pub(super) mid_step: OptionalField<Probability>,
     pub(super) aim: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) for_ever: OptionalField<Probability>,
+    pub(super) kill: OptionalField<Probability>,
+}
+
+/// The settings for random jumps of wall clocks.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RandomJumpSpec {
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) lasting: OptionalField<InclusiveRange<Duration>>,
+    pub(super) by: OptionalField<InclusiveRange<Duration>>,
 }
 
 /// The settings for random `clog` faults, which hold back all messages on a link for a while.

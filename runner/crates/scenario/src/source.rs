@@ -130,6 +130,18 @@ impl ScenarioSource {
         }
     }
 
+    /// Makes paused nodes resume as they did before the key `resume` existed, unless the scenario has that key.
+    #[doc(hidden)]
+    pub fn resuming_in_arrival_order(self) -> Self {
+        let follows_ties = yaml::parse(&self.text).is_ok_and(|tree| {
+            tree.get("ties").and_then(Node::text) == Some("seeded") && tree.get("resume").is_none()
+        });
+        match overrides::apply(&self.text, "resume=arrival") {
+            Ok(text) if follows_ties => Self { text, ..self },
+            _ => self,
+        }
+    }
+
     /// Renames an operation in `clients.mix` and in the script, if the scenario uses `protocol`.
     #[doc(hidden)]
     pub fn with_operation_renamed(self, protocol: &str, from: &str, to: &str) -> Self {

@@ -121,6 +121,7 @@ impl Inputs<'_> {
             ("disk", Some(map([("fsync", time(self.disk_time(2)))]))),
             ("clients", self.has_clients().then(|| self.clients(&timing))),
             ("swarm", Some(swarm)),
+            ("resume", document.ties.is_none().then(|| scalar("seeded"))),
             ("run", Some(map([("chaos", time(timing.chaos)), ("calm", time(timing.calm))]))),
             ("expect", Some(properties.expect(&timing))),
         ]);

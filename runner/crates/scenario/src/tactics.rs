@@ -4,8 +4,11 @@
 //! the protocol is doing. Bugs that need several events to coincide are found sooner if some runs have very frequent
 //! faults, and if faults are triggered by protocol steps. These choices are made independently for each seed.
 
+mod failovers;
+mod final_reads;
+
 use sim_core::chance::{DelayDistribution, Probability};
-use sim_core::engine::ProtocolMetadata;
+use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::fault::{Fault, FaultCategory, FaultKind};
 use sim_core::hash::content;
 use sim_core::id::MachineId;
@@ -21,7 +24,9 @@ use sim_core::trap::{
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
-use crate::ExpectedProperties;
+use self::final_reads::FinalReads;
+pub(crate) use self::final_reads::GeneratedRequest;
+use crate::ScenarioSettings;
 use crate::swarm_all::{at, percent, weight};
 
 /// The possible lengths of the random-fault phase in runs that only check safety, as percentages of the configured
@@ -61,6 +66,19 @@ pub(crate) struct SwarmRandomizer {
     may_trap_nodes: bool,
     /// Whether clients may stop sending requests while faults are still being injected.
     may_silence_clients: bool,
+    /// Whether the weights of the operations may change.
+    may_reweigh: bool,
+    /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
+    leading_role: Option<&'static str>,
+    final_reads: Option<FinalReads>,
+}
+
+/// The kind of run that a seed gets.
+struct RunKind<'a> {
+    safety_only: bool,
+    /// If set, the run disrupts the nodes in this role instead of having the usual faults.
+    failovers: Option<&'static str>,
+    final_reads: Option<&'a FinalReads>,
 }
 
 impl SwarmRandomizer {
@@ -68,9 +86,11 @@ impl SwarmRandomizer {
     pub(crate) fn new(
         written: &Node,
         facts: &ProtocolMetadata,
-        expect: &ExpectedProperties,
-        spares_nodes: bool,
+        outline: &ScenarioSettings,
+        terms: &mut dyn ValueStore,
+        (spares_nodes, wants_final_reads): (bool, bool),
     ) -> Self {
+        let ScenarioSettings { expect, swarm, world, .. } = outline;
         let model = &facts.fault_model;
         let lacks = |path: &[&str]| at(written, path).is_none();
         let roles = facts.roles.iter().map(|role| Trigger::Role(role));
@@ -83,16 +103,37 @@ impl SwarmRandomizer {
         let has_invariants = !expect.always.is_empty() || !expect.violated.is_empty();
         let startup = at(written, &["swarm", "startup"]).and_then(|node| node.text()?.parse().ok());
         let plans = [&["script"][..], &["faults"], &["schedule"], &["clients", "from"]];
+        let may_end_early = plans.into_iter().all(lacks);
+        let startup = startup.unwrap_or(model.startup);
+        let may_disrupt_anyone = !spares_nodes && startup.is_zero();
+        let may_fail_over = may_disrupt_anyone
+            && swarm.as_ref().is_some_and(|swarm| swarm.traps.is_some())
+            && lacks(&["swarm", "faults", "traps"])
+            && lacks(&["swarm", "keep_each"]);
+        let checks_history = (facts.properties.iter())
+            .any(|it| it.tense == PropertyKind::History && expect.judges(it.name));
+        // The checkers of external programs take the last reads of a run to be those of a settled cluster.
+        let may_read = wants_final_reads
+            && checks_history
+            && may_disrupt_anyone
+            && may_end_early
+            && !model.needs_workload
+            && ["count", "rate", "until"].into_iter().all(|key| lacks(&["clients", key]));
         Self {
+            may_reweigh: lacks(&["clients", "mix"])
+                && swarm.as_ref().is_some_and(|swarm| swarm.some_operations),
+            leading_role: failovers::leading_role(facts).filter(|_| may_fail_over),
+            final_reads: (swarm.as_ref().filter(|_| may_read))
+                .and_then(|swarm| FinalReads::new(facts, swarm, world, terms)),
             latency: model.latency,
-            startup: startup.unwrap_or(model.startup),
+            startup,
             deaths: model.deaths,
             messages: facts.messages.len(),
             all_messages: facts.messages.len() + facts.embedded_messages.len(),
             milestones: roles.chain(points).collect(),
             unanswered: unanswered.collect(),
             checks_safety: has_invariants && !violates_a_goal,
-            may_end_early: plans.into_iter().all(lacks),
+            may_end_early,
             may_trap_nodes: !spares_nodes,
             may_silence_clients: model.tolerates(FaultClass::SilentClients)
                 && lacks(&["clients", "until"])
@@ -105,6 +146,29 @@ impl SwarmRandomizer {
         self.checks_safety && self.unanswered.iter().any(|(index, _)| *index == operation)
     }
 
+    /// Whether some runs end with reads through every node.
+    pub(crate) const fn has_final_reads(&self) -> bool {
+        self.final_reads.is_some()
+    }
+
+    /// Returns the scripted requests for the environment `world`, which this seed has drawn from `base`.
+    pub(crate) fn script(
+        &self,
+        base: &EnvironmentSettings,
+        world: &EnvironmentSettings,
+        seed: u64,
+    ) -> Vec<GeneratedRequest<'_>> {
+        self.run_kind(base, seed).final_reads.map_or_else(Vec::new, |reads| reads.script(world))
+    }
+
+    fn run_kind(&self, base: &EnvironmentSettings, seed: u64) -> RunKind<'_> {
+        let mut draw = RootRngKeys::new(seed).swarm.about(content("kind")).draw();
+        let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(base));
+        let failovers = self.leading_role.filter(|_| safety_only && draw.below(3) == 0);
+        let reads = safety_only && draw.below(4) < if failovers.is_some() { 3 } else { 1 };
+        RunKind { safety_only, failovers, final_reads: self.final_reads.as_ref().filter(|_| reads) }
+    }
+
     /// Generates the environment and fault schedule for a seed.
     pub(crate) fn draw(
         &self,
@@ -115,13 +179,19 @@ impl SwarmRandomizer {
         let keys = &RootRngKeys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
-        let safety_only = self.checks_safety && !seed.is_multiple_of(liveness_period(&base));
+        let RunKind { safety_only, failovers, final_reads } = self.run_kind(&base, seed);
+        let latest_end = base.end;
         if safety_only {
             self.drop_liveness(&mut swarm, &mut base, &mut about("length"));
         }
         // Restrict the workload to a subset of the operations in only a few runs, and never when checking liveness.
         // Most bugs, and most liveness properties, need both reads and writes.
         swarm.some_operations &= safety_only && about("operations").below(3) == 0;
+        if let Some(reads) = final_reads {
+            self.preserve_damage(reads, &mut swarm, &mut base);
+        } else if safety_only && self.may_reweigh {
+            reweigh(&mut base.clients.mix, &mut about("weights"));
+        }
         set_pace(&mut swarm, &mut about("pace"));
         if let Some(OutageSettings { every, .. }) = &mut swarm.crash {
             *every = (every.0.max(percent(self.startup, 20)), every.1.max(self.startup));
@@ -130,18 +200,44 @@ impl SwarmRandomizer {
         if !self.may_trap_nodes {
             swarm.traps = None;
         }
-        let mut world = swarm.draw(&base, keys);
+        let healthy = failovers.map(|_| failovers::healthy(&swarm, &mut about("network")));
+        let mut world = healthy.as_ref().unwrap_or(&swarm).draw(&base, keys);
         // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
         // inject more faults than the protocol tolerates.
         world.safety_only |= safety_only;
-        if swarm.traps.is_some() {
-            self.add_triggered_faults(&mut world, &mut about("steps"));
+        if let Some(role) = failovers {
+            let trap = failovers::trap(role, &swarm, &world, self.latency, &mut about("failover"));
+            world.traps.push(trap);
+        } else {
+            if swarm.traps.is_some() {
+                self.add_triggered_faults(&mut world, &mut about("steps"));
+            }
+            self.tamper(&swarm, &mut world, &mut about("tampering"));
+            self.kill_a_node(&swarm, &mut world, &mut about("death"));
         }
-        self.tamper(&swarm, &mut world, &mut about("tampering"));
-        self.kill_a_node(&swarm, &mut world, &mut about("death"));
         self.silence_clients(&mut world, &mut about("silence"));
         self.leave_time_to_start(&base, &mut world);
+        if let Some(reads) = final_reads {
+            reads.extend(&mut world, latest_end, swarm.partition.is_some());
+        }
         world
+    }
+
+    /// Chooses a workload that is unlikely to hide a lost write before the final reads. It has many keys, and favours
+    /// reads and the protocol's first operation, which is usually a plain write, over others such as deletions.
+    fn preserve_damage(
+        &self,
+        reads: &FinalReads,
+        swarm: &mut SwarmSettings,
+        base: &mut EnvironmentSettings,
+    ) {
+        swarm.some_operations = false;
+        swarm.keys.sort_unstable();
+        swarm.keys.drain(..swarm.keys.len().saturating_sub(2));
+        if self.may_reweigh && reads.operation > 0 {
+            base.clients.mix[0] *= 4;
+            base.clients.mix[reads.operation] *= 4;
+        }
     }
 
     /// Shortens a run that checks only safety, and lets its clients send any operation.
@@ -337,10 +433,6 @@ fn set_pace(swarm: &mut SwarmSettings, draw: &mut KeyedRng) {
 
 /// Picks a random action for a triggered fault.
 fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
-    let ends =
-        |seats: &[MachineId]| seats.iter().map(|&seat| Endpoint::Seat(seat)).collect::<Vec<_>>();
-    let apart =
-        |seats: &[MachineId]| FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] };
     let crash = |seats: &[MachineId]| FaultKind::Crash { seats: seats.to_vec(), mid_step: false };
     // Small clusters only use the first few cases below, because the later ones need two or three nodes.
     let kinds = match nodes {
@@ -359,6 +451,25 @@ fn random_action(nodes: u32, draw: &mut KeyedRng) -> TriggeredAction {
         8 => FaultKind::Cut { from: ends(&[REST]), to: ends(&[IT]) },
         _ => apart(&[IT, another(0)]),
     })
+}
+
+/// In a third of the runs, changes the weights of the operations, so that a rare one can be the most frequent.
+fn reweigh(mix: &mut [u32], draw: &mut KeyedRng) {
+    if draw.below(3) > 0 {
+        return;
+    }
+    for weight in mix.iter_mut().filter(|weight| **weight > 0) {
+        *weight = pick(&[1, 4, 16], draw);
+    }
+}
+
+fn ends(seats: &[MachineId]) -> Vec<Endpoint> {
+    seats.iter().map(|&seat| Endpoint::Seat(seat)).collect()
+}
+
+/// Builds a triggered partition between `seats` and the other nodes.
+fn apart(seats: &[MachineId]) -> FaultKind {
+    FaultKind::Partition { groups: vec![ends(seats), ends(&[REST])] }
 }
 
 /// Picks a random message type.

@@ -2,10 +2,12 @@
 
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{Fault, FaultCategory};
+use sim_core::trap::TriggeredAction;
 use sim_text::words::many;
 use sim_yaml::Node;
 
 use crate::ScenarioSettings;
+use crate::kills_and_jumps::KillsAndJumps;
 use crate::tactics::SwarmRandomizer;
 
 /// The maximum number of unused request types to list by name. A limit is needed because the protocol that runs
@@ -18,6 +20,7 @@ pub(crate) fn unvaried(
     facts: &ProtocolMetadata,
     outline: &ScenarioSettings,
     tactics: Option<&SwarmRandomizer>,
+    more: &KillsAndJumps,
 ) -> Vec<String> {
     let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
         return Vec::new();
@@ -29,7 +32,9 @@ pub(crate) fn unvaried(
     }
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
-    let families: Vec<FaultCategory> = planned.chain(trapped).chain(swarm.families()).collect();
+    let jumps = more.jump.as_ref().map(|_| FaultCategory::Jump);
+    let families: Vec<FaultCategory> =
+        planned.chain(trapped).chain(swarm.families()).chain(jumps).collect();
     let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
     let (network, clocks) = (&world.network, &world.clocks);
     let latencies = network.overrides.values().map(|link| &link.latency);
@@ -66,5 +71,33 @@ pub(crate) fn unvaried(
         unsent = vec![format!("no request of the {} other kinds", unsent.len())];
     }
     fixed.extend(unsent);
+
+    let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
+    let mut left_out: Vec<&str> =
+        absent.filter(|family| is_a_gap(*family, facts)).map(FaultCategory::name).collect();
+    let has_kills = !more.kill.is_never()
+        || world.faults.iter().any(|fault| fault.kind.is_kill())
+        || (world.traps.iter())
+            .any(|trap| matches!(&trap.blow, TriggeredAction::Fault(kind) if kind.is_kill()));
+    left_out.extend((facts.has_disk && !has_kills).then_some("kill"));
+    if let [first, rest @ ..] = &left_out[..] {
+        fixed.push(format!("faults left out: {first}"));
+        fixed.extend(rest.iter().map(ToString::to_string));
+    }
     fixed
+}
+
+/// Whether the absence of this kind of fault leaves something untested.
+const fn is_a_gap(family: FaultCategory, facts: &ProtocolMetadata) -> bool {
+    use FaultCategory::*;
+    match family {
+        Partition | Cut | Clog | Crash | Upgrade | Pause | Start | Leave | Jump | ClockStops
+        | Corrupt => true,
+        DiskFails | DiskFull | DiskSlow | DiskRots | DiskForgets => facts.has_disk,
+        Buggify => !facts.sites.is_empty(),
+        // These only end other faults.
+        Restart | Resume | Heal => false,
+        // These aim the network's latency, loss and duplication at particular links or messages.
+        Link | Drop | Delay | Copy => false,
+    }
 }

@@ -128,6 +128,9 @@ impl RunnableScenario {
         let mut plan = RunPlan::new(seed, world, cluster);
         plan.upgrades = configs.upgrades().to_vec();
         plan.script.clone_from(&self.scenario.script);
+        let reads = self.scenario.final_reads(&plan.world, seed);
+        plan.script.extend(reads.into_iter().map(|(line, _)| line));
+        plan.seeded_resume = self.scenario.seeded_resume;
         if !self.listed.is_empty() {
             plan.load = TaskSource::Listed(self.listed.clone().into());
         }
@@ -302,6 +305,9 @@ impl RunnableScenario {
 
     /// The nodes that have a co-located client for scripted requests.
     fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
+        if self.scenario.has_final_reads() {
+            return (0..).map(NodeId).take(self.names().iter().count()).collect();
+        }
         self.scenario.script.iter().map(|line| line.through).collect()
     }
 

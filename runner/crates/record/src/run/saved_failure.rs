@@ -126,7 +126,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 message: file.violation.message,
                 fingerprint: file.violation.fingerprint,
                 build: file.build.to_string(),
-                run: Some((source(&file.plan), file.recording)),
+                run: Some((source(&file.plan).resuming_in_arrival_order(), file.recording)),
                 image: file.image,
             })
         }
@@ -144,7 +144,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
 /// restores old defaults, and replaces operations whose behaviour has changed with their legacy equivalents.
 fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
     if schema < 3 {
-        source = source.queued();
+        source = source.queued().resuming_in_arrival_order();
     }
     if schema < 4 {
         source = source

@@ -1,4 +1,4 @@
-//! Compiles the keys that control a run as a whole: `run`, `ties` and `limits`.
+//! Compiles the keys that control a run as a whole: `run`, `ties`, `resume` and `limits`.
 
 use std::ops::Range;
 
@@ -7,7 +7,7 @@ use sim_core::world::RunLimits;
 
 use super::diagnostics::{Diagnostics, given, section};
 use crate::de::Spanned;
-use crate::schema::{RunSpec, ScenarioDocument};
+use crate::schema::{OptionalField, RunSpec, ScenarioDocument};
 use crate::suggestion::{did_you_mean, set, set_at, write};
 
 /// When the run ends, when random faults stop, and which seeds to run. A field is `None` if the setting is invalid or
@@ -105,13 +105,17 @@ const SEEDS: Range<u64> = 0..1_000;
 /// An example value for `run`, used in suggested fixes.
 const RUN: &str = "{ for: 20s, seeds: 0..1_000 }";
 
-pub(super) fn seeded_ties(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> bool {
-    let Some(Spanned { span, value: Some(text) }) = &document.ties else { return false };
+/// Compiles `ties` or `resume`. Returns `None` if the key is absent.
+pub(super) fn is_seeded(
+    diagnostics: &mut Diagnostics<'_>,
+    order: &OptionalField<String>,
+) -> Option<bool> {
+    let Some(Spanned { span, value: Some(text) }) = order else { return None };
     if !["seeded", "arrival"].contains(&text.as_str()) {
         let help = did_you_mean(text, ["seeded", "arrival"], "The choices are");
         diagnostics.error(span, format!("`{text}` is not a valid value here"), help);
     }
-    text == "seeded"
+    Some(text == "seeded")
 }
 
 pub(super) fn limits(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) -> RunLimits {

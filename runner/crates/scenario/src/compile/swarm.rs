@@ -13,6 +13,7 @@ use sim_yaml::Node;
 use super::diagnostics::{Diagnostics, given, section, span_of};
 use crate::de::{OneOrMore, Spanned};
 use crate::error::ScenarioDiagnostic;
+use crate::kills_and_jumps::{JumpSettings, KillsAndJumps};
 use crate::schema::{
     DiskParameterRanges, MessagePrioritiesSpec, OptionalField, RandomDataLossSpec,
     RandomFaultsSpec, RandomOutageSpec, ScenarioDocument, SwarmSpec, WorkloadParameterRanges,
@@ -202,6 +203,52 @@ fn crashes(
     let mid_step = given(&spec.mid_step).unwrap_or(Probability::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Probability::NEVER);
     Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
+}
+
+pub(super) fn kills_and_jumps(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    chaos: Time,
+) -> KillsAndJumps {
+    let faults = section(&document.swarm).and_then(|swarm| section(&swarm.faults));
+    KillsAndJumps {
+        kill: faults.and_then(|it| given(&section(&it.crash)?.kill)).unwrap_or(Probability::NEVER),
+        jump: faults.and_then(|faults| jumps(diagnostics, faults, chaos)),
+    }
+}
+
+fn jumps(
+    diagnostics: &mut Diagnostics<'_>,
+    faults: &RandomFaultsSpec,
+    chaos: Time,
+) -> Option<JumpSettings> {
+    let (at, spec) = (faults.jump.as_ref()?, section(&faults.jump)?);
+    if spec.by.is_none() {
+        diagnostics.error(
+            &at.span,
+            "`jump` is missing the required key `by`",
+            set("by", "10ms..2s"),
+        );
+    }
+    let (every, lasting) = timing(diagnostics, "jump", at, (&spec.every, &spec.lasting), chaos)?;
+    Some(JumpSettings { every, lasting, by: span(&spec.by)? })
+}
+
+/// Returns whether the scenario allows runs to end with reads of every key.
+pub(super) fn final_reads(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    has_preset: bool,
+) -> bool {
+    let Some(spec) = section(&document.swarm) else { return false };
+    let Some(at) = section(&spec.clients).and_then(|it| it.final_reads.as_ref()) else {
+        return false;
+    };
+    if !has_preset {
+        let what = "`final_reads` only applies to a swarm that extends `all`";
+        diagnostics.error(&at.span, what, "add `extends: all`, or remove this key");
+    }
+    at.value == Some(true)
 }
 
 fn disks(

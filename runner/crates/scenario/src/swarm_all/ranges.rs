@@ -144,6 +144,7 @@ impl<'a> DefaultRanges<'a> {
             // very little, such as writes without any reads, and runs with a slow startup are too expensive to waste on
             // them.
             ("mix", self.model.startup.is_zero().then(|| scalar("some")), Pin::Free),
+            ("final_reads", Some(scalar("true")), Pin::Free),
         ];
         self.vary("clients", parameters)
     }
@@ -188,6 +189,20 @@ impl<'a> DefaultRanges<'a> {
             && (is_unrestricted || faults.is_some_and(|faults| faults.traps.is_some()))
     }
 
+    /// Whether the scenario has its own entry for this kind of fault.
+    fn mentions(&self, kind: &str) -> bool {
+        at(self.inputs.written, &["swarm", "faults", kind]).is_some()
+    }
+
+    /// A jump would break any bound that the scenario sets on the skew, so there are then none by default.
+    fn has_jumps(&self) -> bool {
+        let range = ["swarm", "clock", "skew"];
+        let bounds_skew = section(&self.inputs.document.clock).is_some_and(|it| it.skew.is_some())
+            || at(self.inputs.written, &range).is_some()
+            || self.inputs.removes(&range);
+        self.mentions("jump") || self.model.tolerates(FaultClass::ClockJumps) && !bounds_skew
+    }
+
     /// Returns the duration of a sync on a slow disk, which adds to a written `disk.fsync`.
     fn slow_fsync(&self) -> Node {
         let written = section(&self.inputs.document.disk).and_then(|disk| given(&disk.fsync));
@@ -213,6 +228,11 @@ impl<'a> DefaultRanges<'a> {
             ("after", self.range(0, 50)),
             ("lasting", self.range(10, 400)),
         ]);
+        let jump = fault(often, (10, 2_000), vec![("by", self.range(10, 2_000))]);
+        let on_disk = |kind, class, value| {
+            let applies = self.facts.has_disk || self.mentions(kind);
+            (kind, self.if_tolerated(class, value).filter(|_| applies))
+        };
         map_of([
             (
                 "partition",
@@ -237,22 +257,15 @@ impl<'a> DefaultRanges<'a> {
                     fault(seldom, (10, 1_000), vec![any()]),
                 ),
             ),
-            (
-                "disk_fails",
-                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
-            ),
-            (
-                "disk_full",
-                self.if_tolerated(FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
-            ),
-            (
+            ("jump", self.has_jumps().then_some(jump)),
+            on_disk("disk_fails", FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+            on_disk("disk_full", FaultClass::DiskErrors, fault(seldom, (1, 500), vec![any()])),
+            on_disk(
                 "disk_slow",
-                self.if_tolerated(
-                    FaultClass::SlowDisks,
-                    fault(seldom, (100, 1_000), vec![any(), slow]),
-                ),
+                FaultClass::SlowDisks,
+                fault(seldom, (100, 1_000), vec![any(), slow]),
             ),
-            ("disk_rots", self.if_tolerated(FaultClass::DiskCorruption, rots)),
+            on_disk("disk_rots", FaultClass::DiskCorruption, rots),
             ("corrupt", self.if_tolerated(FaultClass::Byzantine, self.byzantine())),
             ("buggify", (!self.facts.sites.is_empty()).then(|| scalar(ALL))),
             ("traps", self.has_traps().then_some(traps)),
@@ -275,6 +288,15 @@ impl<'a> DefaultRanges<'a> {
             ("aim", words(OutageTarget::ALL.map(|(name, _)| name))),
             ("mid_step", scalar("50%")),
             ("for_ever", scalar(for_ever)),
+            // Without a disk, a kill is the same as a crash.
+            (
+                "kill",
+                scalar(if self.facts.has_disk && self.model.tolerates(FaultClass::Restarts) {
+                    "25%"
+                } else {
+                    "0%"
+                }),
+            ),
         ]))
     }
 

@@ -176,7 +176,7 @@ fn apply_edits(
 fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     let key = |key: &str| PathSegment::Key(key.into());
     let mut found: Vec<YamlPath> =
-        ["ties", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
+        ["ties", "resume", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
     found.retain(|path| draft.at(path).is_some());
     // List a setting's nested keys before the setting itself.
     let mut add = |path: YamlPath, value: &Node| {

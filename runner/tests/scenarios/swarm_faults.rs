@@ -1,0 +1,87 @@
+//! Tests a swarm's kills, clock jumps and final reads, the order after a pause, and the list of faults left out.
+
+use sim_runner::Catalogue;
+use sim_runner::scenario::ScenarioSource;
+
+use crate::swarm_all::{count, error, source, written};
+
+fn runs_with(part: &str, protocol: &str, overrides: &[&str]) -> usize {
+    count(&written(&source(protocol, overrides), 24), part)
+}
+
+#[test]
+fn each_addition_occurs_and_can_be_switched_off() {
+    for (part, switches) in [
+        ("kill:", &["swarm.faults.crash.kill=0%", "swarm.faults.crash=~"][..]),
+        ("jump:", &["swarm.faults.jump=~", "swarm.clock=~", "clock.skew=1ms"]),
+        (
+            "do: get",
+            &["swarm.clients.final_reads=false", "clients.count=1", "clients.mix={ put: 1 }"],
+        ),
+        ("resume: seeded", &["resume=arrival", "ties=arrival"]),
+        ("role: leader", &["swarm.faults.traps=~"]),
+    ] {
+        assert!(runs_with(part, "raft", &[]) > 0, "{part}");
+        for switch in switches {
+            assert_eq!(runs_with(part, "raft", &[switch]), 0, "{switch}");
+        }
+    }
+}
+
+#[test]
+fn faults_that_do_not_apply_are_not_drawn() {
+    for (part, protocol) in [("disk_", "swim"), ("kill:", "swim"), ("jump:", "clocks")] {
+        assert_eq!(runs_with(part, protocol, &[]), 0, "{part}");
+    }
+}
+
+#[test]
+fn final_reads_cover_every_key_on_every_node() {
+    let texts = written(&source("raft", &["clients.keys=3", "swarm.node_count=[3]"]), 24);
+    let runs = count(&texts, "script:");
+    assert!(runs > 0);
+    for node in ["A", "B", "C"] {
+        for key in ["x", "y", "z"] {
+            assert_eq!(count(&texts, &format!("through: {node}, do: get {key}")), runs);
+        }
+    }
+}
+
+#[test]
+fn faults_that_are_left_out_are_listed() {
+    let listed = |overrides| {
+        let prepared = Catalogue::standard().prepare(&source("raft", overrides));
+        prepared.unwrap_or_else(|errors| panic!("{errors}")).unvaried().join(", ")
+    };
+    assert_eq!(
+        listed(&[]),
+        "faults left out: upgrade, start, leave, clock_stops, disk_forgets, corrupt"
+    );
+    let fewer = listed(&["swarm.faults.jump=~", "swarm.faults.crash.kill=0%"]);
+    assert!(fewer.contains("jump") && fewer.contains("kill"), "{fewer}");
+}
+
+#[test]
+fn incomplete_settings_are_reported() {
+    let swarm = "swarm={ keep_each: 50%, clients: { final_reads: true }, faults: { jump: { every: 1s, lasting: 1s } } }";
+    let message = error(&source("raft", &[swarm, "nodes=3", "run={ chaos: 1s, calm: 1s }"]));
+    assert!(message.contains("key `by`") && message.contains("`final_reads` only"), "{message}");
+}
+
+#[test]
+fn resuming_follows_ties_except_in_plans_that_predate_the_key() {
+    let text = "protocol: raft\nnodes: 3\nties: seeded\nclients: { count: 3, think: 10ms }\n\
+                faults: [{ pause: A, at: 500ms, until: 1s }]\nrun: { for: 2s }\nexpect: { always: all }\n";
+    let fingerprints = |source: &ScenarioSource| {
+        let prepared = Catalogue::standard().prepare(source);
+        let prepared = prepared.unwrap_or_else(|errors| panic!("{errors}"));
+        [0, 1, 2].map(|seed| prepared.worker().run(seed).fingerprint)
+    };
+    let of = |text: &str| ScenarioSource::new("pause.yaml", text);
+    let (seeded, arrival) =
+        (fingerprints(&of(text)), fingerprints(&of(&format!("{text}resume: arrival\n"))));
+    assert_ne!(seeded, arrival);
+    assert_eq!(fingerprints(&of(text).resuming_in_arrival_order()), arrival);
+    let plan = &written(&of(text), 1)[0];
+    assert_eq!(fingerprints(&of(plan).resuming_in_arrival_order()), seeded);
+}
