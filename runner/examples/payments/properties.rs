@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::check::{Invariant, LivenessChecker, Step};
 use sim_core::client::SingleReplyClient;
 use sim_core::subject::{
-    self, CoveragePoint, FaultModel, OperationTable, OperationsOf, Property, Subject,
+    self, CoveragePoint, FaultClass, FaultModel, OperationTable, OperationsOf, Property, Subject,
 };
 use sim_core::{RequestId, Time};
 
@@ -41,8 +41,10 @@ impl Subject for PaymentsSubject {
         ),
     ];
     // The faults that the protocol must tolerate. A scenario with `swarm: all` injects them at random.
-    const FAULT_MODEL: FaultModel =
-        FaultModel::CRASH_RECOVERY.cluster_sizes(&[2]).varies(&[("retry", &["20ms", "500ms"])]);
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
+        .cluster_sizes(&[2])
+        .varies(&[("retry", &["20ms", "500ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 }
 

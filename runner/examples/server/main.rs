@@ -13,6 +13,7 @@ const SERVER: NodeId = NodeId(0);
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Subject)]
 #[subject(name = "server", workload = register, guarantees = [linearizable])]
 #[subject(messages = Message, points = CoveragePoint, explore)]
+#[subject(fault_model = FaultModel::CRASH_RECOVERY.with(&[FaultClass::ClockJumps]))]
 struct Node {
     state: StateMachine,
     /// The reply to each executed request, for deduplication. Client retries and duplicated messages can deliver a

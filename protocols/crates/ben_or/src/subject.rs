@@ -31,6 +31,7 @@ impl Subject for BenOrSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const SCHEDULERS: &'static [AdversarialScheduler<Self>] = SCHEDULERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .without(&[FaultClass::MessageLoss, FaultClass::Partitions, FaultClass::Restarts])
         .cluster_sizes(&[3, 4, 5, 6, 7])
         .survives(PermanentCrashTolerance::Minority)

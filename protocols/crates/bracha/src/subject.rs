@@ -28,7 +28,7 @@ impl Subject for BrachaSubject {
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .without(&[FaultClass::MessageLoss, FaultClass::Partitions, FaultClass::Restarts])
-        .with(&[FaultClass::Byzantine])
+        .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
         .cluster_sizes(&[4, 5, 6, 7, 10]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;

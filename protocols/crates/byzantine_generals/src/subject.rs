@@ -40,7 +40,7 @@ impl Subject for ByzantineGeneralsSubject {
             FaultClass::Pauses,
             FaultClass::StoppedClocks,
         ])
-        .with(&[FaultClass::Byzantine])
+        .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
         .cluster_sizes(&[7, 8])
         .configured(&[("traitors", "2")])
         .varies(&[("messages", &["signed"])])

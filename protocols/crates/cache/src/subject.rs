@@ -34,6 +34,7 @@ impl Subject for CacheSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Stopped clocks are excluded because lease numbers and expiry times depend on the clock advancing.
         .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[4, 5, 6, 8])

@@ -42,6 +42,7 @@ impl Subject for CausalStoreSubject {
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -36,6 +36,7 @@ impl Subject for CircuitBreakerSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),

@@ -36,6 +36,7 @@ impl Subject for ConsistentHashingSubject {
     ];
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2])
         .varies(&[("virtual_nodes", &["1"]), ("replicas", &["1", "2"])])
         .configured(&[("virtual_nodes", "10"), ("keys", "50")]);

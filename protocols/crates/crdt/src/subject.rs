@@ -38,6 +38,7 @@ impl Subject for CrdtSubject {
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 5, 7])
         .varies(&[("spread", &["state", "delta"]), ("anti_entropy", &["20ms", "200ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

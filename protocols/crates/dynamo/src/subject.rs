@@ -60,6 +60,7 @@ impl Subject for DynamoSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 5, 7])
         .varies(&[
             ("places", &["1", "16"]),

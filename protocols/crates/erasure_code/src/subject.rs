@@ -29,6 +29,7 @@ impl Subject for ErasureCodeSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 6, 8])
         .varies(&[("parity", &["1", "2", "4"]), ("heal", &["100ms", "500ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -47,6 +47,7 @@ impl Subject for GossipSubject {
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 5, 8])
         .varies(&[
             ("spread", &["push", "pull", "push_pull", "rumours"]),

@@ -39,6 +39,7 @@ impl Subject for HashRingSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 6])
         .may_not_answer(&["add", "remove"])
         .answers_within(Duration::from_secs(5));

@@ -40,6 +40,7 @@ impl Subject for KademliaSubject {
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[5, 12, 20])
         .survives(PermanentCrashTolerance::Minority)
         .varies(&[

@@ -34,6 +34,7 @@ impl Subject for LockManagerSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 5, 6])
         .varies(&[("lease", &["100ms", "500ms"]), ("retry", &["20ms", "80ms"])])
         .answers_within(Duration::from_secs(3));

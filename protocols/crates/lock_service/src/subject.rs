@@ -33,6 +33,7 @@ impl Subject for LockServiceSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 4, 5, 6])
         .varies(&[("lease", &["200ms", "1s"])])
         .does_not_guarantee(&["reply"]);

@@ -32,6 +32,7 @@ impl Subject for MultiPaxosSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
         // that are all empty.
         .without(&[FaultClass::SilentClients])

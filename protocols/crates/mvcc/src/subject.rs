@@ -30,6 +30,7 @@ impl Subject for MvccSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[1, 2, 3, 5])
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -29,6 +29,7 @@ impl Subject for PaxosSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Clients must stay active, because no value can be chosen unless one of them proposes it.
         .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[3, 4, 5, 6, 7])

@@ -37,7 +37,7 @@ impl Subject for PbftSubject {
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[FaultClass::SilentClients])
-        .with(&[FaultClass::Byzantine])
+        .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
         .cluster_sizes(&[4, 5, 6, 7])
         .varies(&[
             ("patience", &["200ms", "400ms"]),

@@ -31,6 +31,7 @@ impl Subject for PercolatorSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
         // Allow a long response time, because conflicts are not resolved fairly. With slow disks, the same transaction

@@ -28,6 +28,7 @@ impl Subject for PrimaryBackupSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 6])
         .varies(&[("ping", &["20ms"]), ("retry", &["20ms", "50ms", "200ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

@@ -30,6 +30,7 @@ impl Subject for QueryTasksSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Clocks must keep running, because the coordinator has no disk and derives unique execution IDs from its
         // clock.
         .without(&[FaultClass::StoppedClocks])

@@ -34,6 +34,7 @@ impl Subject for QuorumStoreSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 5, 6])
         .survives(PermanentCrashTolerance::Minority)
         .varies(&[("anti_entropy", &["50ms", "1s"])]);

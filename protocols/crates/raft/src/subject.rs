@@ -40,7 +40,7 @@ impl Subject for RaftSubject {
         // Exclude stopped clocks, because lease-based reads rely on clocks advancing. Also exclude idle clients,
         // because with `noop: false`, a new leader commits nothing until a client writes.
         .without(&[FaultClass::StoppedClocks, FaultClass::SilentClients])
-        .with(&[FaultClass::DiskCorruption])
+        .with(&[FaultClass::DiskCorruption, FaultClass::ClockJumps])
         .cluster_sizes(&[3, 4, 5, 6, 7])
         .survives(PermanentCrashTolerance::Minority)
         .configured(&[("clock_bound", "200ppm")])

@@ -49,6 +49,7 @@ impl Subject for RegionsSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 6])

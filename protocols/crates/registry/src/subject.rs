@@ -30,6 +30,7 @@ impl Subject for RegistrySubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[2, 3, 4, 6])

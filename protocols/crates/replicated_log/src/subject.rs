@@ -34,6 +34,7 @@ impl Subject for ReplicatedLogSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[FaultClass::SilentClients])
         .cluster_sizes(&[3, 4, 6])

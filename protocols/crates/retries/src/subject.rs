@@ -28,6 +28,7 @@ impl Subject for RetriesSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),

@@ -88,6 +88,7 @@ impl Subject for NamedSagaSubject {
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("retry", &["20ms", "100ms", "500ms"]),

@@ -37,7 +37,9 @@ macro_rules! subject {
             const POINTS: &'static [CoveragePoint] = POINTS;
             const PROPERTIES: &'static [Property<Self>] = &properties();
             const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
-            const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3, 4, 5]).varies(&[("spread", &["edits", "state"]), ("anti_entropy", &["50ms", "250ms"]), ("collect_tombstones", &["true"])]).does_not_guarantee(&["few_tombstones"]);
+            const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+                .with(&[FaultClass::ClockJumps])
+                .cluster_sizes(&[2, 3, 4, 5]).varies(&[("spread", &["edits", "state"]), ("anti_entropy", &["50ms", "250ms"]), ("collect_tombstones", &["true"])]).does_not_guarantee(&["few_tombstones"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
             const MUTANTS: &'static [&'static str] = MUTANTS;
             const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -31,6 +31,7 @@ impl Subject for SwimSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[3, 5, 8, 20])
         .survives(PermanentCrashTolerance::Minority)
         .varies(&[

@@ -41,6 +41,7 @@ impl Subject for TableCommitsSubject {
     }];
     const NUMBERS: &'static [&'static str] = &["files"];
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         // Never stop clocks, because a query engine uses the current time to generate unique file names.
         .without(&[FaultClass::StoppedClocks])
         .cluster_sizes(&[3, 4, 5, 7])

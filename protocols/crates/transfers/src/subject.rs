@@ -33,6 +33,7 @@ impl Subject for TransfersSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[1, 3, 4, 5])
         .varies(&[("shards", &["1", "2", "3"]), ("snapshot_after", &["20"])])
         .answers_within(Duration::from_secs(3));

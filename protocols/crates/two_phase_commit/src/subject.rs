@@ -28,8 +28,10 @@ impl Subject for TwoPhaseCommitSubject {
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
-    const FAULT_MODEL: FaultModel =
-        FaultModel::CRASH_RECOVERY.cluster_sizes(&[2, 3, 4, 6]).varies(&[("refuse", &["10%"])]);
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
+        .cluster_sizes(&[2, 3, 4, 6])
+        .varies(&[("refuse", &["10%"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

@@ -23,6 +23,7 @@ impl Subject for WriteAheadLogSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .with(&[FaultClass::ClockJumps])
         .cluster_sizes(&[1])
         .varies(&[("checkpoint_every", &["1", "3", "30"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
