@@ -10,7 +10,7 @@ mod slots;
 mod workloads;
 
 use serde_json::Value;
-use sim_core::check::{HistoryChecker, HistoryVerdict};
+use sim_core::check::{CheckLimits, HistoryChecker, HistoryVerdict};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{CheckerFactory, Property};
@@ -63,7 +63,7 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "linearizable",
             "every operation takes effect atomically between its request and its reply (`lin-kv` workload)",
-            || check(workloads::linearizable),
+            || searching(workloads::linearizable),
         ),
         Property::of_the_history(
             "strict_serializable",
@@ -158,7 +158,7 @@ type HistoryEntry = sim_core::history::Operation<Operation, OperationResult>;
 /// Adapts a function to the checker trait.
 struct FnChecker<F>(F);
 
-impl<F: Fn(&History<Operation, OperationResult>) -> PropertyResult>
+impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyResult>
     HistoryChecker<Operation, OperationResult> for FnChecker<F>
 {
     fn judge(&mut self, history: &History<Operation, OperationResult>) -> HistoryVerdict {
@@ -166,7 +166,15 @@ impl<F: Fn(&History<Operation, OperationResult>) -> PropertyResult>
     }
 
     fn evaluate(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
-        self.0(history)
+        self.0(history, CheckLimits::default())
+    }
+
+    fn evaluate_within(
+        &mut self,
+        history: &History<Operation, OperationResult>,
+        limits: CheckLimits<'_>,
+    ) -> PropertyResult {
+        self.0(history, limits)
     }
 }
 
@@ -175,7 +183,18 @@ type BoxedChecker = Box<dyn HistoryChecker<Operation, OperationResult>>;
 fn checker(
     check: impl Fn(&History<Operation, OperationResult>) -> PropertyResult + 'static,
 ) -> BoxedChecker {
-    Box::new(FnChecker(check))
+    Box::new(FnChecker(move |history: &History<Operation, OperationResult>, _: CheckLimits<'_>| {
+        check(history)
+    }))
+}
+
+/// Creates a checker from a function whose search can be limited.
+fn searching(property: fn(&[HistoryEntry], CheckLimits<'_>) -> PropertyResult) -> BoxedChecker {
+    Box::new(FnChecker(
+        move |history: &History<Operation, OperationResult>, limits: CheckLimits<'_>| {
+            property(history.operations(), limits)
+        },
+    ))
 }
 
 /// Creates a history checker from `rule`, which returns `Err` with the evidence if it finds a violation.

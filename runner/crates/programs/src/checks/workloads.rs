@@ -2,6 +2,7 @@
 //! uses.
 
 use serde_json::Value;
+use sim_core::check::CheckLimits;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_histories::{
@@ -95,7 +96,7 @@ pub(super) fn logs_keep_order(
 /// Checks that the register operations are linearizable.
 ///
 /// In a run without `cas` operations, registers may start at 0, as they do in the `sim learn` exercises.
-pub(super) fn linearizable(history: &[HistoryEntry]) -> PropertyResult {
+pub(super) fn linearizable(history: &[HistoryEntry], limits: CheckLimits<'_>) -> PropertyResult {
     let is_read = |operation: &Operation| {
         matches!(operation, Operation::Read(_) | Operation::ReadExisting(_))
     };
@@ -113,8 +114,12 @@ pub(super) fn linearizable(history: &[HistoryEntry]) -> PropertyResult {
     } else {
         "nil"
     };
-    let spec =
-        CheckOptions { model: Model::CasRegister, consistency: None, initial: Some(initial) };
+    let spec = CheckOptions {
+        model: Model::CasRegister,
+        consistency: None,
+        initial: Some(initial),
+        limits,
+    };
     check_relevant(history, is_relevant, |operations| match check_safety(operations, spec) {
         PropertyResult::Held if refused_cas::is_always_refused(operations) => {
             PropertyResult::not_checked(
@@ -145,6 +150,7 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
         model: if has_registers { Model::RwRegister } else { Model::ListAppend },
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
+        limits: CheckLimits::default(),
     };
     match check_relevant(
         history,
@@ -166,18 +172,19 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
 
 /// The specification that a history is checked against.
 #[derive(Clone, Copy)]
-struct CheckOptions {
+struct CheckOptions<'a> {
     model: Model,
     /// The consistency model to check, or `None` to use the default for `model`.
     consistency: Option<Consistency>,
     /// The initial value of every register, in EDN. If this is `None`, the checker guesses the initial values from the
     /// history.
     initial: Option<&'static str>,
+    limits: CheckLimits<'a>,
 }
 
-fn workload(name: &str) -> CheckOptions {
+fn workload(name: &str) -> CheckOptions<'static> {
     let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
-    CheckOptions { model, consistency: None, initial: None }
+    CheckOptions { model, consistency: None, initial: None, limits: CheckLimits::default() }
 }
 
 /// Runs `check` on the operations in the history for which `is_relevant` returns `true`.
@@ -215,7 +222,7 @@ fn check_relevant(
 }
 
 /// Checks a guarantee that applies throughout the run, rather than only to the final state.
-fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions) -> PropertyResult {
+fn check_safety(operations: &[&HistoryEntry], spec: CheckOptions<'_>) -> PropertyResult {
     run(operations, spec, &|_| false, &|_| true)
 }
 
@@ -239,7 +246,7 @@ fn check_final_state(
 /// Checks `operations` against `spec`, and reports the first anomaly for which `is_proven` returns `true`.
 fn run(
     operations: &[&HistoryEntry],
-    spec: CheckOptions,
+    spec: CheckOptions<'_>,
     is_final: FinalReadFilter<'_>,
     is_proven: &dyn Fn(&ViolationExplanation) -> bool,
 ) -> PropertyResult {
@@ -254,7 +261,8 @@ fn run(
         request.initial = spec.initial.map(String::from);
         let mut settings = CheckSettings::from(request);
         settings.lists_anomalies = spec.model.is_eventual();
-        history.check(&settings, &|| true)
+        settings.budget = spec.limits.configurations.unwrap_or(settings.budget);
+        history.check(&settings, spec.limits.should_continue)
     };
     let checked = match check() {
         Ok(checked) => checked,
@@ -275,6 +283,10 @@ fn run(
                 }
             }
         }
+        Verdict::Exhausted if spec.model == Model::CasRegister => PropertyResult::not_checked(
+            ReasonKind::CheckerBudget,
+            "the search for a valid order of operations took too long; raise `limits.search`",
+        ),
         Verdict::Exhausted => PropertyResult::not_checked(
             ReasonKind::CheckerBudget,
             "the search for a valid order of operations took too long",
@@ -318,7 +330,7 @@ mod tests {
     #[test]
     fn a_missing_key_is_a_read_of_nothing() {
         assert_all(
-            linearizable,
+            |history| linearizable(history, CheckLimits::default()),
             &[
                 ("1 0 1 read 0 => null; 1 2 3 write 0 7 => null; 1 4 5 read 0 => 7", "holds"),
                 ("1 0 5 write 0 7 => null; 2 1 2 read 0 => null", "holds"),
@@ -331,7 +343,7 @@ mod tests {
     #[test]
     fn registers_start_empty_or_without_cas_at_zero() {
         assert_all(
-            linearizable,
+            |history| linearizable(history, CheckLimits::default()),
             &[
                 ("1 0 1 read 0 => 0; 1 2 3 write 0 7 => null", "holds"),
                 ("1 0 1 read 0 => 0; 1 2 3 cas 0 0 7 => null", "violated"),
@@ -351,7 +363,7 @@ mod tests {
             )
         };
         assert_all(
-            linearizable,
+            |history| linearizable(history, CheckLimits::default()),
             &[
                 (&with_cas(7, "refused"), "unknown: no `cas` request succeeded"),
                 (&with_cas(7, "null"), "holds"),
