@@ -27,7 +27,7 @@ pub(crate) enum SyncRequest {
         ino: InodeId,
         bytes: Range<usize>,
         commits: Sequence,
-        /// Whether writing the pages changes the inode, which needs a new commit.
+        /// Whether an unsynced write to any page changes the inode, in which case the sync may cause a new commit.
         allocates: bool,
     },
     /// Commits the journal up to the change `last`. Recent kernels force a commit for every sync of a directory.

@@ -212,11 +212,11 @@ impl FileSystem {
                 .map(|it| usize::try_from(it).unwrap_or(usize::MAX));
             let bytes = start..end.max(start);
             let pages = pages_of(&bytes);
+            let allocates = !unsynced.allocations.is_empty();
             let allocated: Vec<usize> =
                 unsynced.allocations.range(pages.clone()).map(|(page, _)| *page).collect();
             let writes = allocated.iter().filter_map(|page| unsynced.allocations.remove(page));
             commits = writes.fold(commits, Sequence::max);
-            let allocates = !allocated.is_empty();
             unsynced.bytes.take_if(|it| pages.start <= it.start && it.end <= pages.end);
             if unsynced.bytes.is_some() {
                 file += &format!(", only bytes {pages:?}");
