@@ -10,8 +10,8 @@ fn check(calls: &str, arguments: &[&str]) -> Value {
     let mut text = String::new();
     for call in calls.split_terminator("; ") {
         let (call, end) = call.split_once(" > ").unwrap_or((call, "ok"));
-        let (process, call) = call.split_once(' ').unwrap();
-        let (function, value) = call.split_once(' ').unwrap();
+        let (process, call) = call.split_once(' ').expect("a call has a process");
+        let (function, value) = call.split_once(' ').expect("a call has a value");
         let argument = if function == "read" { "nil" } else { value };
         for (kind, value) in [("invoke", argument), (end, value)] {
             text +=

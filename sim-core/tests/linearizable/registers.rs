@@ -109,7 +109,10 @@ fn compare(seeds: u64, operations: u64, mut oracle: impl FnMut(&History<Request,
         match checker.check(&history) {
             Verdict::Linearizable => {
                 assert!(oracle(&history), "{history:?}");
-                assert_valid(&history, &checker.linearization(&history, &|| true).unwrap());
+                assert_valid(
+                    &history,
+                    &checker.linearization(&history, &|| true).expect("an order exists"),
+                );
                 good += 1;
             }
             Verdict::Violated(found) => {

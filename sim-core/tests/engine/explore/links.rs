@@ -9,7 +9,9 @@ type Model = ExplorationModel<Node, SingleReplyClient<Node>>;
 fn search_in(order: LinkOrder, model: Model) -> SearchResult {
     let exploration = Exploration::of(model).with_link_order(order);
     let go_on = |_: &_| ControlFlow::Continue(());
-    exploration.run(&SearchLimits::default(), &SingleThreadedPool, go_on).unwrap()
+    exploration
+        .run(&SearchLimits::default(), &SingleThreadedPool, go_on)
+        .expect("the model is explorable")
 }
 
 /// Whether a process can receive exactly `sequence` when n0 sends 1, 2 and 3. If so, the run must replay.
