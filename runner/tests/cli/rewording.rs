@@ -14,7 +14,7 @@ struct Decisions {
     exit_code: Option<i32>,
     /// The failing seeds of each property and their groups, without messages.
     failures: Value,
-    /// The shrunk scenario, without comments.
+    /// The shrunk scenario, without the header and `about`, which quote the message.
     shrunk: Vec<String>,
 }
 
@@ -46,7 +46,8 @@ fn decide(
         ])
         .assert_code(0);
         let text = sandbox.read("small.yaml");
-        shrunk.extend(text.lines().filter(|line| !line.starts_with('#')).map(String::from));
+        let (_, keys) = text.split_once("\nprotocol:").expect("the protocol follows `about`");
+        shrunk.extend(keys.lines().map(String::from));
     }
     (Decisions { exit_code: swept.code, failures, shrunk }, messages)
 }
