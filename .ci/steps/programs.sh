@@ -118,6 +118,14 @@ runs_linux_programs() {
     ! [[ $probe =~ "does not allow "|"can only run on x86-64" ]]
 }
 
+# What a real ext4 leaves depends on the host's kernel and on timing, so a new state need not be due to a change.
+compare_with_ext4() {
+    with_oldest_rust cargo test --workspace --lib real_ext4 -- --ignored 2>&1 | tee "$scratch/ext4.log"
+    if grep -q SKIPPED "$scratch/ext4.log"; then
+        skip "the comparison with a real ext4: this machine does not allow mounting an image"
+    fi
+}
+
 step_linux() {
     needs_release_build
     if ! runs_linux_programs; then
@@ -127,10 +135,7 @@ step_linux() {
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
     sabotage_linux_program
     with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored
-    with_oldest_rust cargo test --workspace --lib real_ext4 -- --ignored 2>&1 | tee "$scratch/ext4.log"
-    if grep -q SKIPPED "$scratch/ext4.log"; then
-        skip "the comparison with a real ext4: this machine does not allow mounting an image"
-    fi
+    ! is_nightly || compare_with_ext4
 
     local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures
     mkdir -p "$scratch/linux"

@@ -27,14 +27,9 @@ pub(crate) enum SyncRequest {
         ino: InodeId,
         bytes: Range<usize>,
         commits: Sequence,
-        /// Whether an unsynced write to any page changes the inode, in which case the sync may cause a new commit.
-        allocates: bool,
     },
-    /// Commits the journal up to the change `last`. Recent kernels force a commit for every sync of a directory.
-    Journal {
-        last: Sequence,
-        is_forced: bool,
-    },
+    /// Commits the journal up to a change.
+    Journal(Sequence),
     /// Syncs a directory, and the entries on the path to it.
     Directory(Parent, Vec<Entry>),
     AllDirectories,
@@ -53,10 +48,8 @@ pub(crate) struct PageCache {
     pub(super) stale: BTreeSet<(InodeId, usize)>,
     /// The length that a ranged sync may have committed for each file, which is the end of its last page.
     pub(super) possible_lengths: BTreeMap<InodeId, usize>,
-    /// The last sync that may have committed the journal.
+    /// The last sync. Whether it committed more of the journal than it had to depends on timing, so it may have.
     pub(super) last_commit: Sequence,
-    /// The last change that a sync asked to commit.
-    committed: Sequence,
     /// The number of writes to each file that failed syncs have lost.
     pub(crate) errors: BTreeMap<InodeId, u64>,
     /// Counts an inode's durable names, its pending names, and its presence in `visible`.
@@ -158,12 +151,10 @@ impl PageCache {
             Completion::Fails(losses) => Some(losses),
             Completion::Interrupted => return,
         };
+        self.last_commit = sequence;
         let mut possible_length = None;
         let mut covered = match sync {
-            SyncRequest::File { ino, bytes, commits, allocates } => {
-                if allocates {
-                    self.last_commit = sequence;
-                }
+            SyncRequest::File { ino, bytes, commits } => {
                 let pages = pages_of(&bytes);
                 if bytes.end < self.visible.length(ino) {
                     possible_length = Some((ino, pages.end.min(self.visible.length(ino))));
@@ -172,19 +163,14 @@ impl PageCache {
                 let end = self.durable.length(ino).clamp(bytes.end, pages.end);
                 let mut covered = self.take_writes(ino, pages.start..end);
                 covered.extend(match self.model {
-                    CrashModel::Ext4 => self.commit(sequence, commits),
+                    CrashModel::Ext4 => self.journal.take_prefix(commits),
                     CrashModel::Posix => self.journal.take_inode(ino),
                 });
                 covered
             }
             // A journal has no gaps, so a commit that fails leaves its changes pending.
             _ if failure.is_some() && self.model == CrashModel::Ext4 => return,
-            SyncRequest::Journal { last, is_forced } => {
-                if is_forced {
-                    self.last_commit = sequence;
-                }
-                self.commit(sequence, last)
-            }
+            SyncRequest::Journal(last) => self.journal.take_prefix(last),
             SyncRequest::Directory(directory, path) => {
                 self.journal.take_directory(directory, &path)
             }
@@ -202,13 +188,6 @@ impl PageCache {
                 self.release(ino);
             }
         }
-    }
-
-    fn commit(&mut self, sync: Sequence, last: Sequence) -> Vec<Pending> {
-        if last > self.committed {
-            (self.committed, self.last_commit) = (last, sync);
-        }
-        self.journal.take_prefix(last)
     }
 
     fn take_writes(&mut self, ino: InodeId, bytes: Range<usize>) -> Vec<Pending> {

@@ -138,6 +138,7 @@ impl PageCache {
         let commit = journal(Fate::Kept).fold(self.last_commit, Sequence::max).min(first_lost);
         let before_commit = changes.partition_point(|it| it.sequence < commit);
         let committed_lengths = self.choose_lengths(&changes[..before_commit], losses);
+        let lowest_offsets = lowest_surviving_offsets(changes, fates);
         // The files that cannot grow further, because they have lost an append.
         let mut stalled = BTreeSet::new();
         // Data beyond a lost truncation went to new blocks, which the surviving inode does not refer to.
@@ -155,6 +156,12 @@ impl PageCache {
                         limit = limit.min(self.durable.length(ino));
                     } else if *fate != Fate::Kept {
                         stalled.insert(ino);
+                    } else if lowest_offsets[index] < self.durable.length(ino)
+                        && losses.choose(1, false).kept == 0
+                    {
+                        // The sector was written but the length was not, so only its overwritten part is visible.
+                        stalled.insert(ino);
+                        limit = limit.min(self.durable.length(ino));
                     }
                 }
                 _ => {}
@@ -207,6 +214,22 @@ impl PageCache {
             _ => self.persist(pending),
         }
     }
+}
+
+/// Returns, for each surviving write, the lowest offset that it or a later surviving write to its sector changes.
+fn lowest_surviving_offsets(changes: &[Pending], fates: &[Fate]) -> Vec<usize> {
+    let mut offsets = vec![usize::MAX; changes.len()];
+    let mut sectors: BTreeMap<(InodeId, usize), usize> = BTreeMap::new();
+    for (index, pending) in changes.iter().enumerate().rev() {
+        if let Change::Write { ino, at, .. } = pending.change
+            && fates[index] != Fate::Lost
+        {
+            let lowest = sectors.entry((ino, at / SECTOR)).or_insert(at);
+            *lowest = at.min(*lowest);
+            offsets[index] = *lowest;
+        }
+    }
+    offsets
 }
 
 /// Describing losses for the trace.

@@ -100,6 +100,12 @@ fn an_append_leaves_zeros_only_after_a_commit() {
 }
 
 #[test]
+fn an_overwrite_can_survive_without_an_earlier_append_to_its_sector() {
+    let calls = [Append("a", "2"), Write("a", 0, "3")];
+    assert_eq!(states(Ext4, &[Append("a", "1")], &calls), ["a=1", "a=12", "a=3", "a=32"]);
+}
+
+#[test]
 fn ext4_does_not_mix_data_from_before_and_after_a_truncation() {
     let old = [Append("a", "111")];
     assert_eq!(states(Ext4, &old, &[Truncate("a", 0), Append("a", "2")]), ["a=", "a=111", "a=2"]);

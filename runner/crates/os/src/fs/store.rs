@@ -177,7 +177,7 @@ impl FileSystem {
         let commits = self.sync_file(ino, scope);
         // The trace only says that the directory is synced if that is true of all names.
         if self.model() == CrashModel::Ext4 && self.committed >= self.last_name {
-            self.sync_names(SyncRequest::Journal { last: commits, is_forced: false });
+            self.sync_names(SyncRequest::Journal(commits));
         }
         Ok(())
     }
@@ -212,7 +212,6 @@ impl FileSystem {
                 .map(|it| usize::try_from(it).unwrap_or(usize::MAX));
             let bytes = start..end.max(start);
             let pages = pages_of(&bytes);
-            let allocates = !unsynced.allocations.is_empty();
             let allocated: Vec<usize> =
                 unsynced.allocations.range(pages.clone()).map(|(page, _)| *page).collect();
             let writes = allocated.iter().filter_map(|page| unsynced.allocations.remove(page));
@@ -222,7 +221,7 @@ impl FileSystem {
                 file += &format!(", only bytes {pages:?}");
             }
             self.submit(
-                Request::Sync(SyncRequest::File { ino, bytes, commits, allocates }),
+                Request::Sync(SyncRequest::File { ino, bytes, commits }),
                 Some(FileOperation::Sync { file }),
             );
             self.committed = self.committed.max(commits);
@@ -244,7 +243,7 @@ impl FileSystem {
 
     fn commit(&mut self, last: Sequence) {
         self.committed = self.committed.max(last);
-        self.sync_names(SyncRequest::Journal { last, is_forced: true });
+        self.sync_names(SyncRequest::Journal(last));
     }
 
     fn sync_names(&mut self, request: SyncRequest) {
