@@ -50,14 +50,23 @@ default_swarms() {
     done | shard
 }
 
+# Runs the tests of `swarm: all` with changed settings whose names begin with the argument.
+one_step() {
+    needs_release_build
+    SIM=$sim with_oldest_rust cargo test --workspace --test scenarios "one_step::$1" -- --ignored --nocapture
+}
+
 step_sweeps() {
     local seeds=${SEEDS:-100}
     if is_nightly; then
         sweep <<<"$(scenario_files -L; default_swarms)"
+        one_step single_steps
+        SALT=${SALT:-$(date -u +%F)} one_step random_pairs
     else
         sweep_sample --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L; default_swarms)"
         # Each cell of a grid is a sweep of its own.
         sweep_sample --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
+        SHARD=1/20 one_step single_steps
     fi
 }
 
