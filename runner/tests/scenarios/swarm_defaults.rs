@@ -82,6 +82,7 @@ fn the_verdict_names_what_is_left_out_or_replaced() {
         ("raft", list, "one_vote_per_term"),
         ("raft", "clients.mix={ put: 9, remove: 1 }", "stable_leader"),
         ("raft", "clients.until=5s", "reply"),
+        ("raft", "clients.timeout=100ms", "clients.timeout"),
         ("raft", "run.calm=1s", "20s is used"),
         ("cache", "config.level=eventual", "linearizable"),
     ] {
@@ -150,4 +151,23 @@ fn a_single_paxos_node_may_crash_right_after_it_replies() {
         schedule: [{ crash: A, when: { step: request#1, after_effect: 11 } }]\n\
         run: { for: 1s }\nexpect: { always: [answered_is_chosen] }\n";
     assert!(!sweep(&ScenarioSource::new("alone.yaml", text), 1).has_failed());
+}
+
+#[test]
+fn no_further_node_is_lost_if_the_scenario_loses_one() {
+    let swarm = raft(&["faults=[{ leave: C, at: 1s }]"]).swarm.expect("a swarm");
+    assert!(swarm.remains.is_never() && swarm.disks.rots.is_none());
+    assert!(swarm.crash.is_some_and(|crash| crash.for_ever.is_never()));
+}
+
+#[test]
+fn default_variations_make_room_for_written_ones() {
+    let source = source("raft", &["swarm.config.heartbeat=[40ms, 50ms]"]);
+    let prepared = Catalogue::standard().prepare(&source).expect("the scenario is valid");
+    assert_eq!(prepared.pinned(), ["config.reads (too many combinations)"]);
+}
+
+#[test]
+fn a_suggested_fix_has_the_values_of_the_defaults() {
+    assert!(error(&source("raft", &["run.for=1s"])).contains("chaos: 1s, calm: 20s"));
 }

@@ -50,7 +50,7 @@ use sim_core::time::Time;
 use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
-pub(super) use self::config::merged;
+pub(super) use self::config::{MAX_COMBINATIONS, merged};
 use self::diagnostics::Diagnostics;
 pub(crate) use self::diagnostics::{given, section};
 use self::expect::FaultFreePhase;

@@ -14,13 +14,13 @@ pub(super) fn spare(world: &mut EnvironmentSettings, planned: &[Fault], spared: 
         if planned.next_if(|planned| *planned == fault).is_some() {
             return true;
         }
-        if fault.until.is_none() && fault.at == world.chaos {
+        if !world.core.is_empty() && fault.until.is_none() && fault.at == world.chaos {
             disables_minority = true;
             return spare_from_permanent_fault(&mut fault.kind, &spared);
         }
         remove_exempt_targets(&mut fault.kind, &spared)
     });
-    if disables_minority && !world.core.is_empty() {
+    if disables_minority {
         world.core.extend(spared.iter().map(|seat| NodeId(seat.0)));
         world.core.sort_unstable();
         world.core.dedup();

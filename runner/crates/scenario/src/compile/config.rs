@@ -138,7 +138,7 @@ fn varies_config(diagnostics: &mut Diagnostics<'_>, tree: &Node, knobs: &ConfigV
     !are_too_many
 }
 
-const MAX_COMBINATIONS: usize = 1_024;
+pub(crate) const MAX_COMBINATIONS: usize = 1_024;
 
 /// The items of a top-level list, or an empty slice if it is absent.
 pub(super) fn list<'t>(tree: &'t Node, key: &str) -> &'t [Node] {

@@ -47,11 +47,14 @@ pub(super) fn run(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument
         (true, ..) => {
             let wrong = spec.length.as_ref().map_or(&at.span, |length| &length.span);
             let written = |at: &Option<Spanned<Duration>>| {
-                Some(diagnostics.text[at.as_ref()?.span.clone()].to_owned())
+                // The position of a default is that of the word `all`.
+                let text = &diagnostics.text[at.as_ref()?.span.clone()];
+                (text != crate::swarm_all::ALL).then(|| text.to_owned())
             };
             let chaos = written(&spec.chaos).or_else(|| written(&spec.length));
             let chaos = chaos.unwrap_or_else(|| "60s".into());
-            let calm = written(&spec.calm).unwrap_or_else(|| "10s".into());
+            let calm = written(&spec.calm).or_else(|| given(&spec.calm).map(|it| it.to_string()));
+            let calm = calm.unwrap_or_else(|| "10s".into());
             let help = set_at(
                 ["run"],
                 format!(

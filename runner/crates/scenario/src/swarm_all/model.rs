@@ -1,8 +1,9 @@
 //! Combines the fault models of all the clusters that a scenario can draw.
 
 use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
+use sim_core::fault::FaultCategory;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{FaultModel, PermanentCrashTolerance};
+use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
 
 use crate::NodeConfigs;
 use crate::compile::{MAX_NODES, section};
@@ -67,7 +68,13 @@ impl ConfiguredModel {
             smallest.as_ref().is_some_and(|cluster| terms.is_undone_by_requests(name, cluster))
         };
         let names = facts.properties.iter().map(|property| property.name);
-        let faults = each.iter().fold(each[0], |common, model| common.shared_with(model));
+        let mut faults = each.iter().fold(each[0], |common, model| common.shared_with(model));
+        if may_lose_nodes(document) {
+            // Any further loss could leave too few nodes to make progress.
+            faults = faults
+                .survives(PermanentCrashTolerance::None)
+                .without(&[FaultClass::DiskCorruption]);
+        }
         Self { faults, sizes, undone_by_requests: names.filter(is_undone).collect(), each }
     }
 
@@ -91,6 +98,22 @@ impl ConfiguredModel {
     pub(super) fn may_not_answer(&self, operation: &str) -> bool {
         self.each.iter().any(|model| model.unanswered.contains(&operation))
     }
+}
+
+/// Whether one of the scenario's own faults takes a node or its data away, and has no end.
+fn may_lose_nodes(document: &ScenarioDocument) -> bool {
+    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Leave, Partition, Pause};
+    let entries = section(&document.faults).into_iter().flatten();
+    entries
+        .filter_map(|entry| entry.value.as_ref())
+        .filter(|fault| fault.keys.until.is_none() && fault.keys.lasting.is_none())
+        .flat_map(|fault| &fault.kinds)
+        .any(|it| {
+            matches!(
+                it.kind.family,
+                Crash | Cut | DiskForgets | DiskRots | Leave | Partition | Pause
+            )
+        })
 }
 
 /// Returns the model's cluster sizes. None is smaller than `least`, because the scenario may refer to any of its nodes.

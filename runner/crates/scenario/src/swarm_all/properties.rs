@@ -8,7 +8,7 @@ use sim_text::suggest;
 use sim_yaml::{Node, Value, map, scalar};
 
 use super::timing::Timing;
-use super::{ALL, Inputs, at, map_of, words};
+use super::{ALL, Inputs, at, map_of, percent, words};
 use crate::compile::{given, section};
 use crate::schema::{PercentOrWeight, ScenarioDocument};
 
@@ -115,6 +115,11 @@ impl DefaultProperties {
         }
         if let Some(name) = sent.iter().find(|name| model.may_refuse(name)) {
             self.leave_out(|it| it == builtin::REPLY, &format!("`{name}` requests are refused"));
+        }
+        let timeout = clients.and_then(|clients| given(&clients.timeout));
+        if timeout.is_some_and(|it| it < percent(model.faults.timeout_or_default(), 50)) {
+            let reason = "`clients.timeout` is much shorter than a correct reply may take";
+            self.leave_out(|it| it == builtin::REPLY, reason);
         }
         let until = clients.and_then(|clients| given(&clients.until));
         if until.is_some_and(|until| until <= Timing::chaos(document, &model.faults)) {

@@ -10,7 +10,8 @@ use sim_yaml::{Node, map, scalar};
 
 use super::timing::{Timing, slow_case};
 use super::{ALL, Inputs, at, map_of, percent, range, words};
-use crate::compile::{given, section};
+use crate::ConfigVariations;
+use crate::compile::{MAX_COMBINATIONS, given, section};
 use crate::schema::{NetworkSpec, OptionalField};
 
 pub(super) struct DefaultRanges<'a> {
@@ -65,11 +66,14 @@ impl<'a> DefaultRanges<'a> {
         map(parameters.into_iter().filter_map(|(key, range, pin)| {
             let range = range?;
             let pinned = match pin {
+                Pin::Free => return Some((key, range)),
                 // The scenario's own range, or its `~`, replaces the default later.
+                _ if self.inputs.removes(&["swarm", section, key]) => return Some((key, range)),
                 _ if at(self.inputs.written, &["swarm", section, key]).is_some() => {
+                    let calm = if section == "network" { "in the calm phase and " } else { "" };
+                    self.pinned.push(format!("{section}.{key} ({calm}in runs that draw none)"));
                     return Some((key, range));
                 }
-                Pin::Free => return Some((key, range)),
                 Pin::Fixed => None,
                 Pin::At(chance) => Some((key, scalar(format!("{chance}..{chance}")))),
             };
@@ -151,10 +155,21 @@ impl<'a> DefaultRanges<'a> {
 
     fn settings(&mut self) -> Node {
         let written = self.inputs.written;
-        let parameters = self.model.settings.iter().map(|&(key, values)| {
+        let mut combinations = ConfigVariations::of(written).combinations();
+        let mut parameters = Vec::new();
+        for &(key, values) in self.model.settings {
             let pin = at(written, &["config", key]).map_or(Pin::Free, |_| Pin::Fixed);
-            (key, Some(words(values)), pin)
-        });
+            if matches!(pin, Pin::Free) && at(written, &["swarm", "config", key]).is_none() {
+                // The scenario's own variations take precedence if there is not room for all.
+                let more = combinations.saturating_mul(values.len() + 1);
+                if more > MAX_COMBINATIONS {
+                    self.pinned.push(format!("config.{key} (too many combinations)"));
+                    continue;
+                }
+                combinations = more;
+            }
+            parameters.push((key, Some(words(values)), pin));
+        }
         self.vary("config", parameters)
     }
 
