@@ -74,7 +74,7 @@ func save(count int) {
 	if err := os.Rename(file+".new", file); err != nil {
 		log.Fatal(err)
 	}
-	folder, err := os.Open("/")
+	folder, err := os.Open(".")
 	if err != nil {
 		log.Fatal(err)
 	}
