@@ -7,6 +7,7 @@ use std::collections::btree_map::Entry;
 use serde_json::Value;
 use sim_core::check::{Invariant, LivenessChecker, Step};
 use sim_core::context::Effect;
+use sim_core::report::{Reason, ReasonKind, stop_run};
 use sim_core::{Cluster, NodeId, Time};
 
 use crate::config::Config;
@@ -49,9 +50,16 @@ impl CheckedFields {
         }
         let property = self.property;
         Err(format!(
-            "the scenario names no field for this property to check; write `config: {{ state: {{ \
+            "the scenario names no field for `{property}` to check; write `config: {{ state: {{ \
              {property}: [FIELD] }} }}`"
         ))
+    }
+
+    /// Ends the run as inconclusive if no fields are listed. The loader only rejects this if `expect` names the property.
+    fn stop_if_empty(&self) {
+        if let Err(why) = self.require_non_empty() {
+            stop_run(Reason::new(ReasonKind::Precondition, why));
+        }
     }
 
     /// Returns the path and value of each checked field. Lists and objects are expanded into their entries, and `null`
@@ -97,7 +105,7 @@ impl MonotonicityInvariant {
 
 impl Invariant<Node> for MonotonicityInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        self.fields.require_non_empty()?;
+        self.fields.stop_if_empty();
         let Some((node, state)) = published(step) else { return Ok(()) };
         for (path, value) in self.fields.entries(node, state)? {
             let Some(now) = value.as_number().and_then(serde_json::Number::as_i128) else {
@@ -136,7 +144,7 @@ impl AgreementInvariant {
 
 impl Invariant<Node> for AgreementInvariant {
     fn observe(&mut self, step: &Step<'_, Node>) -> Result<(), String> {
-        self.fields.require_non_empty()?;
+        self.fields.stop_if_empty();
         let Some((node, state)) = published(step) else { return Ok(()) };
         for (path, value) in self.fields.entries(node, state)? {
             match self.decided.entry(path) {
@@ -304,13 +312,13 @@ impl LivenessChecker<Node> for ReplicaConvergence {
     }
 
     fn unmet_precondition(&self) -> Option<String> {
+        if let Err(why) = self.fields.require_non_empty() {
+            return Some(why);
+        }
         self.nodes.is_empty().then(|| "no program is running; restart the crashed nodes".into())
     }
 
     fn waiting_for(&self) -> String {
-        if let Err(why) = self.fields.require_non_empty() {
-            return why;
-        }
         let describe = |(node, values): &(String, Result<String, String>)| {
             let (Ok(text) | Err(text)) = values;
             format!("{node} published {text}")
@@ -322,10 +330,6 @@ impl LivenessChecker<Node> for ReplicaConvergence {
     }
 
     fn obstacle(&self) -> Option<&'static str> {
-        Some(match self.fields.require_non_empty() {
-            Err(_) => "no fields",
-            Ok(_) if self.nodes.is_empty() => "no node up",
-            Ok(_) => "replicas differ",
-        })
+        Some("replicas differ")
     }
 }

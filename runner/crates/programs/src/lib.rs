@@ -121,6 +121,8 @@ impl Subject for MaelstromSubject {
             if let Some(path) = cluster.config(node).program.as_ref().and_then(Program::native_path)
             {
                 review.remark(node, ConfigDiagnosticKind::NativeProgram { path: path.into() }, "");
+                let reason = "only a WASI module needs a runtime";
+                review.remark(node, ConfigDiagnosticKind::Ignored { key: "runtime" }, reason);
             }
         }
     }

@@ -184,6 +184,14 @@ impl SweepSummary {
     /// acceptable, and otherwise `NotChecked` with the reason.
     fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
+        if let Some(point) =
+            sim_scenario::required_point(self.expectations.words.protocol, property)
+            && !self.reached.contains_key(point)
+        {
+            return CheckStatus::NotChecked(format!(
+                "{property} was never checked, because no run reached the coverage point `{point}`"
+            ));
+        }
         CheckStatus::NotChecked(match row.tense {
             ExpectationKind::Sometimes | ExpectationKind::Often => {
                 return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));

@@ -33,6 +33,7 @@ mod faults;
 mod kinds;
 mod measure;
 mod network;
+pub(crate) mod published_state;
 mod quorum;
 mod review;
 mod roles;
@@ -205,6 +206,7 @@ pub(super) fn scenario(
     let calm = run.end.map(|end| FaultFreePhase { from: world.calm_from(), end, waits });
     let queue = clients::queue(&document);
     let expect = expect::expect(&mut diagnostics, &document, vocabulary, calm.as_ref());
+    published_state::check(&mut diagnostics, facts.name, written, &expect);
     let search_limit = run::search_limit(&mut diagnostics, &document);
     let answered_within = expect::answered_within(&mut diagnostics, &document);
     let is_schedule_optional =

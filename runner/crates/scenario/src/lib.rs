@@ -66,6 +66,7 @@ use sim_yaml::{Node, Value};
 
 pub use self::added_entries::{AddedScenarioEntry, LISTS};
 pub use self::built_in::BuiltInScenarios;
+pub use self::compile::published_state::required_point;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};
 pub use self::config_usage::ConfigUsage;
 pub use self::config_variations::{ConfigVariations, Knobs};

@@ -25,3 +25,15 @@ fn a_call_that_is_not_simulated_makes_the_sweep_inconclusive() {
     assert!(verdict.starts_with("Inconclusive"), "{verdict}");
     assert!(verdict.contains("`msgget`, which is not simulated"), "{verdict}");
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_runtime_for_a_linux_program_is_reported() {
+    let text = "protocol: maelstrom\nnodes: [n0]\nconfig: { program: /usr/bin/env, runtime: interpreter }\n\
+                run: { for: 1s }\nexpect: { always: [no_panic] }";
+    let catalogue = Catalogue::empty().with_engine(sim_programs::engine());
+    let prepared =
+        catalogue.prepare(&ScenarioSource::new("test.yaml", text)).expect("the scenario is valid");
+    let warnings = prepared.summary(0..1, 1).warnings().join("\n");
+    assert!(warnings.contains("`runtime` has no effect"), "{warnings}");
+}

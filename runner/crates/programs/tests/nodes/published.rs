@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 use sim_runner_lib::summary::{SweepSummary, SweepVerdict};
 
-use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, violation};
+use crate::{IDLE, faults, init_ok, scripted_program, sweep, to, try_sweep, violation};
 
 /// Builds a program that sends the messages in `bodies` to the node `sim`. It sends the first message at start-up, and
 /// one more after each request.
@@ -101,15 +101,28 @@ fn a_property_does_not_pass_for_lack_of_its_field() {
     for expect in
         ["always: [never_falls]", "always: [agreement]", "eventually: { converged: 500ms }"]
     {
-        let unnamed = violation_of(ones(), &format!("expect: {{ {expect} }}"));
-        assert!(
-            unnamed
-                .contains("names no field for this property to check; write `config: { state: {"),
-            "{unnamed}"
-        );
+        let programs = [publishes(&[json!({ "x": 1 })]), publishes(&[json!({ "x": 1 })])];
+        let unnamed =
+            try_sweep(&programs, &format!("{REQUESTS}expect: {{ {expect} }}")).unwrap_err();
+        assert!(unnamed.contains("names no field"), "{unnamed}");
         let config = "config: { state: { never_falls: [y], agreement: [y], converged: [y] } }";
         let other = violation_of(ones(), &format!("{config}\nexpect: {{ {expect} }}"));
         assert!(other.contains("n0 published a state without `y` (its fields are [x])"), "{other}");
+    }
+}
+
+#[test]
+fn an_invariant_is_not_checked_if_no_state_is_published() {
+    let config = "config: { state: { never_falls: [x], agreement: [x] } }";
+    for property in ["never_falls", "agreement", "one_leader_per_term"] {
+        let scenario = format!("{config}\n{}", IDLE.replace("no_panic", property));
+        let silent = sweep(&[scripted_program(&[vec![init_ok()]])], &scenario);
+        assert!(matches!(silent.verdict(), SweepVerdict::Inconclusive(_)), "{property}");
+        let publishing = sweep(&[publishes(&[json!({ "x": 1, "role": "follower" })])], &scenario);
+        assert_eq!(publishing.judged[property], 1);
+        let is_unused =
+            publishing.warnings().iter().any(|text| text.contains("`state` has no effect"));
+        assert_eq!(is_unused, property == "one_leader_per_term");
     }
 }
 

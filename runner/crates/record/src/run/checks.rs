@@ -8,6 +8,7 @@ use sim_core::check::{CheckLimits, builtin};
 use sim_core::engine::Simulator;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
 use sim_core::world::RunLimits;
+use sim_scenario::required_point;
 
 use super::runnable::RunnableScenario;
 use super::{panics, reply_deadline, watch};
@@ -70,8 +71,19 @@ impl<'a> PropertyChecks<'a> {
         has_reply: bool,
     ) -> CheckedRun {
         let mut run = CheckedRun::default();
-        let held = self.held_during_run(simulation).into_iter();
-        run.results.extend(held.map(|property| (property, PropertyResult::Held)));
+        for property in self.held_during_run(simulation) {
+            let reached = &simulation.counters().reached;
+            let result = match required_point(self.scenario.facts.name, property) {
+                Some(point) if reached.iter().all(|(name, _)| *name != point) => {
+                    PropertyResult::not_checked(
+                        ReasonKind::NothingToCheck,
+                        format!("the run did not reach `{point}`"),
+                    )
+                }
+                _ => PropertyResult::Held,
+            };
+            run.results.push((property, result));
+        }
         if let Some((stop, result)) = simulation.violation().zip(simulation.stopped_by()) {
             let property = stop.property;
             let panic = panic.filter(|_| property == builtin::NO_PANIC);
@@ -193,6 +205,11 @@ impl<'a> PropertyChecks<'a> {
             && let Some(replacement) = &*REPLACEMENT
         {
             text.clone_from(replacement);
+        }
+        if let PropertyResult::NotChecked(reason) = &mut result
+            && matches!(reason.kind, ReasonKind::Limit | ReasonKind::Unsupported)
+        {
+            reason.text = self.scenario.names().rename(&reason.text);
         }
         let PropertyResult::Violated(mut evidence) = result else { return result };
         evidence.text = self.scenario.names().rename(&evidence.text);

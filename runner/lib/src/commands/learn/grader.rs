@@ -50,9 +50,11 @@ pub(super) struct SolutionFailure {
 
 /// Returns the configuration overrides that make a scenario's nodes run `program`. WebAssembly programs are interpreted
 /// rather than compiled, so that the learner sees the first results sooner.
-pub(super) fn overrides(program: &Path) -> [String; 2] {
+pub(super) fn overrides(program: &Path) -> Vec<String> {
+    let is_wasm = program.extension().is_some_and(|extension| extension == "wasm");
+    let runtime = is_wasm.then(|| String::from("config.runtime=interpreter"));
     let program = serde_json::Value::from(program.to_string_lossy());
-    [format!("config.program={program}"), "config.runtime=interpreter".into()]
+    [format!("config.program={program}")].into_iter().chain(runtime).collect()
 }
 
 /// Checks that this machine can simulate Linux programs, by preparing a scenario that runs `/usr/bin/env`.

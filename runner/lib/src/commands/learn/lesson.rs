@@ -271,7 +271,7 @@ impl<'a> ExerciseSession<'a> {
         let mut shrink = sim("shrink")?;
         shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, "--out"]).arg(&smallest);
         shrink.arg(format!("--runs={}", super::fairness::RUNS));
-        shrink.args(grader::overrides(program).map(|one| format!("--set={one}")));
+        shrink.args(grader::overrides(program).iter().map(|one| format!("--set={one}")));
         if !self.finish(shrink.arg(format!("--jobs={}", self.grader.jobs)))? {
             return Ok(None);
         }
