@@ -122,7 +122,15 @@ impl MembershipConfig {
         majority: impl Fn(usize) -> usize,
     ) -> Option<T> {
         let reached = |set: &NodeSet| {
-            let enough = majority(set.len());
+            let voters = set.len();
+            let enough = majority(voters);
+            // Two of three voters have reached the median, which needs no loop with unpredictable branches.
+            let mut marks = set.iter().map(&reached_by);
+            if (enough, voters) == (2, 3)
+                && let (Some(a), Some(b), Some(c)) = (marks.next(), marks.next(), marks.next())
+            {
+                return Some(a.min(b).max(a.max(b).min(c))).filter(|median| *median > known);
+            }
             let (mut reached, mut last) = (None, known);
             loop {
                 let (mut count, mut least) = (0, None);
@@ -152,7 +160,7 @@ impl MembershipConfig {
 
     /// Returns all members, including learners.
     #[must_use]
-    #[inline]
+    #[inline(always)]
     pub fn all(&self) -> NodeSet {
         let mut all = self.voters.clone();
         all.extend(&self.outgoing);
@@ -162,6 +170,7 @@ impl MembershipConfig {
 
     /// Returns all members except `me`.
     #[must_use]
+    #[inline(always)]
     pub fn others(&self, me: NodeId) -> NodeSet {
         let mut others = self.all();
         others.remove(me);
