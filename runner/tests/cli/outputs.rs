@@ -31,6 +31,8 @@ fn an_output_never_replaces_an_input_or_another_kind_of_file() {
     sim(&sandbox, "replay a.yaml --export jepsen=a.edn --export elle=b.edn", 0);
     sim(&sandbox, &format!("{FAILING} --seed 0"), 1);
     sandbox.write("client.py", "import os\n");
+    sandbox.write("index.html", "<!doctype html>\n<title>Mine</title>\n");
+    sandbox.write("other.yaml", RAFT);
     let failure = format!("{RESULTS}/failures/one_vote_per_term-0.json");
     let before = files(&sandbox.at(""));
     for command in [
@@ -45,7 +47,9 @@ fn an_output_never_replaces_an_input_or_another_kind_of_file() {
         "run a.yaml --format markdown=",
         "merge results --format junit=",
     ] {
-        for file in ["scenarios/../a.yaml", "a.edn", "client.py", &failure] {
+        for file in
+            ["scenarios/../a.yaml", "a.edn", "client.py", "index.html", "other.yaml", &failure]
+        {
             let error = sim(&sandbox, &format!("{command}{file}"), 2).err;
             assert!(error.starts_with(&format!("error: {file} ")), "{command}: {error}");
         }
@@ -75,6 +79,7 @@ fn an_error_leaves_no_passing_report() {
     sim(&sandbox, "run a.yaml --shard 1/2 --out part", 0);
     for (command, code, has_summary) in [
         ("run a.yaml --set nodse=3", 2, false),
+        ("run a.yaml absent.yaml", 2, false),
         ("merge part", 3, false),
         ("run absent.yaml", 2, true),
         ("run a.yaml --format human=a.yaml", 2, true),

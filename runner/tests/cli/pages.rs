@@ -69,11 +69,12 @@ fn a_page_that_cannot_be_written_is_an_error() {
 #[cfg(unix)]
 fn a_full_disk_leaves_the_previous_file_intact() {
     let sandbox = Sandbox::new();
-    sandbox.write("page.html", "<!doctype html>the old page");
     let page = "\"$SIM\" replay scenarios/small/agree.yaml --seed 0 --html page.html";
+    sandbox.shell(&format!("{page} --until 1s")).assert_code(0);
+    let old = sandbox.read("page.html");
     let output = sandbox.shell(&format!("ulimit -f 1; exec {page}")).assert_code(2);
     assert!(output.err.contains("cannot write page.html"), "{}", output.err);
-    assert_eq!(sandbox.read("page.html"), "<!doctype html>the old page");
+    assert_eq!(sandbox.read("page.html"), old);
     assert_eq!(
         fs::read_dir(sandbox.folder.path()).expect("the folder is accessible").count(),
         2,

@@ -26,7 +26,9 @@ pub enum FileKind {
     Markdown,
     /// A failing run that a sweep saved.
     SavedFailure,
-    /// A scenario.
+    /// A scenario from `sim shrink` or `sim explore`, whose header comment has the command that replays it.
+    ShrunkScenario,
+    /// Any scenario.
     Scenario,
     /// A history in EDN.
     Edn,
@@ -43,6 +45,11 @@ pub enum FileKind {
 /// How many bytes of a file are read to recognise its format.
 const HEAD_SIZE: u64 = 1 << 18;
 
+/// The start of a line that all our HTML files contain, including those of earlier releases. It tells them apart from a
+/// user's own pages.
+const OFFLINE_POLICY: &str = "<meta http-equiv=\"Content-Security-Policy\" \
+    content=\"default-src 'none'; style-src 'unsafe-inline'";
+
 impl FileKind {
     /// Returns whether the file at `path` has this format, judging by its beginning.
     pub fn matches(self, path: &Path) -> io::Result<bool> {
@@ -53,7 +60,7 @@ impl FileKind {
         let has_line = |start: &str| head.lines().any(|line| line.starts_with(start));
         let has_key = |key: &str| head.starts_with('{') && has_line(&format!("  \"{key}\":"));
         let has_format = match self {
-            Self::Html => head.to_ascii_lowercase().starts_with("<!doctype html"),
+            Self::Html => head.starts_with("<!doctype html>") && has_line(OFFLINE_POLICY),
             Self::Junit => head.starts_with('<') && head.contains("<testsuite"),
             Self::JsonReport => has_key("schema") && (has_key("verdict") || has_key("cells")),
             Self::SavedFailure => has_key("schema") && has_key("violation"),
@@ -68,6 +75,7 @@ impl FileKind {
                 Some(_) => has_line("<details><summary>"),
             },
             Self::Scenario => has_line("protocol:") && !has_line("```"),
+            Self::ShrunkScenario => has_line("#   sim replay ") && !has_line("```"),
             Self::Edn => head.trim_start_matches(['[', ' ', '\n']).starts_with("{:"),
             Self::JsonLines => head.starts_with("{\""),
             Self::Mermaid => head.starts_with("sequenceDiagram"),
@@ -79,13 +87,14 @@ impl FileKind {
 
     const fn description(self) -> &'static str {
         match self {
-            Self::Html => "an HTML file",
+            Self::Html => "a page that sim wrote",
             Self::Junit => "a JUnit report",
             Self::JsonReport => "a JSON report",
             Self::TextReport => "a text report",
             Self::Markdown => "a Markdown file",
             Self::SavedFailure => "a saved failure",
             Self::Scenario => "a scenario",
+            Self::ShrunkScenario => "a shrunk scenario",
             Self::Edn => "an EDN history",
             Self::JsonLines => "a JSON Lines file",
             Self::Mermaid => "a Mermaid diagram",

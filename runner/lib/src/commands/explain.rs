@@ -162,7 +162,7 @@ fn shrink_first(
         return Ok(None);
     }
     let path = file_of(run, args.scenario.path());
-    outputs::check(&path, FileKind::Scenario, &[&run.source.path])
+    outputs::check(&path, FileKind::ShrunkScenario, &[&run.source.path])
         .and_then(|()| shrink::write(run, &shrunk, &path, false))
         .context("cannot save the shrunk run; use --no-shrink to explain the original one")?;
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))

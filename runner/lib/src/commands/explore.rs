@@ -183,7 +183,7 @@ impl CounterexampleWriter<'_> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
-        outputs::check(&path, FileKind::Scenario, &[&self.source.path])?;
+        outputs::check(&path, FileKind::ShrunkScenario, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().report(0);
         if outcome.violated().is_none_or(|(violated, _)| violated != *property) {

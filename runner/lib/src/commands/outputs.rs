@@ -42,9 +42,9 @@ impl<'a> NamedFiles<'a> {
                 Self::reading([args.scenario.path()]).writing(args.html.as_deref(), FileKind::Html)
             }
             Command::Shrink(args) => Self::reading([args.scenario.path()])
-                .writing(args.out.as_deref(), FileKind::Scenario),
+                .writing(args.out.as_deref(), FileKind::ShrunkScenario),
             Command::Explore(args) => Self::reading([args.scenario.path()])
-                .writing(args.out.as_deref(), FileKind::Scenario),
+                .writing(args.out.as_deref(), FileKind::ShrunkScenario),
             // These commands choose the names of their files themselves, if they write any.
             Command::Play(_)
             | Command::Zoo(_)

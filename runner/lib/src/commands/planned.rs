@@ -68,12 +68,20 @@ pub(super) fn all(
             }));
         }
     }
+    let names: Vec<String> = sources.iter().flatten().map(|source| source.name.clone()).collect();
+    plan_all(catalogue, args, sources, color).inspect_err(|_| {
+        names.iter().for_each(|name| results::withdraw_pass(&args.out, name));
+    })
+}
+
+fn plan_all(
+    catalogue: &Catalogue,
+    args: &RunArgs,
+    sources: Vec<Result<ScenarioSource, ScenarioErrors>>,
+    color: ColorMode,
+) -> anyhow::Result<Vec<PlannedScenario>> {
     let count = sources.len();
-    let read = sources.into_iter().map(|source| {
-        let source = source?;
-        let name = source.name.clone();
-        plan(catalogue, args, source).inspect_err(|_| results::withdraw_pass(&args.out, &name))
-    });
+    let read = sources.into_iter().map(|source| plan(catalogue, args, source?));
     if count == 1 {
         return Ok(read.collect::<Result<_, _>>()?);
     }

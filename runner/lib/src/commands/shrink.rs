@@ -37,7 +37,7 @@ pub(super) fn shrink(
         return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
     };
     let path = args.out.clone().unwrap_or_else(|| default_path(&run, args.scenario.path()));
-    outputs::check(&path, FileKind::Scenario, &[&run.source.path])?;
+    outputs::check(&path, FileKind::ShrunkScenario, &[&run.source.path])?;
     let control = run.control(catalogue, &args.control)?;
     let stop = signals::install_handlers();
     let jobs = threads(args.jobs);
