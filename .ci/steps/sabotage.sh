@@ -8,6 +8,7 @@ sabotage_store() { # a build of store.c
     expect_sim 0 '^PASSED: all expectations met' "${sweep[@]}" 'config.args=[intact]'
     expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[writes_fail]'
     expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[reads_fail]'
+    expect_sim 0 'requests stopped succeeding' "${sweep[@]}" 'config.args=[reads_stop]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[hangs_after_restart]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]'
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[forgets]'

@@ -51,6 +51,13 @@ fn answers_are_required_only_while_a_quorum_remains_and_clients_send() {
 }
 
 #[test]
+fn runs_in_which_the_nodes_only_start_do_not_pass() {
+    let flags = ["--set=clients=~", "--set=expect.always=[one_leader_per_term]", "--for=1ms"];
+    let output = run(&Sandbox::new(), &flags).assert_code(3);
+    assert!(output.words().contains("make the runs longer"), "{}", output.out);
+}
+
+#[test]
 fn an_overloaded_system_may_stop_answering() {
     let load = ["--set=clients.rate=60/s", "--set=clients.keys=1", "--set=disk.fsync=20ms"];
     assert_lacks(&load, 0, &["overloaded"]);

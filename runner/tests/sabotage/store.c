@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 static const char *sabotage;
-static int values;
+static int values, reads;
 
 static int is(const char *name) { return strcmp(sabotage, name) == 0; }
 
@@ -22,7 +22,7 @@ static void execute(const char *request) {
     off_t offset = number(request, "\"key\":") * sizeof value;
     if (strstr(request, "\"init\"")) {
         printf("\"type\":\"init_ok\"");
-    } else if (is(is_write ? "writes_fail" : "reads_fail")) {
+    } else if (is(is_write ? "writes_fail" : "reads_fail") || (is("reads_stop") && !is_write && ++reads > 5)) {
         printf("\"type\":\"error\",\"code\":13,\"text\":\"sabotaged\"");
     } else if (is_write) {
         if (pwrite(values, &value, sizeof value, offset) < 0 || fsync(values)) abort();

@@ -241,6 +241,21 @@ impl SweepSummary {
         })
     }
 
+    /// Whether the runs were so short that the nodes only started. Nodes that stay idle for a second or more may be meant
+    /// to do all their work when they start. A single run is exempt, because it may be a shrunk case.
+    fn ended_before_any_input(&self) -> bool {
+        let totals = &self.totals;
+        let is_short = self.simulated_ns
+            < u128::from(self.ran) * u128::from(Duration::from_secs(1).as_nanos());
+        let has_input = totals.timers + totals.delivered + totals.syncs > 0
+            || totals.faults.iter().any(|count| *count > 0);
+        self.ran > 1
+            && is_short
+            && !has_input
+            && !self.expectations.has_clients
+            && self.reached.is_empty()
+    }
+
     /// Checks whether the runs exercised too little of the protocol to count as a pass, for example because no request
     /// was answered. Returns a message for each such problem.
     fn nothing_exercised(&self) -> Vec<String> {
@@ -251,6 +266,10 @@ impl SweepSummary {
         }
         if self.totals.steps == 0 {
             reasons.push(String::from("no process took a step"));
+        } else if self.ended_before_any_input() {
+            reasons.push(String::from(
+                "every run ended before a timer fired or a message arrived; make the runs longer",
+            ));
         }
         if self.expectations.has_clients && self.latencies.count() == 0 {
             reasons.push(String::from("no request was answered"));

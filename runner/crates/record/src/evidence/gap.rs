@@ -56,6 +56,15 @@ pub enum EvidenceGap {
         /// The most frequent error of the requests at the end of these runs.
         error: Option<String>,
     },
+    /// In most runs, requests of one kind kept failing until the end, while others were answered.
+    KindStopped {
+        /// The name of the operation.
+        kind: String,
+        /// The number of runs that ended in this way.
+        runs: u64,
+        /// The most frequent error of these requests.
+        error: Option<String>,
+    },
     /// The system stopped answering in time, because requests arrived faster than it could serve them.
     Overloaded,
     /// No request was answered after the last fault of any run, but none had to be.
@@ -76,6 +85,7 @@ impl EvidenceGap {
             Self::OnlyReads
             | Self::OnlyWrites
             | Self::FewAnswers { .. }
+            | Self::KindStopped { .. }
             | Self::Overloaded
             | Self::RecoveryNotTested
             | Self::NotCollected => false,
@@ -92,6 +102,7 @@ impl EvidenceGap {
             Self::OnlyWrites => "only_writes",
             Self::FewAnswers { .. } => "few_answers",
             Self::StoppedAnswering { .. } => "stopped_answering",
+            Self::KindStopped { .. } => "kind_stopped",
             Self::Overloaded => "overloaded",
             Self::RecoveryNotTested => "recovery_not_tested",
             Self::NotCollected => "not_collected",
@@ -104,6 +115,7 @@ impl EvidenceGap {
             | Self::NoWriteSucceeded { error }
             | Self::NoWriteObserved { error }
             | Self::FewAnswers { error, .. }
+            | Self::KindStopped { error, .. }
             | Self::StoppedAnswering { error, .. } => error.as_deref(),
             Self::OnlyReads
             | Self::OnlyWrites
@@ -134,6 +146,9 @@ impl fmt::Display for EvidenceGap {
                 many(*tested, "checked run"),
                 after.map(|fault| format!(" with a {}", fault.name())).unwrap_or_default(),
             ),
+            Self::KindStopped { kind, runs, .. } => {
+                write!(f, "`{kind}` requests stopped succeeding in {}", many(*runs, "run"))
+            }
             Self::Overloaded => {
                 f.write_str("the system was overloaded, and stopped answering in time")
             }

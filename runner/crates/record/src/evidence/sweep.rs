@@ -6,7 +6,7 @@ use sim_core::engine::{OperationView, Simulator};
 use sim_core::{Duration, Time};
 
 use super::recovery::{RecoveryEvidence, RecoveryRule};
-use super::{EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
+use super::{ENOUGH_FAILURES, EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
 
 /// The evidence that a scenario needs in order to pass.
 #[derive(Clone, Debug)]
@@ -45,6 +45,9 @@ impl SweepEvidence {
         let mut kinds = vec![RequestCounts::default(); names.len()];
         let (mut last_answer, mut last_unanswered) = (Time::ZERO, Time::ZERO);
         let mut visited = 0;
+        // For each kind, the failures since both its last answer and the last fault.
+        let mut streaks = vec![0_u64; names.len()];
+        let calm = if run.has_lasting_fault() { Time::MAX } else { run.last_fault() };
         run.operations(&mut |operation| {
             visited += 1;
             let end = match (operation.is_answered(), operation.kind) {
@@ -65,8 +68,16 @@ impl SweepEvidence {
             }
             if let Some(kind) = operation.kind {
                 kinds[kind].count(end);
+                if operation.is_answered() {
+                    streaks[kind] = 0;
+                } else if operation.invoked.time >= calm {
+                    streaks[kind] += 1;
+                }
             }
         });
+        for (counts, streak) in kinds.iter_mut().zip(streaks) {
+            counts.stalled_runs = u64::from(streak >= ENOUGH_FAILURES);
+        }
         let sent =
             names.iter().zip(kinds).filter(|(_, counts)| counts.answered + counts.failed > 0);
         requests.kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
@@ -102,6 +113,15 @@ impl SweepEvidence {
                 EvidenceGap::StoppedAnswering { .. } if is_overloaded => EvidenceGap::Overloaded,
                 gap => gap,
             }));
+        }
+        if gaps.is_empty() {
+            for (kind, counts) in self.requests.kinds() {
+                let may_fail = rule.unanswered.contains(&kind);
+                if !may_fail && counts.stalled_runs > self.runs / 2 {
+                    let (runs, error) = (counts.stalled_runs, counts.most_frequent_error());
+                    gaps.push(EvidenceGap::KindStopped { kind: kind.to_owned(), runs, error });
+                }
+            }
         }
         gaps
     }
