@@ -3,7 +3,7 @@
 use sim_runner::Catalogue;
 use sim_runner::scenario::ScenarioSource;
 
-use crate::swarm_all::{count, error, source, written};
+use crate::swarm_all::{count, error, source, sweep, written};
 
 fn runs_with(part: &str, protocol: &str, overrides: &[&str]) -> usize {
     count(&written(&source(protocol, overrides), 24), part)
@@ -59,6 +59,13 @@ fn faults_that_are_left_out_are_listed() {
     );
     let fewer = listed(&["swarm.faults.jump=~", "swarm.faults.crash.kill=0%"]);
     assert!(fewer.contains("jump") && fewer.contains("kill"), "{fewer}");
+    assert!(listed(&["swarm.faults.crash=~"]).contains("crash (except after disk errors)"));
+}
+
+#[test]
+fn a_sweep_that_is_too_short_for_liveness_asks_for_more_seeds() {
+    let verdict = format!("{:?}", sweep(&source("crdt", &[]), 9).verdict());
+    assert!(verdict.contains("run at least 100 seeds"), "{verdict}");
 }
 
 #[test]

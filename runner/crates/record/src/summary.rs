@@ -73,6 +73,8 @@ pub(crate) struct VerdictContext {
     pub(crate) scheduled: Vec<FaultCategory>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
     pub(crate) may_end_early: bool,
+    /// Whether only some seeds check liveness.
+    pub(crate) samples_liveness: bool,
     /// Whether a sweep can pass even if a scheduled decision is never applied, or a conditional fault is never
     /// triggered.
     pub(crate) is_schedule_optional: bool,

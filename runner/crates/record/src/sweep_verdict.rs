@@ -13,6 +13,9 @@ use super::property_results::{
 use super::summary::SweepSummary;
 use sim_text::words::{grouped, many};
 
+/// This many seeds of `swarm: all` include several that check liveness.
+const SEEDS_FOR_LIVENESS: u64 = 100;
+
 /// The verdict of a sweep.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SweepVerdict {
@@ -210,6 +213,15 @@ impl SweepSummary {
             {
                 format!(
                     "{property} was never fully checked, because `run.until` ended the runs first"
+                )
+            }
+            ExpectationKind::Eventually
+                if self.conditions.samples_liveness
+                    && self.ran < SEEDS_FOR_LIVENESS
+                    && self.broken_runs() < self.ran =>
+            {
+                format!(
+                    "{property} was never checked: `swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
                 )
             }
             ExpectationKind::Eventually if self.broken_runs() < self.ran => {

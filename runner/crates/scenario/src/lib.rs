@@ -364,6 +364,11 @@ impl CompiledScenario {
         tactics.map_or_else(Vec::new, |tactics| tactics.script(&self.outline.world, world, seed))
     }
 
+    /// Whether only some seeds check liveness, as under `swarm: all`.
+    pub const fn samples_liveness(&self) -> bool {
+        self.tactics.is_some()
+    }
+
     /// Whether some seeds have [final reads](Self::final_reads).
     pub fn has_final_reads(&self) -> bool {
         self.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)

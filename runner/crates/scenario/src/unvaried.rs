@@ -33,8 +33,13 @@ pub(crate) fn unvaried(
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
     let jumps = more.jump.as_ref().map(|_| FaultCategory::Jump);
-    let families: Vec<FaultCategory> =
+    let mut families: Vec<FaultCategory> =
         planned.chain(trapped).chain(swarm.families()).chain(jumps).collect();
+    let disables_minority = !swarm.remains.is_never();
+    if disables_minority || swarm.traps.is_some() {
+        families.extend([FaultCategory::Crash, FaultCategory::Pause, FaultCategory::Partition]);
+        families.extend((disables_minority || tactics.is_some()).then_some(FaultCategory::Cut));
+    }
     let has_any = |wanted: &[FaultCategory]| wanted.iter().any(|family| families.contains(family));
     let (network, clocks) = (&world.network, &world.clocks);
     let latencies = network.overrides.values().map(|link| &link.latency);
@@ -72,9 +77,14 @@ pub(crate) fn unvaried(
     }
     fixed.extend(unsent);
 
+    let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);
+    let name = |family: FaultCategory| match family {
+        FaultCategory::Crash if has_disk_errors => "crash (except after disk errors)",
+        _ => family.name(),
+    };
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
     let mut left_out: Vec<&str> =
-        absent.filter(|family| is_a_gap(*family, facts)).map(FaultCategory::name).collect();
+        absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
     let has_kills = !more.kill.is_never()
         || world.faults.iter().any(|fault| fault.kind.is_kill())
         || (world.traps.iter())
