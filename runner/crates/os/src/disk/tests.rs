@@ -45,6 +45,7 @@ fn a_sync_commits_the_journal_only_up_to_its_own_inode() {
 fn under_posix_each_directory_needs_its_own_sync() {
     let calls = [MakeDirectory("d"), Append("d/a", ""), Append("b", ""), Sync("d")];
     assert_eq!(states(Posix, &[], &calls), ["b= d/ d/a=", "d/ d/a="]);
+    assert_eq!(states(Ext4, &[], &calls), ["b= d/ d/a="]);
 }
 
 #[test]

@@ -79,7 +79,7 @@ impl FileSystem {
     ) -> Result<()> {
         let date = self.journal.date;
         let parents = from.into_iter().chain(to).map(|(parent, _)| parent);
-        parents.clone().for_each(|parent| self.inode_mut(parent).attributes.touch(date));
+        parents.for_each(|parent| self.inode_mut(parent).attributes.touch(date));
         self.inode_mut(ino).attributes.changed = date;
         if self.inodes[&ino].location != Location::Disk {
             return Ok(());
@@ -98,9 +98,7 @@ impl FileSystem {
         let entry = |(parent, name)| Box::new(self.entry(parent, name));
         let change = Change::Name { ino, from: from.map(entry), to: to.map(entry) };
         self.last_name = self.store(change, operation)?;
-        for changed in parents.chain([ino]) {
-            self.inode_mut(changed).unsynced.metadata = self.last_name;
-        }
+        self.inode_mut(ino).unsynced.metadata = self.last_name;
         Ok(())
     }
 
@@ -233,7 +231,8 @@ impl FileSystem {
 
     fn sync_directory(&mut self, ino: InodeId) {
         if self.model() == CrashModel::Ext4 {
-            return self.commit(self.inodes[&ino].unsynced.metadata);
+            // Recent kernels force a commit of the whole journal, even if this directory has not changed.
+            return self.commit(self.last_change);
         }
         let link = |ino: &InodeId| self.inodes[ino].links.first();
         let path = std::iter::successors(link(&ino), |(parent, _)| link(parent));
