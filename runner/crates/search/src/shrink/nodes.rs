@@ -261,12 +261,15 @@ schedule:
             max_events: 1_000,
             deadline: Deadline::new(Duration::MAX, &stop),
         };
-        let text = "{ protocol: lock_manager, nodes: [M, S, W], run: { for: 1s, seeds: 1 } }";
+        let text = "{ protocol: lock_manager, nodes: [M, S, W, X], run: { for: 1s, seeds: 1 } }";
         let whole = CandidateScenario::new(text, 0);
         let roles = |draft: &CandidateScenario| {
             first_roles(&oracle, draft).into_values().collect::<Vec<_>>()
         };
-        assert_eq!(roles(&whole), ["manager", "store", "worker"]);
-        assert_eq!(roles(&drop_node(&whole, "M").expect("the node exists")), ["manager", "store"]);
+        assert_eq!(roles(&whole), ["manager", "store", "worker", "worker"]);
+        assert_eq!(
+            roles(&drop_node(&whole, "M").expect("the node exists")),
+            ["manager", "store", "worker"]
+        );
     }
 }
