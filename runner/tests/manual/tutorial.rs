@@ -20,6 +20,8 @@ fn every_step_prints_what_the_tutorial_shows() {
         let folder = &session.folder;
         let (first, rest) = block.split_once('\n').expect("a block has a line");
         match (&*language, first.split_once(' ')) {
+            // The installation is checked by `.ci/run nightly install`.
+            ("sh", _) => {}
             ("rust", Some(("//", file))) | ("yaml", Some(("#", file))) => {
                 fs::write(folder.join(file), &block).expect("a new file");
             }
