@@ -22,7 +22,7 @@ use tokio::sync::Mutex;
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Flaw {
     /// The lock is released while the disk syncs.
-    #[breaks(linearizable)]
+    #[breaks(reply, linearizable)]
     #[flaw(trigger = "Data", scenario = "faults")]
     Races,
 }

@@ -114,7 +114,8 @@ mod tests {
     #[test]
     #[should_panic = "linearizable was broken"]
     fn a_race_is_found() {
-        let set = ["run.seeds=0..50", "config.flaw=races"];
+        // The race also makes requests fail, so `reply` would end the runs before their histories are checked.
+        let set = ["run.seeds=0..50", "config.flaw=races", "expect.eventually=~"];
         sim_runner::assert_passes(&catalogue(), "faults", &set);
     }
 }
