@@ -121,7 +121,8 @@ fn a_deadlock_does_not_hang() {
 #[cfg(target_arch = "x86_64")]
 fn exit_ends_only_the_node_and_output_goes_into_the_trace() {
     let folder = Sandbox::new();
-    let output = folder.sweep("exit", "--jobs 2", 0, "exits: node `store` called `exit(0)`");
+    // The node stays down, so the sweep has no evidence of a working store.
+    let output = folder.sweep("exit", "--jobs 2", 3, "exits: node `store` called `exit(0)`");
     assert!(!output.contains("shutting down"), "{output}");
     let trace =
         folder.sim("replay s.yaml --seed 1 --set config.pitfall=exit", 0, "exits with code 0");
