@@ -101,11 +101,11 @@ pub mod story {
 /// The combined results of running a scenario on many seeds.
 pub mod summary {
     pub use sim_record::coverage::{HitCounts, Reached};
+    pub use sim_record::released::SweepVerdict;
     pub use sim_record::summary::{
         Expectations, FailingSeeds, Failure, FailureGroup, Failures, Summary, SweepSummary,
         Undecided, UndecidedSeeds, Way,
     };
-    pub use sim_record::sweep_verdict::SweepVerdict;
 }
 
 /// The names that a protocol makes available to scenarios and reports.

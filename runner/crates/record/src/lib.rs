@@ -36,7 +36,7 @@ pub mod signature;
 pub(crate) mod staleness;
 pub(crate) mod state;
 pub mod summary;
-pub mod sweep_verdict;
+mod sweep_verdict;
 mod text_trace;
 pub mod text_trace_options;
 pub(crate) mod trace_buffer;

@@ -4,9 +4,9 @@
 use sim_core::Duration;
 use sim_core::check::builtin;
 
+use crate::checklist::CheckStatus;
 use crate::estimate::Estimate;
 use crate::summary::{FailingSeeds, SweepSummary};
-use sim_scenario::CoverageThreshold;
 use sim_scenario::quantity::ExpectedRange;
 
 /// The result of one property.
@@ -17,7 +17,7 @@ pub struct PropertyResult {
     /// The kind of expectation.
     pub tense: ExpectationKind,
     /// Whether the expectation was met.
-    pub how: ExpectationStatus,
+    pub status: CheckStatus,
     /// For a liveness property, how soon after the last fault it must become true. This is `None` for any other kind of
     /// property.
     pub within: Option<Duration>,
@@ -62,40 +62,26 @@ impl ExpectationKind {
     }
 }
 
-/// Whether an expectation was met.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ExpectationStatus {
-    /// The expectation was met.
-    Held,
-    /// A run violated the property.
-    Broken,
-    /// An expected event never happened.
-    Unmet,
-    /// The property was checked in too few runs to draw a conclusion.
-    NotJudged,
-    /// The checker gave up in some runs, and found no violation in the others.
-    Undecided,
-}
-
-impl ExpectationStatus {
-    /// The name of this status in JSON output.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Held => "held",
-            Self::Broken => "broken",
-            Self::Unmet => "unmet",
-            Self::NotJudged => "not_judged",
-            Self::Undecided => "undecided",
+impl PropertyResult {
+    /// The name of the status in JSON output.
+    pub const fn status_name(&self) -> &'static str {
+        match self.status {
+            CheckStatus::Held => "held",
+            CheckStatus::Violated => "broken",
+            CheckStatus::Unmet(_) => "unmet",
+            CheckStatus::NotChecked(_) if self.undecided > 0 => "undecided",
+            CheckStatus::NotChecked(_) | CheckStatus::Exempt(_) => "not_judged",
         }
     }
 }
 
 /// Returns the result of each property, in the order in which the scenario lists them.
 pub fn property_results(summary: &SweepSummary) -> Vec<PropertyResult> {
+    use ExpectationKind::{Always, Eventually, Often, Sometimes, Violated};
     let expectations = &summary.expectations;
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
     let mut rows: Vec<PropertyResult> = Vec::new();
-    rows.extend(expectations.always.iter().map(|property| always(summary, property)));
+    rows.extend(expectations.always.iter().map(|property| of_property(summary, Always, property)));
     // The script's expected results and the built-in properties are always checked, so they may need a row even if the
     // scenario does not list them.
     let listed = |property: &str| {
@@ -108,15 +94,21 @@ pub fn property_results(summary: &SweepSummary) -> Vec<PropertyResult> {
     let found = summary.failures.keys().chain(undecided).copied();
     let found = found.filter(|property| Some(*property) != script);
     let unasked = script.into_iter().chain(found).filter(|property| !listed(property));
-    rows.extend(unasked.map(|property| always(summary, property)));
-    rows.extend(goals().map(|&(property, within)| {
-        let (tense, within) = (ExpectationKind::Eventually, Some(within));
-        PropertyResult { tense, within, ..always(summary, property) }
+    rows.extend(unasked.map(|property| of_property(summary, Always, property)));
+    rows.extend(goals().map(|&(goal, _)| of_property(summary, Eventually, goal)));
+    rows.extend(
+        expectations
+            .sometimes
+            .iter()
+            .map(|point| of_point(summary, Sometimes, point, |runs| runs > 0)),
+    );
+    rows.extend(expectations.often.iter().map(|&(point, least)| {
+        of_point(summary, Often, point, |runs| least.is_met(runs, summary.ran))
     }));
-    rows.extend(expectations.sometimes.iter().map(|point| sometimes(summary, point)));
-    rows.extend(expectations.often.iter().map(|&(point, least)| often(summary, point, least)));
-    rows.extend(expectations.violated.iter().map(|property| violated(summary, property)));
-    rows.extend(summary.expected().map(|(values, found)| measured(summary, values, found)));
+    rows.extend(
+        expectations.violated.iter().map(|property| of_property(summary, Violated, property)),
+    );
+    rows.extend(summary.expected().map(|(values, found)| of_quantity(summary, values, found)));
     rows
 }
 
@@ -133,76 +125,86 @@ pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
     property_results(summary).into_iter().filter(|row| !is_point(row)).filter_map(broken).collect()
 }
 
-fn always(summary: &SweepSummary, property: &'static str) -> PropertyResult {
-    let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
-    let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
+/// Returns the counts of a property, from which the caller determines the status.
+fn counted(
+    summary: &SweepSummary,
+    tense: ExpectationKind,
+    property: &'static str,
+) -> PropertyResult {
     let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
-    let runs = summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
-    let how = match (broken, undecided, runs) {
-        (1.., ..) => ExpectationStatus::Broken,
-        (_, 1.., _) => ExpectationStatus::Undecided,
-        (_, _, 0) => ExpectationStatus::NotJudged,
-        _ => ExpectationStatus::Held,
-    };
+    let goal = summary.expectations.eventually.iter().find(|(goal, _)| *goal == property);
+    let is_timed = matches!(tense, ExpectationKind::Eventually | ExpectationKind::Violated);
     PropertyResult {
         property,
-        tense: ExpectationKind::Always,
-        how,
-        within: None,
-        runs,
-        broken,
-        undecided,
+        tense,
+        status: CheckStatus::NotChecked(String::new()),
+        within: goal.filter(|_| is_timed).map(|&(_, within)| within),
+        runs: summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0),
+        broken: summary.failures.get(property).map_or(0, |failures| failures.count),
+        undecided: summary.undecided.get(property).map_or(0, |undecided| undecided.count),
         times: 0,
     }
 }
 
-fn sometimes(summary: &SweepSummary, point: &'static str) -> PropertyResult {
+/// Returns the result of a safety or liveness property.
+fn of_property(
+    summary: &SweepSummary,
+    tense: ExpectationKind,
+    property: &'static str,
+) -> PropertyResult {
+    let row = counted(summary, tense, property);
+    let expects_violation = tense == ExpectationKind::Violated;
+    let status = match (row.broken, row.undecided, row.runs) {
+        (1.., ..) if expects_violation => CheckStatus::Held,
+        (1.., ..) => CheckStatus::Violated,
+        (_, 1.., _) => CheckStatus::NotChecked(summary.why_undecided(&row)),
+        (_, _, 0) => summary.unchecked_status(&row),
+        _ if expects_violation => CheckStatus::Unmet(summary.why_unmet(&row)),
+        _ => CheckStatus::Held,
+    };
+    PropertyResult { status, ..row }
+}
+
+/// Returns the result of a coverage point. `is_enough` is given the number of runs that reached it.
+fn of_point(
+    summary: &SweepSummary,
+    tense: ExpectationKind,
+    point: &'static str,
+    is_enough: impl FnOnce(u64) -> bool,
+) -> PropertyResult {
     let reached = summary.reached.get(point).copied().unwrap_or_default();
-    let how = match (reached.seeds, summary.judges_sometimes()) {
-        (0, true) => ExpectationStatus::Unmet,
-        (0, false) => ExpectationStatus::NotJudged,
-        _ => ExpectationStatus::Held,
+    let row = PropertyResult {
+        runs: reached.seeds,
+        times: reached.times,
+        ..counted(summary, tense, point)
     };
-    let (runs, times) = (reached.seeds, reached.times);
-    PropertyResult { tense: ExpectationKind::Sometimes, how, runs, times, ..always(summary, point) }
+    with_sampled_status(summary, row, Some(is_enough(reached.seeds)))
 }
 
-/// Checks that enough runs reached a coverage point. If too few did, the expectation is reported as unmet only if the
-/// sweep was large enough to draw that conclusion.
-fn often(summary: &SweepSummary, point: &'static str, least: CoverageThreshold) -> PropertyResult {
-    let row = sometimes(summary, point);
-    let how = match (least.is_met(row.runs, summary.ran), summary.judges_sometimes()) {
-        (true, _) => ExpectationStatus::Held,
-        (false, true) => ExpectationStatus::Unmet,
-        (false, false) => ExpectationStatus::NotJudged,
-    };
-    PropertyResult { tense: ExpectationKind::Often, how, ..row }
-}
-
-/// Checks that a measured value is in its expected range. Estimates from small sweeps are imprecise, so an out-of-range
-/// value fails the expectation only if enough seeds were run.
-fn measured(summary: &SweepSummary, expected: &ExpectedRange, found: &Estimate) -> PropertyResult {
-    let how = match found.value() {
-        Some(value) if expected.includes(value) => ExpectationStatus::Held,
-        Some(_) if summary.judges_sometimes() => ExpectationStatus::Unmet,
-        Some(_) | None => ExpectationStatus::NotJudged,
-    };
-    PropertyResult {
-        tense: ExpectationKind::Measured,
-        how,
+/// Checks that a measured value is in its expected range.
+fn of_quantity(
+    summary: &SweepSummary,
+    expected: &ExpectedRange,
+    found: &Estimate,
+) -> PropertyResult {
+    let row = PropertyResult {
         runs: summary.ran,
-        ..always(summary, expected.name)
-    }
+        ..counted(summary, ExpectationKind::Measured, expected.name)
+    };
+    with_sampled_status(summary, row, found.value().map(|value| expected.includes(value)))
 }
 
-fn violated(summary: &SweepSummary, property: &'static str) -> PropertyResult {
-    let row = always(summary, property);
-    let how = match row.how {
-        ExpectationStatus::Broken => ExpectationStatus::Held,
-        ExpectationStatus::Held => ExpectationStatus::Unmet,
-        other => other,
+/// Sets the status of an expectation that a small sweep can miss by chance, and that is therefore only unmet if enough
+/// seeds were run. `is_met` is `None` if there is no sample.
+fn with_sampled_status(
+    summary: &SweepSummary,
+    row: PropertyResult,
+    is_met: Option<bool>,
+) -> PropertyResult {
+    let status = match is_met {
+        Some(true) => CheckStatus::Held,
+        Some(false) if summary.judges_sometimes() => CheckStatus::Unmet(summary.why_unmet(&row)),
+        Some(false) | None => summary.unchecked_status(&row),
     };
-    let goals = &summary.expectations.eventually;
-    let within = goals.iter().find(|(goal, _)| *goal == property).map(|&(_, within)| within);
-    PropertyResult { tense: ExpectationKind::Violated, how, within, ..row }
+    PropertyResult { status, ..row }
 }

@@ -12,9 +12,37 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warnin
 
 use self::offending_operations::operations_blamed;
 pub use self::offending_operations::operations_in;
+use crate::checklist::ChecklistVerdict;
 use crate::evidence::SweepEvidence;
 use crate::outcome::{RunOutcome, Verdict};
 use crate::report::{DetectionPoint, RunReport};
+use crate::summary::SweepSummary;
+
+/// The verdict of a sweep.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SweepVerdict {
+    /// All expectations are met.
+    Held,
+    /// A seed violated a property that must hold.
+    Failed,
+    /// The scenario expected a coverage point, violation or measured value that the runs did not produce.
+    Unmet(Vec<String>),
+    /// No violation was found, but the runs did not test enough to count as a pass. Contains the reasons.
+    Inconclusive(Vec<String>),
+}
+
+impl SweepSummary {
+    /// The verdict of the sweep.
+    #[must_use]
+    pub fn verdict(&self) -> SweepVerdict {
+        match self.conclusion() {
+            ChecklistVerdict::Passed(_) => SweepVerdict::Held,
+            ChecklistVerdict::Violated => SweepVerdict::Failed,
+            ChecklistVerdict::Unmet(why) => SweepVerdict::Unmet(why),
+            ChecklistVerdict::Inconclusive(why) => SweepVerdict::Inconclusive(why),
+        }
+    }
+}
 
 impl RunReport {
     /// The run's violation, in the form in which summaries and saved failures store it.

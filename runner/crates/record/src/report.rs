@@ -2,7 +2,7 @@
 
 use sim_core::counters::RunCounters;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind, Warning};
-use sim_core::{MachineId, Time};
+use sim_core::{MachineId, RequestId, Time};
 
 use crate::coverage::Coverage;
 use crate::evidence::SweepEvidence;
@@ -60,6 +60,11 @@ impl RunReport {
             PropertyResult::Violated(evidence) => Some((*property, evidence)),
             _ => None,
         })
+    }
+
+    /// The requests that show the violation, if there is one.
+    pub(crate) fn offending_requests(&self) -> &[RequestId] {
+        self.violated().map_or(&[], |(_, evidence)| &evidence.requests)
     }
 
     /// The property that makes a run without a violation inconclusive, and the reason. A property that the run gave no

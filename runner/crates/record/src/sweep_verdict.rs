@@ -7,40 +7,14 @@ use sim_core::fault::FaultCategory;
 
 use super::checklist::{CheckStatus, Checklist, ChecklistVerdict, ExemptionReason};
 use super::estimate::Estimate;
-use super::property_results::{
-    ExpectationKind, ExpectationStatus, PropertyResult, property_results,
-};
+use super::property_results::{ExpectationKind, PropertyResult, property_results};
 use super::summary::SweepSummary;
 use sim_text::words::{grouped, many};
 
 /// This many seeds of `swarm: all` include several that check liveness.
 const SEEDS_FOR_LIVENESS: u64 = 100;
 
-/// The verdict of a sweep.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum SweepVerdict {
-    /// All expectations are met.
-    Held,
-    /// A seed violated a property that must hold.
-    Failed,
-    /// The scenario expected a coverage point, violation or measured value that the runs did not produce.
-    Unmet(Vec<String>),
-    /// No violation was found, but the runs did not test enough to count as a pass. Contains the reasons.
-    Inconclusive(Vec<String>),
-}
-
 impl SweepSummary {
-    /// The verdict of the sweep.
-    #[must_use]
-    pub fn verdict(&self) -> SweepVerdict {
-        match self.conclusion() {
-            ChecklistVerdict::Passed(_) => SweepVerdict::Held,
-            ChecklistVerdict::Violated => SweepVerdict::Failed,
-            ChecklistVerdict::Unmet(why) => SweepVerdict::Unmet(why),
-            ChecklistVerdict::Inconclusive(why) => SweepVerdict::Inconclusive(why),
-        }
-    }
-
     /// Like [`verdict`](Self::verdict), but a passing result also lists the checks that were allowed to be skipped.
     #[doc(hidden)]
     pub fn conclusion(&self) -> ChecklistVerdict {
@@ -105,7 +79,7 @@ impl SweepSummary {
             );
         }
         for row in property_results(self) {
-            checklist.record((row.tense, row.property), self.status(&row));
+            checklist.record((row.tense, row.property), row.status);
         }
         self.record_evidence(&mut checklist);
         checklist
@@ -114,11 +88,11 @@ impl SweepSummary {
     /// The name and explanation of each unmet expectation.
     #[doc(hidden)]
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
-        let unmet = rows.iter().filter(|row| row.how == ExpectationStatus::Unmet);
+        let unmet = rows.iter().filter(|row| matches!(row.status, CheckStatus::Unmet(_)));
         unmet.map(|row| (row.property, self.why_unmet(row))).collect()
     }
 
-    fn why_unmet(&self, row: &PropertyResult) -> String {
+    pub(crate) fn why_unmet(&self, row: &PropertyResult) -> String {
         let name = row.property;
         match row.tense {
             ExpectationKind::Violated => format!("expected a violation of {name}, but found none"),
@@ -167,25 +141,17 @@ impl SweepSummary {
         Some(why.clone())
     }
 
-    fn status(&self, row: &PropertyResult) -> CheckStatus {
-        match row.how {
-            ExpectationStatus::Held => CheckStatus::Held,
-            ExpectationStatus::Broken => CheckStatus::Violated,
-            ExpectationStatus::Unmet => CheckStatus::Unmet(self.why_unmet(row)),
-            ExpectationStatus::Undecided => {
-                let property = row.property;
-                let first = self.undecided.get(property).and_then(|found| found.lowest.first());
-                let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
-                let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
-                CheckStatus::NotChecked(format!("{property} could not be decided in {runs}{first}"))
-            }
-            ExpectationStatus::NotJudged => self.unchecked_status(row),
-        }
+    pub(crate) fn why_undecided(&self, row: &PropertyResult) -> String {
+        let property = row.property;
+        let first = self.undecided.get(property).and_then(|found| found.lowest.first());
+        let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
+        let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
+        format!("{property} could not be decided in {runs}{first}")
     }
 
     /// Returns the status of an expectation that was not checked in any run. This is `Exempt` if skipping the check is
     /// acceptable, and otherwise `NotChecked` with the reason.
-    fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
+    pub(crate) fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
         if let Some(point) =
             sim_scenario::required_point(self.expectations.words.protocol, property)
@@ -325,6 +291,7 @@ mod tests {
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
     use crate::outcome::{OperationStats, RunOutcome, Verdict};
     use crate::property_results::groups;
+    use crate::released::SweepVerdict;
     use crate::summary::Expectations;
     use sim_core::Time;
     use sim_core::check::Violation;

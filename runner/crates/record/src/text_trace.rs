@@ -12,10 +12,11 @@ mod verdict;
 #[cfg(test)]
 mod tests;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::ops::Range;
 
-use sim_core::id::ClientId;
+use sim_core::id::{ClientId, RequestId};
 
 use crate::line::LineStyle;
 use crate::named_environment::EnvironmentWithNames;
@@ -39,6 +40,8 @@ pub(crate) struct TextTrace<'a> {
     pub(crate) expected_violations: &'a [&'static str],
     /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,
+    /// The requests that show the violation, if there is one.
+    pub(crate) offending: BTreeSet<RequestId>,
 }
 
 impl TextTrace<'_> {

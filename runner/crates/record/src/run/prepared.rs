@@ -7,6 +7,7 @@ use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
 use sim_scenario::ConfigUsage;
 
+use crate::checklist::ChecklistVerdict;
 use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
 use crate::outcome::{RunOutcome, Verdict};
@@ -15,7 +16,6 @@ use crate::report::RunReport;
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, SweepSummary};
-use crate::sweep_verdict::SweepVerdict;
 use crate::text_trace_options::TextTraceOptions;
 use crate::variation::{RandomDecision, RunVariation};
 
@@ -90,8 +90,8 @@ pub trait PreparedScenario: Send + Sync {
         // A single run, such as a shrunk case, is exempt from the evidence rule.
         summary.conditions.evidence = None;
         summary.add_report(report);
-        match summary.verdict() {
-            SweepVerdict::Inconclusive(reasons) => reasons,
+        match summary.conclusion() {
+            ChecklistVerdict::Inconclusive(reasons) => reasons,
             _ => Vec::new(),
         }
     }

@@ -216,6 +216,7 @@ impl PreparedScenario for RunnableScenario {
         let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
         let (outcome, recorder) =
             self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
+        let offending = outcome.offending_requests().iter().copied().collect();
         let outcome = self.on_its_own(outcome.into());
         let (trace_buffer, environment) = recorder.trace_buffer();
         let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
@@ -232,6 +233,7 @@ impl PreparedScenario for RunnableScenario {
             messages: self.facts.messages,
             expected_violations: &outline.expect.violated,
             scripted: self.scripted_clients(),
+            offending,
         };
         text_trace.render(&outcome, out)?;
         Ok(outcome)

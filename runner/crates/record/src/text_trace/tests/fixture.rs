@@ -234,6 +234,7 @@ pub(super) fn render(
         messages: &[],
         expected_violations: &[],
         scripted,
+        offending: judge.map(crate::released::operations_in).unwrap_or_default(),
     };
     text_trace.render(&outcome, &mut output).expect("writing to a vector cannot fail");
     String::from_utf8(output).expect("the trace is UTF-8")

@@ -7,10 +7,9 @@ use super::{INDENT, paragraph};
 use crate::report::figures::EstimateReport;
 use crate::report::tally::Tally;
 use crate::terminal::{BAD, DOUBTFUL};
+use sim_record::checklist::CheckStatus;
 use sim_record::measure::QuantityKind;
-use sim_record::property_results::{
-    ExpectationKind, ExpectationStatus, PropertyResult, property_results,
-};
+use sim_record::property_results::{ExpectationKind, PropertyResult, property_results};
 use sim_record::summary::SweepSummary;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, grouped, many};
@@ -65,7 +64,7 @@ fn why_partly_checked(row: &PropertyResult, summary: &SweepSummary) -> Option<&'
         ExpectationKind::Always => "only complete runs with a reply check the client history",
         _ => return None,
     };
-    let is_partly_checked = row.how == ExpectationStatus::Held && row.runs < summary.ran;
+    let is_partly_checked = row.status == CheckStatus::Held && row.runs < summary.ran;
     (is_partly_checked && summary.broken_runs() == 0).then_some(why)
 }
 
@@ -83,28 +82,28 @@ fn property_result(
     invariants: &[&str],
 ) -> (Vec<String>, Style) {
     let mut phrases = tally.phrases();
-    let style = match row.how {
-        ExpectationStatus::Held => {
+    let style = match row.status {
+        CheckStatus::Held => {
             if row.tense == ExpectationKind::Violated {
                 phrases[0].push_str(", as expected");
             }
             Style::new()
         }
-        ExpectationStatus::Broken => {
+        CheckStatus::Violated => {
             phrases[0] = format!("VIOLATED in {}", tally.share());
             BAD
         }
-        ExpectationStatus::Unmet => {
+        CheckStatus::Unmet(_) => {
             phrases[0] = format!("NOT VIOLATED in {}", many(row.runs, "run"));
             BAD
         }
-        ExpectationStatus::Undecided => {
+        CheckStatus::NotChecked(_) if row.undecided > 0 => {
             phrases.push(format!("of which {} UNDECIDED", grouped(row.undecided)));
             DOUBTFUL
         }
         // Every run ended early because a different property was violated. If this property is an invariant, it held
         // until then, but that is not enough evidence to report it as passed.
-        ExpectationStatus::NotJudged if summary.broken_runs() == summary.ran && summary.ran > 0 => {
+        _ if summary.broken_runs() == summary.ran && summary.ran > 0 => {
             phrases[0] = String::from(match row.property {
                 property if invariants.contains(&property) => {
                     "no violation before the runs stopped"
@@ -114,7 +113,7 @@ fn property_result(
             });
             Style::new()
         }
-        ExpectationStatus::NotJudged => {
+        CheckStatus::NotChecked(_) | CheckStatus::Exempt(_) => {
             phrases[0] = format!("NOT CHECKED in {}", many(summary.ran, "run"));
             DOUBTFUL
         }
@@ -126,12 +125,12 @@ fn property_result(
 fn expectation_result(row: &PropertyResult, summary: &SweepSummary) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
-    match (row.tense, row.how) {
-        (ExpectationKind::Measured, how) => {
+    match (row.tense, &row.status) {
+        (ExpectationKind::Measured, status) => {
             let (_, value) = summary.compared(row.property);
-            match how {
-                ExpectationStatus::Unmet => Cell::styled(format!("OUT OF RANGE: {value}"), BAD),
-                ExpectationStatus::Held => format!("in range: {value}").into(),
+            match status {
+                CheckStatus::Unmet(_) => Cell::styled(format!("OUT OF RANGE: {value}"), BAD),
+                CheckStatus::Held => format!("in range: {value}").into(),
                 _ if value.is_empty() => Cell::styled("NEVER MEASURED", DOUBTFUL),
                 _ => {
                     let enough = grouped(summary.expectations.enough_seeds);
@@ -139,14 +138,14 @@ fn expectation_result(row: &PropertyResult, summary: &SweepSummary) -> Cell {
                 }
             }
         }
-        (ExpectationKind::Often, ExpectationStatus::Unmet) => {
+        (ExpectationKind::Often, CheckStatus::Unmet(_)) => {
             Cell::styled(format!("REACHED IN ONLY {runs}"), BAD)
         }
-        (ExpectationKind::Sometimes | ExpectationKind::Often, ExpectationStatus::Held) => {
+        (ExpectationKind::Sometimes | ExpectationKind::Often, CheckStatus::Held) => {
             let times = if row.times == 1 { "once".into() } else { many(row.times, "time") };
             format!("reached in {} of {of} ({times})", grouped(row.runs)).into()
         }
-        (ExpectationKind::Sometimes, ExpectationStatus::Unmet) => {
+        (ExpectationKind::Sometimes, CheckStatus::Unmet(_)) => {
             Cell::styled(format!("NEVER REACHED in {of}"), BAD)
         }
         (ExpectationKind::Often, _) => {
