@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 static const char *sabotage;
-static int values, reads;
+static int values, reads, has_restarted;
 
 static int is(const char *name) { return strcmp(sabotage, name) == 0; }
 
@@ -22,7 +22,8 @@ static void execute(const char *request) {
     off_t offset = number(request, "\"key\":") * sizeof value;
     if (strstr(request, "\"init\"")) {
         printf("\"type\":\"init_ok\"");
-    } else if (is(is_write ? "writes_fail" : "reads_fail") || (is("reads_stop") && !is_write && ++reads > 5)) {
+    } else if (is(is_write ? "writes_fail" : "reads_fail") || (is("reads_stop") && !is_write && ++reads > 5) ||
+               (is("read_only_after_restart") && is_write && has_restarted)) {
         printf("\"type\":\"error\",\"code\":13,\"text\":\"sabotaged\"");
     } else if (is_write) {
         if (pwrite(values, &value, sizeof value, offset) < 0 || fsync(values)) abort();
@@ -38,7 +39,7 @@ int main(int count, char **arguments) {
     sabotage = count > 1 ? arguments[1] : "intact";
     values = open("values", O_RDWR | O_CREAT | (is("forgets") ? O_TRUNC : 0), 0600);
     if (values < 0 || fsync(open(".", O_RDONLY))) abort();
-    int has_restarted = lseek(values, 0, SEEK_END) > 0;
+    has_restarted = lseek(values, 0, SEEK_END) > 0;
     char request[512];
     for (int answered = 0; fgets(request, sizeof request, stdin); answered++) {
         while (is("hangs_after_restart") && has_restarted && answered > 0) sleep(1000);

@@ -54,8 +54,6 @@ pub struct RequestCounts {
     /// The number of requests that timed out or ended in an error.
     pub failed: u64,
     errors: ErrorCounts,
-    /// The number of runs that ended with a long series of failures, after all faults had ended.
-    stalled_runs: u64,
 }
 
 impl RequestCounts {
@@ -77,7 +75,6 @@ impl RequestCounts {
     fn merge(&mut self, other: &Self) {
         self.answered += other.answered;
         self.failed += other.failed;
-        self.stalled_runs += other.stalled_runs;
         self.errors.merge(&other.errors);
     }
 }

@@ -56,7 +56,8 @@ pub enum EvidenceGap {
         /// The most frequent error of the requests at the end of these runs.
         error: Option<String>,
     },
-    /// In most runs, requests of one kind kept failing until the end, while others were answered.
+    /// In most runs, or in most with a crash or a partition, requests of one kind kept failing until the end while
+    /// others were answered.
     KindStopped {
         /// The name of the operation.
         kind: String,
@@ -79,13 +80,14 @@ impl EvidenceGap {
     pub const fn prevents_pass(&self) -> bool {
         match self {
             Self::AlwaysFailed { failed, .. } => *failed >= ENOUGH_FAILURES,
-            Self::NoWriteSucceeded { .. } | Self::NoWriteObserved { .. } => true,
+            Self::NoWriteSucceeded { .. }
+            | Self::NoWriteObserved { .. }
+            | Self::KindStopped { .. } => true,
             // An occasional slow recovery is a matter for the `reply` property, which has a time limit.
             Self::StoppedAnswering { stalled, tested, .. } => *stalled > *tested / 2,
             Self::OnlyReads
             | Self::OnlyWrites
             | Self::FewAnswers { .. }
-            | Self::KindStopped { .. }
             | Self::Overloaded
             | Self::RecoveryNotTested
             | Self::NotCollected => false,

@@ -1,13 +1,17 @@
 //! Decides whether a system was still answering at the end of a run, after its last fault.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
-use sim_core::engine::Simulator;
+use sim_core::engine::{OperationView, Simulator};
 use sim_core::fault::FaultCategory;
+use sim_core::history::Outcome;
 use sim_core::{Duration, Time};
 
 use super::errors::ErrorCounts;
 use super::gap::EvidenceGap;
 use super::sweep::error_of;
+use super::{ENOUGH_FAILURES, RequestEvidence};
 
 /// The shortest silence that counts as an outage.
 pub(crate) const MIN_SILENCE: Duration = Duration::from_secs(1);
@@ -29,6 +33,47 @@ pub(crate) struct RecoveryRule {
     pub(crate) keeps_quorum: bool,
 }
 
+/// How the last requests of a run ended.
+pub(super) struct FinalRequests<'a> {
+    pub(super) last_answer: Time,
+    /// The time at which the last unanswered request was sent.
+    pub(super) last_unanswered: Time,
+    /// The kinds of requests that kept failing until the end.
+    pub(super) stopped_kinds: Vec<&'a str>,
+}
+
+/// The failures of one kind of request, since both its last answer and the last fault.
+#[derive(Clone, Copy, Default)]
+pub(super) struct FailureStreak {
+    failures: u64,
+    first: Time,
+    last: Time,
+}
+
+impl FailureStreak {
+    /// Adds an operation that has ended. Operations must be added in the order of their invocation.
+    pub(super) fn add(&mut self, operation: &OperationView<'_>, calm: Time) {
+        // A correct system may keep refusing a request without an error, for example because an item has sold out.
+        let is_refused = matches!(operation.outcome, Outcome::Refused) && operation.error.is_none();
+        let last = operation.invoked.time;
+        if operation.is_answered() || is_refused {
+            self.failures = 0;
+        } else if last >= calm {
+            let first = if self.failures == 0 { last } else { self.first };
+            *self = Self { failures: self.failures + 1, first, last };
+        }
+    }
+
+    pub(super) fn is_outage(&self, rule: RecoveryRule) -> bool {
+        self.failures >= ENOUGH_FAILURES && self.last.since(self.first) >= rule.silence
+    }
+}
+
+/// The time from which a run has clients, and no more faults.
+pub(super) fn calm_from(run: &dyn Simulator) -> Time {
+    run.last_fault().max(run.world().chaos).max(run.world().clients.from)
+}
+
 /// How many runs recovered, and how many did not.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct RecoveryEvidence {
@@ -38,6 +83,9 @@ pub(super) struct RecoveryEvidence {
     groups: [RunGroup; GROUPS.len()],
     /// The errors that the stalled runs ended with.
     errors: ErrorCounts,
+    /// For each kind of request, the runs of each group in which it stopped succeeding while others did not.
+    #[serde(default)]
+    stopped_kinds: BTreeMap<String, [u64; GROUPS.len()]>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -48,15 +96,14 @@ struct RunGroup {
 }
 
 impl RecoveryEvidence {
-    /// Examines a finished run. `last_answer` is the time of its last answer, and `last_unanswered` is the time at which
-    /// its last unanswered request was sent.
+    /// Examines a finished run.
     pub(super) fn of(
         run: &dyn Simulator,
         seed: u64,
         rule: RecoveryRule,
-        last_answer: Time,
-        last_unanswered: Time,
+        requests: &FinalRequests<'_>,
     ) -> Self {
+        let FinalRequests { last_answer, last_unanswered, .. } = *requests;
         let had = |fault: FaultCategory| run.counters().faults[fault as usize] > 0;
         let has_faults = FaultCategory::ALL.into_iter().any(had);
         let calm = run.last_fault();
@@ -64,8 +111,7 @@ impl RecoveryEvidence {
         let must_answer = (rule.keeps_quorum || !run.has_lasting_fault())
             && !had(FaultCategory::DiskRots)
             && !had(FaultCategory::DiskForgets);
-        let silent_from =
-            calm.max(last_answer).max(run.world().chaos).max(run.world().clients.from);
+        let silent_from = calm_from(run).max(last_answer);
         let is_silent = last_unanswered >= silent_from.saturating_add(rule.silence);
         let stall = (must_answer && is_silent).then(|| errors_of_stall(run, silent_from)).flatten();
         let counts = RunGroup {
@@ -73,7 +119,12 @@ impl RecoveryEvidence {
             stalled: u64::from(stall.is_some()),
             first_stalled_seed: stall.is_some().then_some(seed),
         };
+        // One kind of request may need more nodes than a quorum, so any lasting fault excuses it.
+        let must_answer_all = must_answer && stall.is_none() && !run.has_lasting_fault();
+        let stopped = requests.stopped_kinds.iter().filter(|_| must_answer_all);
+        let in_groups = GROUPS.map(|fault| u64::from(fault.is_none_or(had)));
         Self {
+            stopped_kinds: stopped.map(|kind| (String::from(*kind), in_groups)).collect(),
             has_faults,
             has_answer_after_faults: has_faults && last_answer > calm,
             groups: GROUPS
@@ -92,10 +143,14 @@ impl RecoveryEvidence {
             group.first_stalled_seed = group.first_stalled_seed.or(later.first_stalled_seed);
         }
         self.errors.merge(&later.errors);
+        for (kind, later) in &later.stopped_kinds {
+            let known = self.stopped_kinds.entry(kind.clone()).or_default();
+            known.iter_mut().zip(later).for_each(|(runs, later)| *runs += later);
+        }
     }
 
     /// Returns the most serious gap, if there is any.
-    pub(super) fn gap(&self) -> Option<EvidenceGap> {
+    pub(super) fn gap(&self, requests: &RequestEvidence) -> Option<EvidenceGap> {
         let stalls = GROUPS.into_iter().zip(self.groups).filter_map(|(after, group)| {
             Some(EvidenceGap::StoppedAnswering {
                 after,
@@ -105,9 +160,18 @@ impl RecoveryEvidence {
                 error: self.errors.most_frequent(),
             })
         });
+        let stopped = requests.kinds().filter_map(|(kind, counts)| {
+            let mut groups = self.stopped_kinds.get(kind)?.iter().zip(self.groups);
+            let (&runs, _) = groups.find(|(runs, group)| **runs > group.answering / 2)?;
+            Some(EvidenceGap::KindStopped {
+                kind: kind.into(),
+                runs,
+                error: counts.most_frequent_error(),
+            })
+        });
         let is_untested = self.has_faults && !self.has_answer_after_faults;
         let untested = is_untested.then_some(EvidenceGap::RecoveryNotTested);
-        stalls.chain(untested).min_by_key(|gap| !gap.prevents_pass())
+        stalls.chain(stopped).chain(untested).min_by_key(|gap| !gap.prevents_pass())
     }
 }
 

@@ -5,8 +5,8 @@ use sim_core::client::ErrorReply;
 use sim_core::engine::{OperationView, Simulator};
 use sim_core::{Duration, Time};
 
-use super::recovery::{RecoveryEvidence, RecoveryRule};
-use super::{ENOUGH_FAILURES, EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
+use super::recovery::{FailureStreak, FinalRequests, RecoveryEvidence, RecoveryRule, calm_from};
+use super::{EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
 
 /// The evidence that a scenario needs in order to pass.
 #[derive(Clone, Debug)]
@@ -45,9 +45,8 @@ impl SweepEvidence {
         let mut kinds = vec![RequestCounts::default(); names.len()];
         let (mut last_answer, mut last_unanswered) = (Time::ZERO, Time::ZERO);
         let mut visited = 0;
-        // For each kind, the failures since both its last answer and the last fault.
-        let mut streaks = vec![0_u64; names.len()];
-        let calm = if run.has_lasting_fault() { Time::MAX } else { run.last_fault() };
+        let mut streaks = vec![FailureStreak::default(); names.len()];
+        let calm = calm_from(run);
         run.operations(&mut |operation| {
             visited += 1;
             let end = match (operation.is_answered(), operation.kind) {
@@ -68,21 +67,23 @@ impl SweepEvidence {
             }
             if let Some(kind) = operation.kind {
                 kinds[kind].count(end);
-                if operation.is_answered() {
-                    streaks[kind] = 0;
-                } else if operation.invoked.time >= calm {
-                    streaks[kind] += 1;
-                }
+                streaks[kind].add(operation, calm);
             }
         });
-        for (counts, streak) in kinds.iter_mut().zip(streaks) {
-            counts.stalled_runs = u64::from(streak >= ENOUGH_FAILURES);
-        }
         let sent =
             names.iter().zip(kinds).filter(|(_, counts)| counts.answered + counts.failed > 0);
         requests.kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
         let recovery = rule.map(|rule| {
-            RecoveryEvidence::of(run, seed, rule.recovery, last_answer, last_unanswered)
+            let stopped = names.iter().zip(streaks).filter(|(name, streak)| {
+                streak.is_outage(rule.recovery) && !rule.unanswered.contains(name)
+            });
+            let stopped_kinds = stopped.map(|(name, _)| *name).collect();
+            RecoveryEvidence::of(
+                run,
+                seed,
+                rule.recovery,
+                &FinalRequests { last_answer, last_unanswered, stopped_kinds },
+            )
         });
         Self { runs: 1, requests, recovery: recovery.unwrap_or_default() }
     }
@@ -109,19 +110,14 @@ impl SweepEvidence {
             rule.overload_latency.is_some_and(|limit| median_latency >= Some(limit));
         let mut gaps = self.requests.gaps_except(&rule.unanswered);
         if !gaps.iter().any(EvidenceGap::prevents_pass) {
-            gaps.extend(self.recovery.gap().map(|gap| match gap {
-                EvidenceGap::StoppedAnswering { .. } if is_overloaded => EvidenceGap::Overloaded,
+            gaps.extend(self.recovery.gap(&self.requests).map(|gap| match gap {
+                EvidenceGap::StoppedAnswering { .. } | EvidenceGap::KindStopped { .. }
+                    if is_overloaded =>
+                {
+                    EvidenceGap::Overloaded
+                }
                 gap => gap,
             }));
-        }
-        if gaps.is_empty() {
-            for (kind, counts) in self.requests.kinds() {
-                let may_fail = rule.unanswered.contains(&kind);
-                if !may_fail && counts.stalled_runs > self.runs / 2 {
-                    let (runs, error) = (counts.stalled_runs, counts.most_frequent_error());
-                    gaps.push(EvidenceGap::KindStopped { kind: kind.to_owned(), runs, error });
-                }
-            }
         }
         gaps
     }
