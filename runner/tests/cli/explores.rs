@@ -109,9 +109,9 @@ fn a_search_honours_ordered_links_and_names_the_keys_that_it_ignores() {
 }
 
 #[test]
-fn a_search_in_which_nothing_can_happen_says_so() {
+fn a_search_in_which_nothing_can_happen_is_inconclusive() {
     let idle = ["--set", "expect.sometimes=~", "--set", "explore.timers={Heartbeat: 2}"];
-    let out = sandbox().sim(&[&EXPLORE[..], &idle].concat()).assert_code(0).out.replace('\n', " ");
+    let out = sandbox().sim(&[&EXPLORE[..], &idle].concat()).assert_code(3).out.replace('\n', " ");
     assert!(out.contains("nothing could happen") && out.contains("Heartbeat never fired"), "{out}");
     assert!(!sandbox().sim(&EXPLORE).out.contains("warning"));
 }

@@ -15,6 +15,7 @@ use sim_core::explore::{
     Counterexample, Exploration, LinkOrder, SearchLimits, SearchProgress, SearchReport,
     SearchResult, StopReason,
 };
+use sim_core::report::Reason;
 
 use self::findings::ExplorationResults;
 use super::{cells, labelled, read, threads};
@@ -69,11 +70,11 @@ fn explore_one(
     let (scenario, jobs) = (catalogue.prepare(source)?, threads(args.jobs));
     let mut findings = ExplorationResults::new(&*scenario);
     let mut elapsed = Duration::ZERO;
-    // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
-    // check the remaining properties.
     if source.has(&["network", "duplicate"]) && !source.has(&["explore", "copies"]) {
         findings.warn("`network.duplicate` does not apply to a search, so no message was duplicated (set `explore.copies`)");
     }
+    // A search stops at the first violation that it finds. If the scenario expects that violation, search again to
+    // check the remaining properties.
     let (found, order) = loop {
         let (exploration, depth) =
             scenario.exploration_of(findings.open()).map_err(|why| anyhow!(why))?;
@@ -84,7 +85,10 @@ fn explore_one(
         if let StopReason::Violated(counterexample) = &explored.found.ending {
             let example =
                 CounterexampleWriter { catalogue, args, source, counterexample, order, jobs };
-            example.show(&*scenario, explored.found.depth, out)?;
+            if let Some(reason) = example.show(&*scenario, explored.found.depth, out)? {
+                findings.add_undecided(&reason);
+                break (explored.found, order);
+            }
         }
         if !findings.add(&explored) {
             break (explored.found, order);
@@ -174,18 +178,24 @@ struct CounterexampleWriter<'a> {
 
 impl CounterexampleWriter<'_> {
     /// Saves the counterexample as a scenario, then runs it and prints the trace.
+    ///
+    /// The search stops at any panic. If the run shows that the simulator is to blame for it, this returns the reason and
+    /// saves nothing.
     fn show(
         &self,
         scenario: &dyn PreparedScenario,
         steps: u32,
         out: &mut BufferedStdout,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Option<Reason>> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
         outputs::check(&path, FileKind::ShrunkScenario, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().report(0);
+        if let Some((_, reason)) = outcome.undecided() {
+            return Ok(Some(reason.clone()));
+        }
         if outcome.violated().is_none_or(|(violated, _)| violated != *property) {
             bail!(
                 "the search found a violation of {property} ({message}), but the generated \
@@ -238,7 +248,7 @@ impl CounterexampleWriter<'_> {
         written.replay(seed, None, &options, out)?;
         let replay = CommandPrefix::of_this_process().replay(&shown, seed, &[]);
         writeln!(out, "\nfile        {shown}\nto replay it:\n  {replay}\n")?;
-        Ok(())
+        Ok(None)
     }
 
     /// Returns the path of the file to save the counterexample in.
