@@ -40,6 +40,10 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
             // clap also returns an error for `--help` and `--version`. Unlike real usage errors, these are printed to
             // standard output.
             let is_usage_error = error.use_stderr();
+            if is_usage_error {
+                let arguments: Vec<_> = std::env::args_os().collect();
+                commands::outputs::invalidate_reports(&arguments, "the command line was rejected");
+            }
             // A closed pipe, as in `sim --help | head -1`, is not an error.
             let is_lost = error.print().is_err_and(|error| error.kind() != ErrorKind::BrokenPipe);
             if is_usage_error || is_lost { ExitCode::from(2) } else { ExitCode::SUCCESS }

@@ -171,3 +171,18 @@ fn a_description_is_not_a_workflow_command() {
         assert!(output.contains("error") && !output.lines().any(is_command), "{output}");
     }
 }
+
+#[test]
+fn a_rejected_command_line_leaves_no_passing_report() {
+    let sandbox = sandbox();
+    let formats = "--format junit=r.xml --format=json=r.json";
+    sim(&sandbox, &format!("run a.yaml {formats}"), 0);
+    let before = files(&sandbox.at(""));
+    sim(&sandbox, &format!("run a.yaml {formats} --help"), 0);
+    sim(&sandbox, "run a.yaml --seeds abc --format json=a.yaml --format junit=new.xml", 2);
+    assert!(files(&sandbox.at("")) == before);
+    sim(&sandbox, &format!("run a.yaml --seeds abc {formats}"), 2);
+    for report in ["r.xml", "r.json"] {
+        assert!(sandbox.read(report).contains("the command line was rejected"), "{report}");
+    }
+}

@@ -13,7 +13,7 @@ mod log_patterns;
 mod matrix;
 pub(crate) mod merge;
 pub(crate) mod new;
-mod outputs;
+pub(crate) mod outputs;
 mod planned;
 pub(crate) mod play;
 mod repetition;

@@ -1,6 +1,7 @@
 //! Checks the output files of every command before it starts, and ensures that a report from an earlier command cannot
 //! be mistaken for the result of this one.
 
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -13,6 +14,22 @@ use sim_text::paths;
 use sim_view::export::ExportFormat;
 use sim_view::report::format::ReportFormat;
 use sim_view::report::no_result;
+
+/// Replaces the earlier reports that a rejected command line names with `error`.
+///
+/// The parser gives up at the first mistake, so this looks for `--format` among the raw arguments.
+pub(crate) fn invalidate_reports(arguments: &[OsString], error: &str) {
+    let values = arguments.windows(2).filter_map(|pair| match pair[0] == "--format" {
+        true => pair[1].to_str(),
+        false => pair[1].to_str()?.strip_prefix("--format="),
+    });
+    let formats: Vec<FormatArg<ReportFormat>> =
+        values.filter_map(|value| value.parse().ok()).collect();
+    let files = NamedFiles::default().reporting(&formats);
+    for (file, format) in files.writable_reports().filter(|(file, _)| outputs::has_contents(file)) {
+        files.write_no_result(file, format, error);
+    }
+}
 
 /// The files that a command line names.
 #[derive(Default)]
