@@ -8,7 +8,8 @@ sabotage_store() { # a build of store.c
     expect_sim 0 '^PASSED: all expectations met' "${sweep[@]}" 'config.args=[intact]'
     expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[writes_fail]'
     expect_sim 3 'sabotaged' "${sweep[@]}" 'config.args=[reads_fail]'
-    expect_sim 0 'requests stopped succeeding' "${sweep[@]}" 'config.args=[reads_stop]'
+    expect_sim 3 'requests stopped succeeding' "${sweep[@]}" 'config.args=[reads_stop]'
+    expect_sim 3 'requests stopped succeeding' "${sweep[@]}" 'config.args=[read_only_after_restart]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[hangs_after_restart]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]'
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[forgets]'
@@ -26,16 +27,25 @@ sabotage_wasi_program() {
     sabotage_store "$scratch/store.wasm"
 }
 
-# Runs in the folder of a starter. One seed is enough, because a crash is added to the faults that it draws.
-sabotage_server() {
-    local broken sweep=(
-        run swarm.yaml --seeds 1 --out sabotage --set config.client=sabotaged.py
-        --set 'faults=[{ crash: n0, at: 9s, until: 9500ms }]' --set
-    )
+# Runs in the folder of a starter. One seed is enough, because the flags add a restart to the faults that it draws.
+sabotage_starter() { # the property that lost data violates, the ways to stop answering, and further flags
+    local broken sweep=(run swarm.yaml --seeds 1 --out sabotage --set config.client=sabotaged.py "${@:3}" --set)
     cp "$sabotage/sabotaged.py" .
     expect_sim 0 '^PASSED' "${sweep[@]}" config.env.SABOTAGE=intact
-    for broken in writes_fail reads_fail hangs_after_restart stops_halfway; do
+    for broken in $2; do
         expect_sim 1 '^FAILED: reply' "${sweep[@]}" "config.env.SABOTAGE=$broken"
     done
-    expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" config.env.SABOTAGE=forgets
+    expect_sim 1 "^FAILED: $1" "${sweep[@]}" config.env.SABOTAGE=forgets
+}
+
+sabotage_server() { # the nodes to restart, which must include a majority or the primary
+    sabotage_starter linearizable 'writes_fail reads_fail hangs_after_restart stops_halfway' \
+        --set "faults=[{ crash: '$1', at: 9s, until: 9500ms }]"
+}
+
+# This starter has no reads. Even the intact server loses messages in a power cut, so it is only killed.
+sabotage_nats() {
+    sabotage_starter unique_ids 'writes_fail hangs_after_restart stops_halfway' \
+        --set 'swarm=~' --set 'run={ for: 44s, seeds: 1 }' --set network.latency=1ms --set clients.from=12s \
+        --set 'faults=[{ kill: "n0,n1,n2", at: 20s, until: 21s }]'
 }

@@ -53,7 +53,7 @@ released_starters=$PWD/runner/tests/released/f9257e88
 
 check_redis() {
     passes_twice
-    sabotage_server
+    sabotage_server n0
     released_starter_passes redis
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
@@ -64,7 +64,7 @@ check_redis() {
 
 check_etcd() {
     passes_twice
-    sabotage_server
+    sabotage_server n0,n1
     released_starter_passes etcd
     violates linearizable swarm.yaml --set config.env.READS=serializable
     violates linearizable swarm.yaml --set config.vars.no_fsync=true
@@ -73,7 +73,7 @@ check_etcd() {
 
 check_postgres() {
     passes_twice
-    sabotage_server
+    sabotage_server n0
     released_starter_passes postgres
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
@@ -81,6 +81,7 @@ check_postgres() {
 check_nats() {
     # Debian has no package of its library.
     local PATH=$clients/bin:$PATH
+    sabotage_nats
     violates unique_ids swarm.yaml
     shrinks
 }
