@@ -61,7 +61,10 @@ pub fn main(catalogue: Catalogue) -> ExitCode {
         .with_course(embedded::exercises, embedded::libraries)
         .with_server_starters(embedded::servers);
     main_with(
-        &catalogue.0.with_scenarios(scenario::BuiltInScenarios::new(sim_scenarios::ALL)),
+        &catalogue.0.with_scenarios(
+            scenario::BuiltInScenarios::new(sim_scenarios::FILES)
+                .with_renamed(sim_scenarios::RENAMED),
+        ),
         assets,
     )
 }

@@ -4,8 +4,15 @@
 
 #![forbid(unsafe_code)]
 
-/// The name (such as `raft/swarm`) and source of every scenario, sorted by name.
+/// The name (such as `raft/swarm`) and source of every scenario, sorted by name. A renamed scenario is listed under
+/// its former name.
 pub const ALL: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/all.rs"));
+
+/// Like [`ALL`], but with the current names.
+pub const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+
+/// A line for each renamed scenario, with its former and its current name. A line that starts with `#` is a comment.
+pub const RENAMED: &str = include_str!("../renamed.txt");
 
 #[cfg(test)]
 mod tests {

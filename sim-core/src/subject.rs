@@ -7,6 +7,7 @@ mod fault_model;
 mod highlights;
 mod operations;
 mod quantity;
+mod renames;
 mod review;
 
 use std::hash::Hash;
@@ -128,6 +129,7 @@ pub use self::operations::{ArgumentLimits, NodeByName, OperationTable, Operation
 pub use self::quantity::{
     Gauge, Law, MeasurementFn, MetricDefinition, Quantity, RunOf, TheoreticalValue,
 };
+pub use self::renames::{NameKind, Rename, Renames};
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics, Finding};
 use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::Client;
@@ -235,6 +237,8 @@ pub trait Subject: 'static {
     /// The names of the flaws that a node reads from [`Cluster::mutant`] rather than from its config. This lets a
     /// protocol add flaws without changing a public config type.
     const MUTANTS: &'static [&'static str] = &[];
+    /// The properties, flaws, coverage points and settings that have been renamed since they were released.
+    const RENAMES: Renames = Renames::NONE;
 
     /// The kinds of requests whose replies are deliberately left unchecked, each with an explanation. `sim zoo` reports
     /// a kind of request if no property checks its replies and it is not listed here.

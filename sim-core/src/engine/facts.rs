@@ -5,7 +5,8 @@ use std::any::{Any, TypeId};
 use super::TraceCodec;
 use crate::contract::protocol::{Never, Protocol};
 use crate::subject::{
-    CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, StateSummaryWriter, Subject,
+    CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, Renames, StateSummaryWriter,
+    Subject,
 };
 
 /// Static metadata about a protocol, including all names that a scenario can use.
@@ -50,6 +51,8 @@ pub struct ProtocolMetadata {
     pub fault_model: FaultModel,
     /// The known bugs that can be switched on.
     pub flaws: &'static [Flaw],
+    /// The names to show in place of the identifiers in the other fields.
+    pub renames: Renames,
     /// The request kinds whose replies cannot be checked by any property, each with an explanation of why not.
     pub unjudged: &'static [CoveragePoint],
     /// The properties that can be checked.
@@ -202,6 +205,7 @@ impl ProtocolMetadata {
             is_explorable: S::EXPLORE.is_some(),
             fault_model: S::FAULT_MODEL,
             flaws: S::FLAWS,
+            renames: S::RENAMES,
             unjudged: S::UNJUDGED,
             properties,
             quantities,

@@ -5,6 +5,7 @@
 //! are reported with the verdict. If a command fails to check a property, the verdict is therefore inconclusive rather
 //! than an accidental pass.
 
+use sim_core::subject::Renames;
 use sim_text::words::{grouped, listed};
 
 use crate::property_results::ExpectationKind;
@@ -52,6 +53,8 @@ pub struct Checklist {
     /// Limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
     /// verdict.
     gaps: Vec<String>,
+    /// The names under which the verdict shows the items.
+    renames: Renames,
 }
 
 /// The overall verdict of a checklist.
@@ -101,6 +104,7 @@ impl Checklist {
             items: requested.into_iter().map(|item| (item, None)).collect(),
             doubts: Vec::new(),
             gaps: Vec::new(),
+            renames: Renames::NONE,
         }
     }
 
@@ -150,6 +154,11 @@ impl Checklist {
             .map(|((_, name), why)| (name, why))
     }
 
+    /// Shows the items under their current names.
+    pub(crate) fn with_renames(self, renames: Renames) -> Self {
+        Self { renames, ..self }
+    }
+
     /// Computes the overall verdict.
     #[must_use]
     pub fn conclusion(&self) -> ChecklistVerdict {
@@ -185,7 +194,9 @@ impl Checklist {
 
     fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, String)> {
         self.items.iter().filter_map(|(item, status)| match status {
-            None => Some((*item, format!("{} was never checked", item.1))),
+            None => {
+                Some((*item, format!("{} was never checked", self.renames.expectation(item.1))))
+            }
             Some(CheckStatus::NotChecked(why)) => Some((*item, why.clone())),
             Some(_) => None,
         })
@@ -196,6 +207,7 @@ impl Checklist {
         let mut groups: Vec<(ExemptionReason, Vec<&str>)> = Vec::new();
         for ((_, name), status) in &self.items {
             let Some(CheckStatus::Exempt(exemption)) = status else { continue };
+            let name = self.renames.expectation(name);
             match groups.iter_mut().find(|(known, _)| known == exemption) {
                 Some((_, names)) => names.push(name),
                 None => groups.push((*exemption, vec![name])),

@@ -106,9 +106,12 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
             let (op, text) = (format!("=> {request}"), format!("redirect to {whom}"));
             TraceLine::new(op, text, LineKind::Client, LineStyle::Warning).about(*request)
         }
-        Effect::Reached { point } => {
-            TraceLine::new("reached", *point, LineKind::Reached, LineStyle::Milestone)
-        }
+        Effect::Reached { point } => TraceLine::new(
+            "reached",
+            environment.renames.point(point),
+            LineKind::Reached,
+            LineStyle::Milestone,
+        ),
         Effect::Halt => {
             TraceLine::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
         }

@@ -4,6 +4,8 @@
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::fault::FaultCategory;
+use sim_core::subject::Renames;
+use sim_scenario::spelling::KEYS;
 
 use super::checklist::{CheckStatus, Checklist, ChecklistVerdict, ExemptionReason};
 use super::estimate::Estimate;
@@ -24,6 +26,12 @@ impl SweepSummary {
         }
     }
 
+    /// The current names of the protocol's identifiers.
+    #[must_use]
+    pub const fn renames(&self) -> Renames {
+        self.conditions.renames
+    }
+
     /// Returns a checklist of all the checks that the scenario asks for, with no results filled in.
     #[doc(hidden)]
     pub fn requested(&self) -> Checklist {
@@ -41,7 +49,7 @@ impl SweepSummary {
             .chain(expect.often.iter().map(|(name, _)| (ExpectationKind::Often, *name)))
             .chain(expect.violated.iter().map(|name| (ExpectationKind::Violated, *name)))
             .chain(self.expected().map(|(expected, _)| (ExpectationKind::Measured, expected.name)));
-        let mut checklist = Checklist::new(items);
+        let mut checklist = Checklist::new(items).with_renames(self.renames());
         for property in &self.conditions.inapplicable {
             checklist.record(
                 (ExpectationKind::Always, property),
@@ -67,7 +75,11 @@ impl SweepSummary {
                 .qualify([format!("no run applied {} of the schedule", many(idle, "decision"))]),
             _ => checklist.doubt(self.idle()),
         }
-        checklist.doubt(self.estimates.iter().filter_map(contradicted_prediction));
+        checklist.doubt(
+            self.estimates
+                .iter()
+                .filter_map(|estimate| contradicted_prediction(estimate, self.renames())),
+        );
         if self.conditions.is_schedule_optional && self.broken_runs() == 0 {
             checklist.qualify(self.untriggered_traps());
         } else if !self.judges_sometimes() && self.broken_runs() == 0 {
@@ -93,17 +105,17 @@ impl SweepSummary {
     }
 
     pub(crate) fn why_unmet(&self, row: &PropertyResult) -> String {
-        let name = row.property;
+        let name = self.renames().expectation(row.property);
         match row.tense {
             ExpectationKind::Violated => format!("expected a violation of {name}, but found none"),
             ExpectationKind::Often => format!(
                 "`often` point {name} needs {}, but was reached in {} of {}",
-                self.least(name),
+                self.least(row.property),
                 grouped(row.runs),
                 grouped(self.ran)
             ),
             ExpectationKind::Measured => {
-                let (values, is) = self.compared(name);
+                let (values, is) = self.compared(row.property);
                 format!("{name} is {is}, but the scenario expects {values}")
             }
             _ => format!("`sometimes` point {name} was never reached"),
@@ -146,19 +158,20 @@ impl SweepSummary {
         let first = self.undecided.get(property).and_then(|found| found.lowest.first());
         let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
         let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
-        format!("{property} could not be decided in {runs}{first}")
+        format!("{} could not be decided in {runs}{first}", self.renames().property(property))
     }
 
     /// Returns the status of an expectation that was not checked in any run. This is `Exempt` if skipping the check is
     /// acceptable, and otherwise `NotChecked` with the reason.
     pub(crate) fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
         let (property, enough) = (row.property, self.expectations.enough_seeds);
+        let name = self.renames().expectation(property);
         if let Some(point) =
             sim_scenario::required_point(self.expectations.words.protocol, property)
             && !self.reached.contains_key(point)
         {
             return CheckStatus::NotChecked(format!(
-                "{property} was never checked, because no run reached the coverage point `{point}`"
+                "{name} was never checked, because no run reached the coverage point `{point}`"
             ));
         }
         CheckStatus::NotChecked(match row.tense {
@@ -166,7 +179,7 @@ impl SweepSummary {
                 return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));
             }
             ExpectationKind::Measured if self.compared(property).1.is_empty() => {
-                format!("{property} was never measured")
+                format!("{name} was never measured")
             }
             ExpectationKind::Measured => format!(
                 "{}; run {} seeds to find out whether that is due to chance",
@@ -177,9 +190,7 @@ impl SweepSummary {
                 && (row.tense == ExpectationKind::Eventually || property == builtin::SCRIPT)
                 && self.broken_runs() < self.ran =>
             {
-                format!(
-                    "{property} was never fully checked, because `run.until` ended the runs first"
-                )
+                format!("{name} was never fully checked, because `run.until` ended the runs first")
             }
             ExpectationKind::Eventually
                 if self.conditions.samples_liveness
@@ -187,7 +198,7 @@ impl SweepSummary {
                     && self.broken_runs() < self.ran =>
             {
                 format!(
-                    "{property} was never checked: `swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
+                    "{name} was never checked: `swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
                 )
             }
             ExpectationKind::Eventually if self.broken_runs() < self.ran => {
@@ -198,14 +209,14 @@ impl SweepSummary {
                 } else {
                     "; extend the run"
                 };
-                format!("{property} was never checked: {why}{remedy}")
+                format!("{name} was never checked: {why}{remedy}")
             }
             _ if self.conditions.inapplicable.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
             _ if self.broken_runs() < self.ran => match self.latencies.count() {
-                0 => format!("{property} was never checked, because no request was answered"),
-                _ => format!("{property} was never checked"),
+                0 => format!("{name} was never checked, because no request was answered"),
+                _ => format!("{name} was never checked"),
             },
             // This is the implicit check of the script's expected replies. Allow it to be skipped, because a violation
             // that the scenario expects may end every run before the script finishes.
@@ -213,7 +224,7 @@ impl SweepSummary {
                 return CheckStatus::Exempt(ExemptionReason::CutShort);
             }
             _ => format!(
-                "{property} was never fully checked: every run ended with another violation; check it in \
+                "{name} was never fully checked: every run ended with another violation; check it in \
                  a scenario that does not have that violation"
             ),
         })
@@ -261,10 +272,9 @@ impl SweepSummary {
                 self.conditions.scheduled.contains(family) && !took_place(&family)
             };
             let missing = FaultCategory::ALL.into_iter().filter(is_missing);
-            reasons
-                .extend(missing.map(|name| {
-                    format!("the scenario's {} fault was never injected", name.name())
-                }));
+            reasons.extend(missing.map(|name| {
+                format!("the scenario's {} fault was never injected", KEYS.setting(name.name()))
+            }));
         }
         if self.judges_sometimes() && !self.conditions.is_schedule_optional {
             reasons.extend(self.untriggered_traps());
@@ -274,11 +284,11 @@ impl SweepSummary {
 }
 
 /// Returns a message if a measured value contradicts its theoretical prediction.
-fn contradicted_prediction(estimate: &Estimate) -> Option<String> {
+fn contradicted_prediction(estimate: &Estimate, renames: Renames) -> Option<String> {
     let deviation = estimate.contradiction()?;
     let (_, source) = estimate.measure.law?;
     let side = if deviation < 0.0 { "below" } else { "above" };
-    let (name, far) = (estimate.measure.name, deviation.abs());
+    let (name, far) = (renames.point(estimate.measure.name), deviation.abs());
     Some(format!(
         "{name} is {far:.1}σ {side} the value predicted by {source}: the runs may be too short for an \
          asymptotic result, or the scenario may not meet its assumptions"

@@ -4,26 +4,43 @@ use std::path::{Path, PathBuf};
 
 use sim_text::paths;
 
+use crate::renamed_files::RenamedFiles;
+
 /// Scenarios that can be run by name, without a file.
 ///
 /// The executable passes the scenarios to the runner's libraries at run time, so that editing a scenario does not cause
 /// those libraries to be recompiled.
 #[derive(Clone, Copy, Debug)]
-pub struct BuiltInScenarios(&'static [(&'static str, &'static str)]);
+pub struct BuiltInScenarios {
+    files: &'static [(&'static str, &'static str)],
+    renamed: RenamedFiles<'static>,
+}
 
 impl BuiltInScenarios {
     /// No built-in scenarios.
-    pub const NONE: Self = Self(&[]);
+    pub const NONE: Self = Self::new(&[]);
 
     /// Creates the collection from pairs of a name, such as `raft/swarm`, and the scenario's YAML text.
     #[must_use]
     pub const fn new(scenarios: &'static [(&'static str, &'static str)]) -> Self {
-        Self(scenarios)
+        Self { files: scenarios, renamed: RenamedFiles("") }
+    }
+
+    /// Also accepts former names. `table` has the format of `scenarios/renamed.txt`.
+    #[must_use]
+    pub const fn with_renamed(self, table: &'static str) -> Self {
+        Self { renamed: RenamedFiles(table), ..self }
+    }
+
+    /// Returns the current name of a scenario.
+    #[must_use]
+    pub fn current_name(self, name: &str) -> &str {
+        self.renamed.names(name).1
     }
 
     /// The name and text of each scenario.
     pub fn entries(self) -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
-        self.0.iter().copied()
+        self.files.iter().copied()
     }
 
     /// The name of each scenario.
@@ -31,14 +48,16 @@ impl BuiltInScenarios {
         self.entries().map(|(name, _)| name)
     }
 
-    /// Looks up a built-in scenario by a path such as `raft/swarm` or `scenarios/raft/swarm.yaml`, and returns its name
-    /// and text.
+    /// Looks up a built-in scenario by a path such as `raft/swarm` or `scenarios/raft/swarm.yaml`, and returns its
+    /// identifier and text.
     pub(crate) fn find(self, path: &Path) -> Option<(&'static str, &'static str)> {
         let shown = paths::shown(path);
         let name = shown.strip_prefix("./").unwrap_or(&shown);
         let name = name.strip_prefix("scenarios/").unwrap_or(name);
         let name = name.strip_suffix(".yaml").unwrap_or(name);
-        self.entries().find(|(known, _)| *known == name)
+        let current = self.current_name(name);
+        let (name, text) = self.entries().find(|(known, _)| *known == current)?;
+        Some((self.renamed.names(name).0, text))
     }
 
     /// Returns the names of all built-in scenarios under a folder such as `raft` or `scenarios/raft`.

@@ -3,6 +3,7 @@
 use sim_core::chance::Probability;
 use sim_core::hash::content;
 use sim_core::rng::{RngKey, RootRngKeys};
+use sim_core::subject::Renames;
 use sim_yaml::{Node, Value, scalar};
 
 /// The protocol settings that vary from seed to seed (`swarm.config`), each with its possible values.
@@ -68,10 +69,18 @@ impl ConfigVariations {
     /// Formats the config overrides that are chosen for `seed`, for example `max_batch 1, noop false`.
     #[doc(hidden)]
     pub fn said(&self, seed: u64) -> String {
+        self.describe(seed, Renames::NONE)
+    }
+
+    /// Like [`said`](Self::said), but with the current names of the settings.
+    #[doc(hidden)]
+    pub fn describe(&self, seed: u64, renames: Renames) -> String {
         let drawn = self.drawn(seed);
         let word = |node: &Node| node.text().unwrap_or("…").to_owned();
-        let each =
-            drawn.entries().iter().map(|(key, value)| format!("{} {}", word(key), word(value)));
+        let each = drawn
+            .entries()
+            .iter()
+            .map(|(key, value)| format!("{} {}", renames.setting(&word(key)), word(value)));
         each.collect::<Vec<_>>().join(", ")
     }
 

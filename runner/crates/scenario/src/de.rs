@@ -15,12 +15,14 @@ use serde::de::{
     self, Deserialize, DeserializeSeed, EnumAccess, Expected, IntoDeserializer, MapAccess,
     SeqAccess, Unexpected, VariantAccess, Visitor,
 };
+use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use self::read_error::ReadError;
 pub(super) use self::wrappers::{MapEntries, ONE_OR_MORE, OneOrMore, SPANNED, Spanned};
 use super::common_mistakes;
 use super::error::ScenarioDiagnostic;
+use super::spelling::KEYS;
 use super::suggestion::{did_you_mean, write};
 use sim_text::suggest;
 
@@ -29,7 +31,7 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
     node: &'de Node,
     problems: &mut Vec<ScenarioDiagnostic>,
 ) -> Option<T> {
-    read_as(node, ParentMap::Scenario, problems, |reader| T::deserialize(reader))
+    read_as(node, ParentMap::Scenario, KEYS, problems, |reader| T::deserialize(reader))
 }
 
 /// Deserializes the value of `key` by calling a type-erased function. This is used for protocol-specific types, which
@@ -37,10 +39,11 @@ pub(super) fn read<'de, T: Deserialize<'de>>(
 pub(super) fn read_part<T>(
     node: &Node,
     key: &str,
+    renames: Renames,
     problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(&mut dyn erased_serde::Deserializer<'_>) -> Result<T, erased_serde::Error>,
 ) -> Option<T> {
-    read_as(node, ParentMap::Key(key), problems, |reader| {
+    read_as(node, ParentMap::Key(key), renames, problems, |reader| {
         read(&mut <dyn erased_serde::Deserializer<'_>>::erase(reader))
             .map_err(|error| reader.located(de::Error::custom(error)))
     })
@@ -49,11 +52,15 @@ pub(super) fn read_part<T>(
 fn read_as<'de, T>(
     node: &'de Node,
     owner: ParentMap<'de>,
+    renames: Renames,
     problems: &mut Vec<ScenarioDiagnostic>,
     read: impl FnOnce(NodeDeserializer<'de, '_>) -> Result<T, ReadError>,
 ) -> Option<T> {
-    let sink =
-        ErrorSink { problems: RefCell::new(std::mem::take(problems)), last: Cell::default() };
+    let sink = ErrorSink {
+        problems: RefCell::new(std::mem::take(problems)),
+        last: Cell::default(),
+        renames,
+    };
     let read = read(NodeDeserializer { node, owner, sink: &sink, is_cut: false });
     *problems = sink.problems.into_inner();
     read.map_err(|error| problems.push(*error.0)).ok()
@@ -65,6 +72,8 @@ struct ErrorSink {
     /// The most recent error that had a source position. An error that passes through `erased_serde` is reduced to a
     /// string, so this copy is kept in order to restore its position afterwards.
     last: Cell<Option<Box<ScenarioDiagnostic>>>,
+    /// The current names of the keys that errors mention.
+    renames: Renames,
 }
 
 /// The deserializer for one node of the tree.
@@ -177,7 +186,10 @@ impl<'de> NodeDeserializer<'de, '_> {
             _ => {
                 let mut error = self.mismatch(wanted);
                 if let Some(known) = known {
-                    let keys = suggest::list(known.iter().copied(), "and");
+                    let keys = suggest::list(
+                        known.iter().map(|key| self.sink.renames.setting(key)),
+                        "and",
+                    );
                     let help = format!("expected a map with the keys {keys}");
                     error.0 = Box::new(error.0.help(help));
                 }
@@ -364,14 +376,16 @@ impl<'de, 's> YamlMapAccess<'de, 's> {
         while let Some((key, value)) = self.entries.next() {
             let text = key.text().unwrap_or_default();
             if let Some(known) = self.known.filter(|known| !known.contains(&text)) {
+                let text = self.parent.sink.renames.setting(text);
                 let what = format!("unknown key `{text}` in {}", self.parent.owner);
-                let help = did_you_mean(text, known.iter().copied(), "The valid keys are");
+                let known = known.iter().map(|key| self.parent.sink.renames.setting(key));
+                let help = did_you_mean(text, known, "The valid keys are");
                 let problem = ScenarioDiagnostic::at(key.span.clone(), what).help(help);
                 self.parent.sink.problems.borrow_mut().push(problem);
                 continue;
             }
             let is_cut = self.is_cut_by_a_comma(text, value);
-            let owner = ParentMap::Key(text);
+            let owner = ParentMap::Key(self.parent.sink.renames.setting(text));
             self.value = Some(NodeDeserializer { node: value, owner, is_cut, ..self.parent });
             return Some(NodeDeserializer { node: key, ..self.parent });
         }

@@ -29,12 +29,14 @@ mod program_file;
 pub mod quantities;
 pub mod quantity;
 pub mod released;
+mod renamed_files;
 pub mod schedule_entry;
 mod schema;
 mod search_keys;
 pub mod seeds;
 mod shape;
 mod source;
+pub mod spelling;
 mod splice;
 mod suggestion;
 mod swarm_all;
@@ -80,6 +82,7 @@ use self::kills_and_jumps::KillsAndJumps;
 pub use self::matrix::{Matrix, MatrixCell};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
+pub use self::renamed_files::path_under;
 pub use self::search_keys::ignored_by_search;
 pub use self::seeds::{SeedRange, Seeds};
 pub use self::source::files_below;
@@ -553,16 +556,20 @@ pub fn compile(
     facts: &ProtocolMetadata,
     terms: &mut dyn ValueStore,
 ) -> Result<CompiledScenario, ScenarioErrors> {
-    let ParsedScenario { source, tree } = parsed;
+    let ParsedScenario { source, tree: written } = parsed;
+    let mut tree = written.clone();
+    let duplicates = spelling::to_identifiers(&mut tree, facts.renames);
+    let tree = &tree;
     let (mut compiled, mut found) =
         compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
-            source.errors(common_mistakes::reword_errors(&source.text, tree, problems))
+            source.errors(common_mistakes::reword_errors(&source.text, written, problems))
         })?;
     let unused = compiled.config_usage.check_variables(tree, &source.overrides);
-    let unused = unused.map_err(|problem| source.errors(vec![problem]))?;
+    let mut unused = unused.map_err(|problem| source.errors(vec![problem]))?;
+    unused.extend(duplicates);
     compiled.warnings.extend(unused.iter().map(|warning| warning.with_line_number(&source.text)));
     found.extend(unused);
-    compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree));
+    compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree, facts.renames));
     warnings::print(source, found);
     Ok(compiled)
 }

@@ -1,12 +1,13 @@
 //! Implements `--set path=value` by editing the source text. The result is an ordinary scenario, so error messages show
 //! the overridden line.
 
+use sim_core::subject::Renames;
 use sim_yaml::{Node, Value};
 
 use super::error::ScenarioDiagnostic;
 use super::splice::{self, follow, plain, quoted};
 use super::swarm_all::{ALL, EXTENDS};
-use super::yaml;
+use super::{spelling, yaml};
 
 /// The reason why an override could not be applied.
 pub(super) enum OverrideError {
@@ -18,6 +19,15 @@ pub(super) enum OverrideError {
 
 /// Applies an override of the form `path=value` to a scenario's text, replacing or adding that value.
 pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
+    apply_for(Renames::NONE, text, given)
+}
+
+/// Like [`apply`], for a protocol that has renamed some of its keys.
+pub(super) fn apply_for(
+    renames: Renames,
+    text: &str,
+    given: &str,
+) -> Result<String, OverrideError> {
     let refuse = |what: &str, help: &str| {
         Err(OverrideError::Override(ScenarioDiagnostic::new(what).help(help)))
     };
@@ -57,6 +67,7 @@ pub(super) fn apply(text: &str, given: &str) -> Result<String, OverrideError> {
     {
         return apply(&apply(text, &format!("swarm={{ {EXTENDS}: {ALL} }}"))?, given);
     }
+    let keys = spelling::as_written(&keys, &tree, renames);
     let splice = splice::set(text, &tree, &keys, &written).map_err(OverrideError::Override)?;
     let changed = splice.applied_to(text);
     // Parse the edited text to check that the value was really set, because YAML comments, anchors and block scalars

@@ -8,6 +8,7 @@ use sim_yaml::Node;
 
 use crate::ScenarioSettings;
 use crate::kills_and_jumps::KillsAndJumps;
+use crate::spelling::KEYS;
 use crate::tactics::SwarmRandomizer;
 
 /// The maximum number of unused request types to list by name. A limit is needed because the protocol that runs
@@ -80,7 +81,7 @@ pub(crate) fn unvaried(
     let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);
     let name = |family: FaultCategory| match family {
         FaultCategory::Crash if has_disk_errors => "crash (except after disk errors)",
-        _ => family.name(),
+        _ => KEYS.setting(family.name()),
     };
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
     let mut left_out: Vec<&str> =

@@ -39,6 +39,7 @@ use std::sync::{Mutex, PoisonError};
 
 use sim_core::Duration;
 use sim_core::check::builtin;
+use sim_scenario::ScenarioSource;
 use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
@@ -206,7 +207,9 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
 
 impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
-        let mut first = CandidateScenario::new(&options.text, options.seed);
+        let renames = options.catalogue.renames_of(&ScenarioSource::new("", &options.text));
+        let mut first =
+            CandidateScenario::new(&options.text, options.seed).with_identifiers(renames);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
         // candidates can instead be tested against the same code with the bug disabled. Always keep them for real
@@ -440,7 +443,7 @@ impl ShrinkResult {
         if is_lesson && let Some(expect) = draft.get("expect").cloned() {
             draft = draft.with("expect", Some(expecting_violation(&expect)));
         }
-        draft.tidied().text()
+        draft.tidied().with_current_names().text()
     }
 }
 

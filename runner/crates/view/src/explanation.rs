@@ -5,7 +5,7 @@ mod arrows;
 pub mod brief;
 
 use anstyle::Style;
-use sim_core::subject::Flaw;
+use sim_core::subject::{Flaw, Renames};
 use sim_core::{Duration, Time};
 
 use crate::terminal::{BAD, DOUBTFUL};
@@ -28,6 +28,8 @@ pub struct ExplanationContext<'a> {
     pub promise: Option<&'a str>,
     /// The deliberate bug that the scenario switches on, if any.
     pub flaw: Option<&'a Flaw>,
+    /// The current names of the protocol's identifiers.
+    pub renames: Renames,
     /// The shell command that replays the run.
     pub replay: &'a str,
     /// The path of the HTML timeline, if one was requested.
@@ -85,6 +87,7 @@ const INDENT: &str = "  ";
 
 fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let Explanation { property, message, .. } = explanation;
+    let property = about.renames.property(property);
     let mut lines = vec![about.title(explanation), String::new()];
     lines.push(format!("{BAD}VIOLATED: {property}{BAD:#}"));
     lines.extend(
@@ -94,6 +97,7 @@ fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
             .unwrap_or_default(),
     );
     if let Some(Flaw { name, about: what, .. }) = about.flaw {
+        let name = about.renames.flaw(name);
         lines.extend(paragraph(&format!("The flaw {name} is enabled: {what}.")));
     }
     let (seen, broken) = (explanation.seen_ns, explanation.broken_ns);

@@ -14,6 +14,7 @@ pub mod query;
 use std::io;
 
 use serde::Serialize;
+use sim_core::subject::Renames;
 
 use crate::document::HtmlDocument;
 use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
@@ -40,6 +41,9 @@ pub struct RunMetadata<'a> {
     /// The options that select which part of the run the page shows.
     #[serde(skip)]
     pub(crate) excerpt: TraceCaptureOptions,
+    /// The current names of coverage points and properties.
+    #[serde(skip)]
+    pub(crate) renames: Renames,
 }
 
 /// The state of an interactive timeline.

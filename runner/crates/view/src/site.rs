@@ -36,7 +36,7 @@ fn try_page(catalogue: &Catalogue, query: &str) -> anyhow::Result<Vec<u8>> {
             "the URL must specify one scenario, either by name (?scenario=partition) or as text (?yaml=…)"
         ),
     };
-    let source = source.with_overrides(&all("set"))?;
+    let source = catalogue.overridden(source, &all("set"))?;
     let scenario = catalogue.prepare(&source)?;
     let stage = TimelineEditor {
         catalogue,

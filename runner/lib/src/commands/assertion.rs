@@ -38,7 +38,7 @@ fn failure(
     set: &[&str],
 ) -> Result<Option<String>, ScenarioErrors> {
     let set: Vec<String> = set.iter().map(ToString::to_string).collect();
-    for cell in cells(ScenarioSource::read(scenario)?.with_overrides(&set)?)? {
+    for cell in cells(catalogue.overridden(ScenarioSource::read(scenario)?, &set)?)? {
         if let Some(report) = failure_of(&*catalogue.prepare(&cell)?) {
             return Ok(Some(match &cell.overrides[set.len()..] {
                 [] => report,

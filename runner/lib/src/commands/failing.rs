@@ -3,7 +3,7 @@
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_core::subject::Flaw;
+use sim_core::subject::{Flaw, Renames};
 
 use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
 use crate::commands::args;
@@ -35,6 +35,8 @@ pub(super) struct FailingRun {
     pub(super) has_drawn_faults: bool,
     /// The deliberate bug that the scenario switches on, if any.
     pub(super) flaw: Option<&'static Flaw>,
+    /// The current names of the property and the flaw.
+    pub(super) renames: Renames,
 }
 
 /// Reproduces the run identified by a seed or a saved failure. Returns `None` if the run does not fail.
@@ -53,7 +55,7 @@ pub(super) fn find_run(
     }
     results::ensure_not_archived(path)?;
     let kept = saved_failure::read(path)?;
-    let changed = apply_overrides(kept.source.clone(), &scenario.changes)?;
+    let changed = apply_overrides(catalogue, kept.source.clone(), &scenario.changes)?;
     let seed = seed.unwrap_or(kept.seed);
     let _ends = signals::exit_on_signal(format!("seed {seed}"));
     if seed != kept.seed || !changed.overrides.is_empty() {
@@ -129,8 +131,9 @@ impl FailingRun {
         let control = args.of(&self.text);
         if let ReferenceImplementation::Overrides(overrides) = &control {
             let source = ScenarioSource::new(self.source.path.clone(), self.text.clone());
-            let prepared =
-                source.with_overrides(overrides).and_then(|source| catalogue.prepare(&source));
+            let prepared = catalogue
+                .overridden(source, overrides)
+                .and_then(|source| catalogue.prepare(&source));
             if let Err(errors) = prepared {
                 anyhow::ensure!(
                     !args.names_a_program() || self.source.has(&["config", "program"]),
@@ -198,6 +201,7 @@ impl FailingRun {
             is_lesson,
             has_drawn_faults,
             flaw,
+            renames: scenario.renames(),
         }))
     }
 }

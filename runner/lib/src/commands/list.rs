@@ -118,7 +118,10 @@ impl ListFormatter<'_> {
             ListTopic::Flaws => self.flaws(),
             ListTopic::Points => self.protocol_tables(|entry| {
                 let rows = |points: &[CoveragePoint]| {
-                    points.iter().map(|point| [point.name, point.about]).collect::<Vec<_>>()
+                    points
+                        .iter()
+                        .map(|point| [entry.renames().point(point.name), point.about])
+                        .collect::<Vec<_>>()
                 };
                 vec![(POINTS, rows(entry.points())), (SITES, rows(entry.sites()))]
             }),
@@ -157,6 +160,9 @@ impl ListFormatter<'_> {
             let own = entry.properties().into_iter().map(|(name, _, about)| [name, about]);
             let properties: Vec<_> = own.chain(ALWAYS).chain(EVENTUALLY).collect();
             for flaw in entry.flaws() {
+                let (name, breaks) =
+                    (entry.renames().flaw(flaw.name), entry.renames().property(flaw.breaks));
+                let scenario = self.catalogue.scenarios().current_name(flaw.scenario);
                 let required = properties.iter().find(|[name, _]| *name == flaw.breaks);
                 let required = required
                     .map(|[_, about]| format!(", which requires that {}", first_sentence(about)))
@@ -166,10 +172,9 @@ impl ListFormatter<'_> {
                     self.width.clamp(40, WIDTH) - 2,
                 );
                 lines.extend(bug.iter().map(|line| format!("  {line}")));
-                lines.extend(self.field("To enable:", &format!("--set config.flaw={}", flaw.name)));
-                lines.extend(self.field("Violates:", &format!("`{}`{required}", flaw.breaks)));
-                lines
-                    .extend(self.field("Exposed by:", &format!("{FOLDER}/{}.yaml", flaw.scenario)));
+                lines.extend(self.field("To enable:", &format!("--set config.flaw={name}")));
+                lines.extend(self.field("Violates:", &format!("`{breaks}`{required}")));
+                lines.extend(self.field("Exposed by:", &format!("{FOLDER}/{scenario}.yaml")));
             }
         }
         lines
@@ -188,7 +193,8 @@ impl ListFormatter<'_> {
             let properties = entry.properties();
             let of_tense = |tense: &str| {
                 let rows = properties.iter().filter(|property| property.1 == tense);
-                rows.map(|property| [property.0, property.2]).collect::<Vec<_>>()
+                rows.map(|property| [entry.renames().property(property.0), property.2])
+                    .collect::<Vec<_>>()
             };
             vec![(SAFETY, of_tense("always")), (LIVENESS, of_tense("eventually"))]
         });
@@ -276,7 +282,7 @@ const fn heading(topic: ListTopic) -> &'static str {
         ListTopic::Points => "Coverage points (require one with `expect: { sometimes: [NAME] }`)",
         ListTopic::Quantities => "Quantities (measure one with `measure: [NAME]`)",
         ListTopic::Lies => {
-            "Byzantine behaviours (use `faults: [{ corrupt: NODE, how: NAME, at: 0ms }]`)"
+            "Byzantine behaviours (use `faults: [{ byzantine: NODE, how: NAME, at: 0ms }]`)"
         }
         ListTopic::Schedulers => {
             "Schedulers (select one with `network: { scheduler: { NAME: 10ms } }`)"

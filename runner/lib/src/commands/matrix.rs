@@ -115,7 +115,15 @@ pub(super) fn run(
             let (seeds, service) = (summary.ran, ServiceMetrics::of(summary));
             let figures = summary.estimates.iter().map(EstimateReport::of).collect();
             anyhow::Ok((
-                MatrixRow { cell, ending: report.ending, seeds, service, figures, reached },
+                MatrixRow {
+                    cell,
+                    ending: report.ending,
+                    seeds,
+                    service,
+                    figures,
+                    reached,
+                    renames: summary.renames(),
+                },
                 cell_reports,
                 broken,
             ))

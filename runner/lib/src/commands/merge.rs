@@ -177,6 +177,7 @@ fn describe_violations(
         if let Some(failure) = summary.shown(property).filter(|_| !summary.is_lesson(property)) {
             let runs = many(failures.count, "run");
             let replay = sim.replay(&sweep.scenario.path, failure.seed, &sweep.scenario.overrides);
+            let property = summary.renames().property(property);
             lines.push(format!("The other shards violate {property} in {runs}:\n  {replay}"));
         }
     }

@@ -37,6 +37,7 @@ use crate::commands::args::{Cli, Command, OverrideArgs, ScenarioArgs};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::memory;
 use sim_record::run::prepared::PreparedScenario;
+use sim_scenario::spelling::with_current_names;
 use sim_scenario::{Matrix, ScenarioErrors, ScenarioSource};
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, print_error};
@@ -104,7 +105,7 @@ fn cells(source: ScenarioSource) -> Result<Vec<ScenarioSource>, ScenarioErrors> 
 
 /// Reads a scenario's source, and applies the command-line overrides.
 fn read(catalogue: &Catalogue, scenario: &ScenarioArgs) -> Result<ScenarioSource, ScenarioErrors> {
-    apply_overrides(catalogue.read(scenario.path())?, &scenario.changes)
+    apply_overrides(catalogue, catalogue.read(scenario.path())?, &scenario.changes)
 }
 
 /// Returns the seed given on the command line. If none was given, falls back to the scenario's seed, provided that the
@@ -123,10 +124,11 @@ fn threads(jobs: Option<NonZeroUsize>) -> usize {
 
 /// Applies `--set`, `--program` and `--for` to a scenario.
 fn apply_overrides(
+    catalogue: &Catalogue,
     source: ScenarioSource,
     changes: &OverrideArgs,
 ) -> Result<ScenarioSource, ScenarioErrors> {
-    let mut source = source.with_overrides(changes.set())?;
+    let mut source = catalogue.overridden(source, changes.set())?;
     if let Some(program) = changes.program() {
         source = source.with_overrides(&[format!("config.program={program}")])?;
     }
@@ -137,7 +139,15 @@ fn apply_overrides(
 
 /// Prints a scenario with the command-line overrides applied.
 fn show(catalogue: &Catalogue, scenario: &ScenarioArgs, color: ColorMode) -> anyhow::Result<u8> {
-    print(&read(catalogue, scenario)?.text, color)
+    let source = catalogue.read(scenario.path())?;
+    let is_shipped = catalogue.scenarios().entries().any(|(_, text)| text == source.text);
+    let source = apply_overrides(catalogue, source, &scenario.changes)?;
+    // Shipped files keep former names, because other implementations run them with `--set protocol=…`. A matrix must
+    // keep them here too, since its keys name columns and folders.
+    if is_shipped && !source.has(&["matrix"]) {
+        return print(&with_current_names(&source.text, catalogue.renames_of(&source)), color);
+    }
+    print(&source.text, color)
 }
 
 /// Prints the JSON schema of scenarios.

@@ -239,7 +239,7 @@ impl SweepRunner<'_> {
             FinalVerdict::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
         ending.why.extend(describe_overdue(overdue));
         account_for_unfinished(&mut ending, summary, unfinished);
-        if let Some(flaw) = flaw.filter(|flaw| flaw.scenario != source.name) {
+        if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
             ending.why.extend(undetected_flaw_hint(flaw, summary, &ending));
         }
         let report = SweepReport::new(&self.path, source, self.scenario, summary);
@@ -264,12 +264,12 @@ impl SweepRunner<'_> {
 /// If all runs passed even though a deliberate bug is enabled, returns a hint that names a scenario that does expose
 /// the bug.
 fn undetected_flaw_hint(
-    flaw: &Flaw,
+    (flaw, scenario): (&Flaw, &str),
     summary: &SweepSummary,
     ending: &FinalVerdict,
 ) -> Option<String> {
     let is_hidden = ending.word == VerdictKind::Passed && summary.broken_runs() == 0;
-    let Flaw { name, scenario, .. } = flaw;
+    let name = summary.renames().flaw(flaw.name);
     is_hidden.then(|| {
         format!("the flaw {name} caused no violation here; the scenario {scenario} exposes it")
     })
@@ -311,6 +311,7 @@ pub(super) fn account_for_unfinished(
         *ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![why]);
     }
     for (seed, property) in unfinished.uncounted() {
+        let property = summary.renames().property(property);
         if ending.word == VerdictKind::Passed {
             *ending = FinalVerdict::new(VerdictKind::Inconclusive, Vec::new());
         }

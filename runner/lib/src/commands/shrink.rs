@@ -100,6 +100,7 @@ pub(super) fn write(
         property: run.property,
         message,
         flaw: run.flaw.filter(|_| shrunk.has_flaw()),
+        renames: run.renames,
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
         origin: FailureOrigin::Seed(run.seed),
@@ -124,8 +125,8 @@ pub(super) fn check(
         other => bail!(
             "the shrunk scenario {} violates {} instead of {}. This is a bug in sim",
             paths::shown(path),
-            other.map_or("nothing", |other| other.property),
-            run.property
+            other.map_or("nothing", |other| run.renames.property(other.property)),
+            run.renames.property(run.property)
         ),
     }
 }
@@ -193,7 +194,11 @@ fn summary(
         None => String::from("this seed fails"),
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };
-    lines.push(format!("violates    {} at {}; {seeds}", run.property, shrunk.outcome().ended));
+    lines.push(format!(
+        "violates    {} at {}; {seeds}",
+        run.renames.property(run.property),
+        shrunk.outcome().ended
+    ));
     if let Some((_, evidence)) = shrunk.outcome().violated()
         && let FailureKind::Anomaly(anomaly) = &evidence.kind
     {

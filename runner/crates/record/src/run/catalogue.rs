@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
-use sim_core::subject::{CoveragePoint, Flaw};
+use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
 use sim_histories::{Model, Specification};
 
 use crate::run::prepared::PreparedScenario;
@@ -66,6 +66,29 @@ impl Catalogue {
         ScenarioSource::find(path, self.scenarios())
     }
 
+    /// Returns the renames of a scenario's protocol, or none if the scenario does not name a known protocol.
+    #[doc(hidden)]
+    pub fn renames_of(&self, source: &ScenarioSource) -> Renames {
+        let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
+        let protocol = sim_scenario::protocol_of(source, &known).ok();
+        let entry = self.entries().find(|entry| Some(entry.name()) == protocol.as_deref());
+        entry.map_or(Renames::NONE, CatalogueEntry::renames)
+    }
+
+    /// Applies overrides, each of which may use either name of a renamed key.
+    #[doc(hidden)]
+    pub fn overridden(
+        &self,
+        source: ScenarioSource,
+        overrides: &[String],
+    ) -> Result<ScenarioSource, ScenarioErrors> {
+        if overrides.is_empty() {
+            return Ok(source);
+        }
+        let renames = self.renames_of(&source);
+        source.with_overrides_for(renames, overrides)
+    }
+
     /// The custom models that were added with [`with_model`](Self::with_model).
     #[doc(hidden)]
     pub fn models(&self) -> &[Model] {
@@ -89,6 +112,7 @@ impl Catalogue {
     pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
         let tree = sim_scenario::tree_of(text);
         let named = tree.get("config")?.get("flaw")?.text()?;
+        let named = scenario.renames().identifier(NameKind::Flaw, named);
         self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
     }
 
@@ -146,6 +170,10 @@ pub trait CatalogueEntry: Send + Sync {
     fn schedulers(&self) -> Vec<[&'static str; 2]>;
     /// The known bugs that a scenario can switch on with `config.flaw`.
     fn flaws(&self) -> &'static [Flaw];
+    /// The current names of the identifiers that the other methods return.
+    fn renames(&self) -> Renames {
+        Renames::NONE
+    }
     /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
     fn unjudged(&self) -> &'static [CoveragePoint] {
         &[]
@@ -232,6 +260,10 @@ impl CatalogueEntry for RegisteredProtocol {
 
     fn flaws(&self) -> &'static [Flaw] {
         self.facts.flaws
+    }
+
+    fn renames(&self) -> Renames {
+        self.facts.renames
     }
 
     fn unjudged(&self) -> &'static [CoveragePoint] {

@@ -9,6 +9,7 @@ use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
 use crate::run_trace::RunTrace;
+use sim_scenario::spelling::KEYS;
 use sim_scenario::{AddedScenarioEntry, ScenarioErrors, ScenarioSource};
 
 /// How long a fault lasts unless the user makes it permanent.
@@ -163,8 +164,12 @@ fn time_of(entry: &Node, key: &str) -> Option<Duration> {
 /// If `change` adds a permanent fault, returns a copy in which the fault has an end time. Otherwise returns `None`.
 fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
     let mut entry = entry_of(change).filter(|_| change.to == "faults")?;
-    let is_instant =
-        |family: &FaultCategory| !family.has_an_end() && entry.get(family.name()).is_some();
+    let is_instant = |family: &FaultCategory| {
+        !family.has_an_end()
+            && [family.name(), KEYS.setting(family.name())]
+                .iter()
+                .any(|key| entry.get(key).is_some())
+    };
     if entry.get("until").is_some() || FaultCategory::ALL.iter().any(is_instant) {
         return None;
     }
@@ -174,9 +179,9 @@ fn ending(change: &AddedScenarioEntry) -> Option<AddedScenarioEntry> {
 }
 
 impl EditedScenario {
-    /// Runs the modified scenario and records a structured trace.
+    /// Runs the modified scenario and records a structured trace for display.
     pub fn chronicle(&self, seed: u64) -> RunTrace {
-        self.scenario.chronicle(seed, None)
+        self.scenario.chronicle(seed, None).with_current_names(self.scenario.renames())
     }
 }
 

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
+use sim_core::subject::Renames;
 use sim_scenario::ConfigUsage;
 
 use crate::checklist::ChecklistVerdict;
@@ -25,6 +26,10 @@ pub trait PreparedScenario: Send + Sync {
     fn about(&self) -> &str;
     /// The protocol's name.
     fn protocol(&self) -> &'static str;
+    /// The current names of the protocol's identifiers.
+    fn renames(&self) -> Renames {
+        Renames::NONE
+    }
     /// If the nodes do not all start in the same role, returns a description of their roles, such as
     /// `A as database; B and C as cache`.
     fn roles(&self) -> Option<String> {

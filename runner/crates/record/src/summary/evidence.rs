@@ -50,11 +50,12 @@ impl SweepSummary {
             Some(_) => "replay a seed to see why",
         };
         let unproven = self.unproven();
+        let names: Vec<_> = unproven.iter().map(|name| self.renames().property(name)).collect();
         let reasons: Vec<String> = serious.iter().map(ToString::to_string).collect();
         let why = format!(
             "{}, so {} could not be checked; {advice}, or set `expect.evidence: optional` if this is intended",
             reasons.join(" and "),
-            listed(unproven),
+            listed(&names),
         );
         checklist.doubt([why.clone()]);
         for property in unproven.iter().filter(|property| !self.undecided.contains_key(*property)) {

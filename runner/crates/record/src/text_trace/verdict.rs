@@ -18,13 +18,15 @@ pub(super) fn write(
     printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
+    let renames = text_trace.environment.renames;
     match &outcome.verdict {
         Verdict::Violated(violation) => violated(text_trace, violation, printer, out),
         Verdict::Passed => {
             printer.paragraph(out, &format!("passed: {}", summary(outcome)), LineStyle::Good)?;
             let reached = outcome.counters.reached.iter();
-            let reached: Vec<String> =
-                reached.map(|(point, times)| format!("{point} {}", grouped(*times))).collect();
+            let reached: Vec<String> = reached
+                .map(|(point, times)| format!("{} {}", renames.point(point), grouped(*times)))
+                .collect();
             if !reached.is_empty() {
                 printer.paragraph(
                     out,
@@ -40,6 +42,7 @@ pub(super) fn write(
             Ok(())
         }
         Verdict::Inconclusive { property, why } => {
+            let property = renames.property(property);
             let text = format!("undecided: {property}: {why} ({})", summary(outcome));
             printer.paragraph(out, &text, LineStyle::Warning)
         }
@@ -55,7 +58,8 @@ fn violated(
 ) -> io::Result<()> {
     let is_lesson = text_trace.expected_violations.contains(&violation.property);
     let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
-    printer.bold_rule(out, &format!("VIOLATED: {}{wanted}", violation.property))?;
+    let property = text_trace.environment.renames.property(violation.property);
+    printer.bold_rule(out, &format!("VIOLATED: {property}{wanted}"))?;
     let Violation { time, event, .. } = violation;
     let place = match violation.seat {
         Some(seat) => {

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use sim_core::subject::Renames;
 use sim_core::time::{Duration, Time};
 use sim_yaml::{Node, Value};
 
@@ -22,6 +23,8 @@ pub(super) struct Diagnostics<'a> {
     /// adding a field to the public [`ProtocolVocabulary`](crate::vocabulary::ProtocolVocabulary) would be a breaking
     /// change.
     pub(super) embedded_messages: &'a [String],
+    /// The current names of the protocol's identifiers.
+    pub(super) renames: Renames,
 }
 
 /// A substring of a YAML scalar, along with its position in the scenario file.
@@ -43,6 +46,7 @@ impl<'a> Diagnostics<'a> {
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
+            renames: Renames::NONE,
         }
     }
 
@@ -114,6 +118,7 @@ impl<'a> Diagnostics<'a> {
         for name in section(list).map_or(&[][..], |list| &list.0) {
             let Some(known) = find(self, name) else { continue };
             if found.contains(&known) {
+                let known = self.renames.expectation(known);
                 self.error(&name.span, format!("`{known}` is listed twice"), cut());
             } else {
                 found.push(known);
@@ -238,6 +243,7 @@ mod tests {
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
+            renames: Renames::NONE,
         };
         let word = diagnostics.word(&(11..19), "A, B|C");
         let (left, right) = word.split_once("|").expect("two sides");
@@ -261,6 +267,7 @@ mod tests {
             warnings: Vec::new(),
             chaos: None,
             embedded_messages: &[],
+            renames: Renames::NONE,
         };
         let names = diagnostics.word(&(3..13), "A,B").split(",");
         assert_eq!(names.iter().map(|name| name.text).collect::<Vec<_>>(), ["A", "B"]);

@@ -76,7 +76,7 @@ impl FaultEntryCompiler<'_, '_> {
     fn needs<T>(&mut self, key: &str, field: &OptionalField<T>, help: impl Into<SuggestedFix>) {
         if field.is_none() {
             self.error(
-                format!("`{}` is missing the required key `{key}`", self.named.kind.key),
+                format!("`{}` is missing the required key `{key}`", self.named.kind.name()),
                 help,
             );
         }

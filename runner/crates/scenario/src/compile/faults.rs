@@ -19,6 +19,7 @@ use super::traps;
 use crate::de::Spanned;
 use crate::fault_spec::{FaultClause, FaultOperand, FaultSpec};
 use crate::schema::{FaultOptions, ScenarioDocument};
+use crate::spelling::KEYS;
 use crate::suggestion::{SuggestedFix, cut_entry, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
 use sim_text::suggest;
@@ -78,7 +79,11 @@ pub(super) fn faults(
         let FaultClause { kind, span, .. } = named;
         check_extra_keys(diagnostics, kind, written);
         if keys.when.is_some() && kind.family == FaultCategory::Corrupt {
-            diagnostics.error(span, "`corrupt` does not support `when`", suggest_fixed_time("0ms"));
+            diagnostics.error(
+                span,
+                "`byzantine` does not support `when`",
+                suggest_fixed_time("0ms"),
+            );
             continue;
         }
         let names = kind.family.may_wait().then(|| names_at(named));
@@ -189,7 +194,7 @@ fn only_kind<'k>(
     // Do not report a missing fault type if the entry already has an error. The type may just be misspelt, in which
     // case it has already been reported as an unknown key.
     if kinds.is_empty() && !diagnostics.has_error_in(extent) {
-        let known = suggest::list(KINDS.iter().map(|kind| kind.key), "or");
+        let known = suggest::list(KINDS.iter().map(|kind| kind.name()), "or");
         let help = set("crash", topology.first()).because(format!("the fault types are {known}"));
         diagnostics.error(&at.span, "this entry does not specify a fault type", help);
     }
@@ -200,8 +205,8 @@ fn only_kind<'k>(
             first.kind.noun_phrase(),
             kind.noun_phrase()
         );
-        let help = format!("start a separate entry: `- {}: …`", kind.key);
-        diagnostics.error(span, what, remove(kind.key).or(help));
+        let help = format!("start a separate entry: `- {}: …`", kind.name());
+        diagnostics.error(span, what, remove(kind.name()).or(help));
     }
     Some(first)
 }
@@ -210,6 +215,7 @@ fn only_kind<'k>(
 fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
+            let key = KEYS.setting(key);
             diagnostics.error(
                 &span,
                 format!("{} does not accept the key `{key}`", kind.noun_phrase()),
@@ -241,7 +247,7 @@ fn check_is_timed(
     keys: &FaultOptions,
 ) {
     if named.kind.tampers() {
-        let what = format!("`{}` requires `when` with a `message` key", named.kind.key);
+        let what = format!("`{}` requires `when` with a `message` key", named.kind.name());
         let help = traps::suggest_message_trigger(vocabulary);
         let help = if keys.at.is_some() { help.and(remove("at")) } else { help };
         diagnostics.error(&named.span, what, help);

@@ -11,6 +11,7 @@ use sim_core::trap::{IT, MessageTampering, REST};
 use self::FaultCompileFn::{Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
+use crate::spelling::KEYS;
 use crate::suggestion::{cut_entry, write};
 
 /// All fault types, in the order in which error messages list them.
@@ -252,6 +253,11 @@ impl FaultTypeDefinition {
         Self::called(fault.name()).expect("every fault family has a definition")
     }
 
+    /// The current name of the key.
+    pub(super) fn name(&self) -> &'static str {
+        KEYS.setting(self.key)
+    }
+
     pub(super) const fn tampers(&self) -> bool {
         matches!(self.build, Tamper(_))
     }
@@ -259,8 +265,8 @@ impl FaultTypeDefinition {
     /// Returns a phrase that names this fault type in error messages, such as "a `crash` fault" or "an `upgrade`
     /// fault".
     pub(super) fn noun_phrase(&self) -> String {
-        let article = if self.key.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
-        format!("{article} `{}` fault", self.key)
+        let article = if self.name().starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
+        format!("{article} `{}` fault", self.name())
     }
 }
 

@@ -1,6 +1,7 @@
 //! Compiles `measure`, `expect.measured` and `run.until`.
 
 use sim_core::engine::ProtocolMetadata;
+use sim_core::subject::NameKind;
 
 use super::diagnostics::{Diagnostics, section};
 use super::expect::suggest_workload;
@@ -90,7 +91,9 @@ fn find(
     if let Some(found) = known.iter().find(|known| **known == text) {
         return Some(found);
     }
-    if vocabulary.always.contains(&text) || vocabulary.eventually.contains(&text) {
+    let renames = diagnostics.renames;
+    let property = renames.identifier(NameKind::Property, text);
+    if vocabulary.always.contains(&property) || vocabulary.eventually.contains(&property) {
         let help = cut().because("to check a property, list it under `expect`");
         return diagnostics.reject(
             &name.span,
@@ -98,6 +101,6 @@ fn find(
             help,
         );
     }
-    let help = did_you_mean(text, known.iter().copied(), "The choices are");
+    let help = did_you_mean(text, known.iter().map(|name| renames.point(name)), "The choices are");
     diagnostics.reject(&name.span, format!("unknown {sort} `{text}`"), help)
 }

@@ -95,14 +95,18 @@ fn keep_each(
 ) -> Probability {
     match &spec.keep_each {
         None => {
-            let help = set("keep_each", "50%").because(
-                "`keep_each` is the probability that each setting or fault is enabled in a \
+            let help = set("enable_chance", "50%").because(
+                "`enable_chance` is the probability that each setting or fault is enabled in a \
                  run",
             );
-            diagnostics.error(&at.span, "`swarm` is missing the required key `keep_each`", help);
+            diagnostics.error(
+                &at.span,
+                "`swarm` is missing the required key `enable_chance`",
+                help,
+            );
         }
         Some(keep) if keep.value.is_some_and(Probability::is_never) => {
-            diagnostics.error(&keep.span, "`keep_each` must be greater than 0%", write("50%"));
+            diagnostics.error(&keep.span, "`enable_chance` must be greater than 0%", write("50%"));
         }
         Some(_) => {}
     }
@@ -199,7 +203,7 @@ fn crashes(
         outages(diagnostics, "crash", at, (&spec.every, &spec.lasting), &spec.at_most, chaos);
     let unknown = |text: &str| format!("unknown crash target `{text}`");
     let aims =
-        choices(diagnostics, ("aim", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
+        choices(diagnostics, ("target", &spec.aim), &OutageTarget::ALL, "The choices are", unknown);
     let mid_step = given(&spec.mid_step).unwrap_or(Probability::NEVER);
     let for_ever = given(&spec.for_ever).unwrap_or(Probability::NEVER);
     Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
@@ -226,11 +230,12 @@ fn jumps(
     if spec.by.is_none() {
         diagnostics.error(
             &at.span,
-            "`jump` is missing the required key `by`",
+            "`clock_jump` is missing the required key `by`",
             set("by", "10ms..2s"),
         );
     }
-    let (every, lasting) = timing(diagnostics, "jump", at, (&spec.every, &spec.lasting), chaos)?;
+    let (every, lasting) =
+        timing(diagnostics, "clock_jump", at, (&spec.every, &spec.lasting), chaos)?;
     Some(JumpSettings { every, lasting, by: span(&spec.by)? })
 }
 
@@ -262,8 +267,8 @@ fn disks(
         lose_unsynced: disk.and_then(|disk| span(&disk.lose_unsynced)),
         fails: pauses(diagnostics, "disk_fails", &faults.disk_fails, chaos),
         full: pauses(diagnostics, "disk_full", &faults.disk_full, chaos),
-        rots: data_loss(diagnostics, "disk_rots", &faults.disk_rots, chaos),
-        forgets: data_loss(diagnostics, "disk_forgets", &faults.disk_forgets, chaos),
+        rots: data_loss(diagnostics, "disk_corruption", &faults.disk_rots, chaos),
+        forgets: data_loss(diagnostics, "disk_wipe", &faults.disk_forgets, chaos),
         ..DiskFaultSettings::healthy()
     };
     if let Some(at @ Spanned { value: Some(spec), .. }) = &faults.disk_slow {

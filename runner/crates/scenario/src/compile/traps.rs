@@ -31,9 +31,9 @@ pub(super) fn trap(
     end: Time,
 ) -> Option<TriggeredFault> {
     if let Some(span) = span(&keys.regardless) {
-        let help = remove("regardless")
+        let help = remove("allow_overlap")
             .because("a fault with `when` is always allowed to overlap other faults");
-        diagnostics.warn(&span, "`regardless` has no effect together with `when`", help);
+        diagnostics.warn(&span, "`allow_overlap` has no effect together with `when`", help);
     }
     let (kind, at) = (named.kind, keys.when.as_ref()?);
     let when = at.value.as_ref()?;
@@ -46,7 +46,7 @@ pub(super) fn trap(
         }
     }
     if !kind.family.may_wait() {
-        let what = format!("`{}` does not support `when`", kind.key);
+        let what = format!("`{}` does not support `when`", kind.name());
         diagnostics.error(&named.span, what, suggest_fixed_time("2s"));
     }
     if let Some(span) = span(&keys.lasting).filter(|_| !kind.family.has_an_end()) {
@@ -116,7 +116,11 @@ pub(super) fn random_traps(
     ];
     for (_, key, example, why) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         let help = set(key, example).because(why);
-        diagnostics.error(&at.span, format!("`traps` is missing the required key `{key}`"), help);
+        diagnostics.error(
+            &at.span,
+            format!("`triggered` is missing the required key `{key}`"),
+            help,
+        );
     }
     if let Some(Spanned { value: Some(number), span }) = count {
         match *number {
@@ -160,7 +164,8 @@ fn triggers_for(
     let point = vocabulary.points.iter().find(|point| **point == text);
     let known = role.or_else(|| point.map(|point| Trigger::Reached(point)));
     if known.is_none() {
-        let all = vocabulary.roles.iter().chain(&vocabulary.points).copied().chain([MESSAGES]);
+        let points = vocabulary.points.iter().map(|point| diagnostics.renames.point(point));
+        let all = vocabulary.roles.iter().copied().chain(points).chain([MESSAGES]);
         let help = did_you_mean(text, all, "The possible triggers are");
         diagnostics.error(&name.span, format!("unknown role or coverage point `{text}`"), help);
     }
@@ -286,7 +291,8 @@ fn named(
 ) -> Option<&'static str> {
     let found = known.iter().copied().find(|known| *known == text);
     if found.is_none() {
-        let help = did_you_mean(text, known.iter().copied(), &format!("The {what}s are"));
+        let known = known.iter().map(|name| diagnostics.renames.point(name));
+        let help = did_you_mean(text, known, &format!("The {what}s are"));
         diagnostics.error(&field.span, format!("unknown {what} `{text}`"), help);
     }
     found

@@ -2,7 +2,7 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
-use sim_core::subject::FaultClass;
+use sim_core::subject::{FaultClass, Renames};
 use sim_core::time::Duration;
 use sim_text::suggest;
 use sim_yaml::{Node, Value, map, scalar};
@@ -27,6 +27,7 @@ pub(super) struct DefaultProperties {
     pub(super) is_explicit: bool,
     /// The warnings about defaults that are not checked.
     pub(super) warnings: Vec<String>,
+    renames: Renames,
 }
 
 /// Returns the time limits under `expect.eventually`.
@@ -64,7 +65,8 @@ impl DefaultProperties {
             }
         }
         let undone_by_requests = model.undone_by_requests.clone();
-        let mut defaults = Self { undone_by_requests, is_explicit, ..Self::default() };
+        let mut defaults =
+            Self { undone_by_requests, is_explicit, renames: facts.renames, ..Self::default() };
         let is_early = |name: &str| builtin::EARLY_WARNINGS.contains(&name);
         if !is_explicit {
             let is_opt_in = |name: &&str| !model.guarantees(name) && !is_early(name);
@@ -135,7 +137,7 @@ impl DefaultProperties {
     }
 
     fn warn(&mut self, left_out: impl Iterator<Item = &'static str>, reason: &str) {
-        let names: Vec<&str> = left_out.collect();
+        let names: Vec<&str> = left_out.map(|name| self.renames.property(name)).collect();
         if !names.is_empty() {
             let names = suggest::list(names, "or");
             self.warnings.push(format!("{reason}, so `swarm: all` does not check {names}"));

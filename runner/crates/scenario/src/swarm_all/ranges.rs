@@ -65,19 +65,20 @@ impl<'a> DefaultRanges<'a> {
     fn vary(&mut self, section: &str, parameters: impl IntoIterator<Item = Parameter>) -> Node {
         map(parameters.into_iter().filter_map(|(key, range, pin)| {
             let range = range?;
+            let name = self.inputs.facts.renames.setting(key);
             let pinned = match pin {
                 Pin::Free => return Some((key, range)),
                 // The scenario's own range, or its `~`, replaces the default later.
                 _ if self.inputs.removes(&["swarm", section, key]) => return Some((key, range)),
                 _ if at(self.inputs.written, &["swarm", section, key]).is_some() => {
                     let calm = if section == "network" { "in the calm phase and " } else { "" };
-                    self.pinned.push(format!("{section}.{key} ({calm}in runs that draw none)"));
+                    self.pinned.push(format!("{section}.{name} ({calm}in runs that draw none)"));
                     return Some((key, range));
                 }
                 Pin::Fixed => None,
                 Pin::At(chance) => Some((key, scalar(format!("{chance}..{chance}")))),
             };
-            self.pinned.push(format!("{section}.{key}"));
+            self.pinned.push(format!("{section}.{name}"));
             pinned
         }))
     }
@@ -163,6 +164,7 @@ impl<'a> DefaultRanges<'a> {
                 // The scenario's own variations take precedence if there is not room for all.
                 let more = combinations.saturating_mul(values.len() + 1);
                 if more > MAX_COMBINATIONS {
+                    let key = self.inputs.facts.renames.setting(key);
                     self.pinned.push(format!("config.{key} (too many combinations)"));
                     continue;
                 }

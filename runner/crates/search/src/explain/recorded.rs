@@ -6,10 +6,22 @@ use sim_core::Duration;
 
 use super::workers::VariationRunner;
 use sim_record::report::RunReport;
+use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
 use sim_record::run_trace::{EffectSourceLocations, RunTrace};
 use sim_record::variation::RunVariation;
+
+/// Records a run with the current names, since an explanation quotes its events.
+pub(super) fn trace(
+    scenario: &dyn PreparedScenario,
+    seed: u64,
+    variation: &RunVariation,
+    has_states: bool,
+) -> (RunTrace, EffectSourceLocations) {
+    let (run, lines) = scenario.chronicle_with_lines(seed, variation, has_states);
+    (run.with_current_names(scenario.renames()), lines)
+}
 
 /// The events of the failing run, and the source lines that it executed.
 pub(super) struct RecordedRun {
@@ -27,8 +39,7 @@ impl RecordedRun {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
             let as_it_is = RunVariation::default();
-            let (run, lines) =
-                workers.scenario.chronicle_with_lines(workers.seed, &as_it_is, has_states);
+            let (run, lines) = trace(workers.scenario, workers.seed, &as_it_is, has_states);
             Self { run, lines, has_states }
         };
         let allowed = Duration::from_nanos(workers.deadline.left().as_nanos() / 2);

@@ -1,6 +1,7 @@
 //! Selects the *control*, a correct implementation that must pass every shrunk scenario. If the control also fails,
 //! then the scenario's expectations cannot be met, and the scenario no longer demonstrates the bug.
 
+use sim_core::subject::Renames;
 use sim_scenario::ScenarioSource;
 
 use super::draft::{CandidateScenario, path};
@@ -53,8 +54,8 @@ impl ReferenceImplementation {
     }
 
     /// Rewrites a scenario's text to run the correct implementation instead of the failing one.
-    pub fn scenario(&self, text: &str, seed: u64) -> Option<String> {
-        Some(self.replacing(&CandidateScenario::new(text, seed))?.text())
+    pub fn scenario(&self, text: &str, seed: u64, renames: Renames) -> Option<String> {
+        Some(self.replacing(&CandidateScenario::new(text, seed).with_identifiers(renames))?.text())
     }
 
     /// Returns a copy of the scenario that runs the correct implementation instead of the failing one.
@@ -68,9 +69,12 @@ impl ReferenceImplementation {
                 Some(KEYS_OF_A_PROGRAM.into_iter().fold(draft.clone(), without))
             }
             Self::Overrides(overrides) => {
-                let source =
-                    ScenarioSource::new("control.yaml", draft.text()).with_overrides(overrides);
-                Some(CandidateScenario::new(&source.ok()?.text, draft.seed))
+                let source = ScenarioSource::new("control.yaml", draft.text())
+                    .with_overrides_for(draft.renames, overrides);
+                Some(
+                    CandidateScenario::new(&source.ok()?.text, draft.seed)
+                        .with_identifiers(draft.renames),
+                )
             }
         }
     }

@@ -45,12 +45,15 @@ impl<'a> RunOrigin<'a> {
             promise: violated
                 .and_then(|property| property_description(catalogue, scenario, property)),
             is_liveness: liveness.any(|property| Some(property) == violated),
-            flaw: catalogue.flaw_of(scenario, &source.text).map(|flaw| (flaw.name, flaw.about)),
+            flaw: catalogue
+                .flaw_of(scenario, &source.text)
+                .map(|flaw| (scenario.renames().flaw(flaw.name), flaw.about)),
             replay: CommandPrefix::installed().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),
             play: None,
+            renames: scenario.renames(),
         }
     }
 }

@@ -8,6 +8,8 @@
 
 use anstream::adapter::strip_str;
 use sim_core::Duration;
+use sim_scenario::path_under;
+use sim_text::paths;
 
 use super::VerdictKind;
 use super::scenario_report::ScenarioReport;
@@ -48,7 +50,9 @@ const fn element(word: VerdictKind) -> Option<&'static str> {
 fn case(report: &ScenarioReport) -> String {
     // JUnit viewers treat everything before the last dot as the package.
     let class = escaped(&report.name.replace('/', "."));
-    let (name, time) = (escaped(&report.path), seconds(report.elapsed));
+    // A renamed scenario keeps its test name, so that CI servers keep its history.
+    let path = paths::shown(&path_under(report.path.as_ref(), &report.name));
+    let (name, time) = (escaped(&path), seconds(report.elapsed));
     let word = report.ending.word;
     let result = element(word).map(|element| {
         let (kind, message) = (word.name(), escaped(&report.ending.why.join("; ")));

@@ -4,6 +4,7 @@
 
 use std::ops::Range;
 
+use super::grid::heading;
 use plotters::coord::Shift;
 use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, Ranged};
 use plotters::prelude::*;
@@ -63,7 +64,7 @@ fn values(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Res
             .bold_line_style(GRID)
             .light_line_style(TRANSPARENT)
             .x_desc(matrix.axes.first().map_or("", String::as_str))
-            .y_desc(format!("{measure}{unit}"))
+            .y_desc(format!("{}{unit}", heading(measure, rows)))
             .x_label_formatter(&|position| categories[*position as usize].into())
             .y_label_formatter(&|value| short(*value))
             .label_style(FONT)
@@ -116,7 +117,7 @@ fn within(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Res
             .light_line_style(TRANSPARENT)
             .x_labels(12)
             .x_desc("within")
-            .y_desc(format!("{measure} (%)"))
+            .y_desc(format!("{} (%)", heading(measure, rows)))
             .x_label_formatter(&|secs| rough(Duration::from_nanos((secs * 1e9).round() as u64)))
             .y_label_formatter(&|value| short(*value))
             .label_style(FONT)

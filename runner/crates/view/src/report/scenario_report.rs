@@ -95,7 +95,7 @@ pub fn broken(
         let mut text: Vec<String> = human::example(shown);
         text.push(session.replay(report, shown.seed));
         broken.push(UnmetExpectation {
-            line: line_of(written, property),
+            line: line_of(written, property, summary.renames()),
             title: violation_sentence(summary, property),
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
         });
@@ -105,7 +105,7 @@ pub fn broken(
         VerdictKind::Passed | VerdictKind::Failed => {}
         VerdictKind::Unmet => {
             let unmet = summary.unmet(&property_results(summary)).into_iter();
-            let unmet = unmet.map(|(name, text)| (line_of(written, name), text));
+            let unmet = unmet.map(|(name, text)| (line_of(written, name, summary.renames()), text));
             broken.extend(unmet.map(|(line, text)| UnmetExpectation {
                 line,
                 title: title(),
@@ -113,7 +113,7 @@ pub fn broken(
             }));
         }
         VerdictKind::Inconclusive | VerdictKind::Interrupted => broken.push(UnmetExpectation {
-            line: line_of(written, "expect"),
+            line: line_of(written, "expect", summary.renames()),
             title: title(),
             text: report.ending.why.join("\n"),
         }),

@@ -48,5 +48,5 @@ pub(super) fn violation_sentence(summary: &SweepSummary, property: &str) -> Stri
     let tally =
         rows.iter().filter(|row| row.property == property).find_map(|row| Tally::of(row, summary));
     let tally = tally.expect("every violated property has a result");
-    format!("{property} was {}", tally.phrases().join(", "))
+    format!("{} was {}", summary.renames().property(property), tally.phrases().join(", "))
 }

@@ -11,6 +11,7 @@ use sim_core::engine::{PropertyKind, Simulator};
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
+use sim_core::subject::Renames;
 
 use crate::chained::chained;
 use crate::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
@@ -40,6 +41,10 @@ impl PreparedScenario for RunnableScenario {
 
     fn protocol(&self) -> &'static str {
         self.facts.name
+    }
+
+    fn renames(&self) -> Renames {
+        self.facts.renames
     }
 
     fn invariants(&self) -> Vec<&'static str> {
@@ -80,7 +85,7 @@ impl PreparedScenario for RunnableScenario {
     fn drawn(&self, seed: u64) -> Option<String> {
         let sizes = &self.outline().swarm.as_ref()?.node_count;
         let size = sim_text::words::many(self.world_of(seed).nodes.into(), "node");
-        match self.outline().knobs.said(seed).as_str() {
+        match self.outline().knobs.describe(seed, self.renames()).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
         }
@@ -219,7 +224,8 @@ impl PreparedScenario for RunnableScenario {
         let offending = outcome.offending_requests().iter().copied().collect();
         let outcome = self.on_its_own(outcome.into());
         let (trace_buffer, environment) = recorder.trace_buffer();
-        let (outline, constants) = (self.outline(), self.outline().knobs.said(seed));
+        let (outline, constants) =
+            (self.outline(), self.outline().knobs.describe(seed, self.renames()));
         let text_trace = TextTrace {
             trace_buffer,
             environment,

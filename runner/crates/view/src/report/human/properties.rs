@@ -47,11 +47,11 @@ pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<Str
 }
 
 fn name_of(row: &PropertyResult, summary: &SweepSummary) -> String {
-    let name = row.property;
+    let name = summary.renames().expectation(row.property);
     match (row.within, row.tense) {
         (Some(within), _) => format!("{name} within {within}"),
-        (None, ExpectationKind::Measured) => format!("{name} {}", summary.compared(name).0),
-        (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(name)),
+        (None, ExpectationKind::Measured) => format!("{name} {}", summary.compared(row.property).0),
+        (None, ExpectationKind::Often) => format!("{name} in {}", summary.least(row.property)),
         (None, _) if name == builtin::SCRIPT => "script expectations".into(),
         (None, _) => name.into(),
     }
@@ -164,10 +164,10 @@ pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
     let (mut rows, mut lengths): (Vec<[Cell; 4]>, Vec<String>) = (Vec::new(), Vec::new());
     for figures in summary.estimates.iter().map(EstimateReport::of) {
         let label = Cell::from(if rows.is_empty() { "measured" } else { "" }).at_least(INDENT - 2);
-        let shown = figures.shown();
+        let (name, shown) = (summary.renames().point(figures.name), figures.shown());
         let interval =
             shown.interval.map(|interval| format!("(95% CI: {interval})")).unwrap_or_default();
-        rows.push([label, figures.name.into(), shown.value.into(), interval.into()]);
+        rows.push([label, name.into(), shown.value.into(), interval.into()]);
         if let Some((source, law)) = figures.law.map(|law| law.source).zip(shown.law) {
             let sigmas = shown.sigmas.unwrap_or_default();
             rows.push(["".into(), format!("  {source}").into(), law.into(), sigmas.into()]);
@@ -175,7 +175,7 @@ pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
         let Some([p50, p99, all]) = shown.lengths else { continue };
         let what =
             if figures.sort == QuantityKind::Point { " first reached at" } else { " distribution" };
-        let p50 = format!("{}{what}: p50 {p50}", figures.name);
+        let p50 = format!("{}{what}: p50 {p50}", name);
         lengths.extend(paragraph("", &[p50, format!("p99 {p99}"), format!("max {all}")]));
     }
     let mut lines = aligned(&rows);

@@ -41,7 +41,7 @@ pub(super) fn never_seen(summary: &SweepSummary) -> Vec<(&'static str, Vec<&'sta
     let sorts: [(&str, Vec<&str>); 3] = [
         ("faults", faults.collect()),
         ("messages", messages.collect()),
-        ("coverage points", points.collect()),
+        ("coverage points", points.map(|point| summary.renames().point(point)).collect()),
     ];
     sorts.into_iter().filter(|(_, names)| !names.is_empty()).collect()
 }

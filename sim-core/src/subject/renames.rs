@@ -1,0 +1,142 @@
+//! Lets a protocol rename a property, flaw, coverage point or setting without breaking its users.
+
+/// What a name refers to.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum NameKind {
+    /// A safety or liveness property.
+    Property,
+    /// A known bug that can be switched on.
+    Flaw,
+    /// A coverage point.
+    Point,
+    /// A key in a scenario, which for a protocol is a key of `config`.
+    Setting,
+}
+
+/// A name, and the former name that it replaces.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct Rename {
+    /// What both names refer to.
+    pub kind: NameKind,
+    /// The name that was released first.
+    pub former: &'static str,
+    /// The name that people read.
+    pub current: &'static str,
+}
+
+impl Rename {
+    /// Renames a property.
+    #[must_use]
+    pub const fn property(former: &'static str, current: &'static str) -> Self {
+        Self { kind: NameKind::Property, former, current }
+    }
+
+    /// Renames a flaw.
+    #[must_use]
+    pub const fn flaw(former: &'static str, current: &'static str) -> Self {
+        Self { kind: NameKind::Flaw, former, current }
+    }
+
+    /// Renames a coverage point.
+    #[must_use]
+    pub const fn point(former: &'static str, current: &'static str) -> Self {
+        Self { kind: NameKind::Point, former, current }
+    }
+
+    /// Renames a setting.
+    #[must_use]
+    pub const fn setting(former: &'static str, current: &'static str) -> Self {
+        Self { kind: NameKind::Setting, former, current }
+    }
+}
+
+/// The names that a protocol has replaced.
+///
+/// A former name remains the identifier in Rust, in JSON and in the paths of results, because programs compare it and
+/// random streams are keyed by it. Text for people shows the current name. Scenarios and commands accept both.
+///
+/// ```
+/// use sim_core::subject::{NameKind, Rename, Renames};
+///
+/// const RENAMES: Renames = Renames::new(&[Rename::property("no_circle", "no_deadlock")]);
+///
+/// assert_eq!(RENAMES.property("no_circle"), "no_deadlock");
+/// assert_eq!(RENAMES.property("serializable"), "serializable");
+/// assert_eq!(RENAMES.identifier(NameKind::Property, "no_deadlock"), "no_circle");
+/// ```
+#[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
+pub struct Renames {
+    own: &'static [Rename],
+    embedded: Option<&'static Self>,
+}
+
+impl Renames {
+    /// Nothing was renamed.
+    pub const NONE: Self = Self::new(&[]);
+
+    /// Creates a table. No current name may be in use as an identifier of the same kind.
+    #[must_use]
+    pub const fn new(own: &'static [Rename]) -> Self {
+        Self { own, embedded: None }
+    }
+
+    /// Adds the renamed properties and coverage points of an embedded protocol.
+    #[must_use]
+    pub const fn embedding(self, embedded: &'static Self) -> Self {
+        Self { embedded: Some(embedded), ..self }
+    }
+
+    /// Iterates over the entries, starting with the protocol's own.
+    pub fn entries(self) -> impl Iterator<Item = &'static Rename> + Clone {
+        let inherited = std::iter::successors(self.embedded, |table| table.embedded)
+            .flat_map(|table| table.own)
+            .filter(|rename| matches!(rename.kind, NameKind::Property | NameKind::Point));
+        self.own.iter().chain(inherited)
+    }
+
+    /// Returns the identifier for either name. Any other name is returned unchanged.
+    #[must_use]
+    pub fn identifier(self, kind: NameKind, name: &str) -> &str {
+        let found = self.entries().find(|rename| rename.kind == kind && rename.current == name);
+        found.map_or(name, |rename| rename.former)
+    }
+
+    /// Returns the current name for either name. Any other name is returned unchanged.
+    #[must_use]
+    pub fn current(self, kind: NameKind, name: &str) -> &str {
+        let found = self.entries().find(|rename| rename.kind == kind && rename.former == name);
+        found.map_or(name, |rename| rename.current)
+    }
+
+    /// Returns the current name of a property.
+    #[must_use]
+    pub fn property(self, name: &str) -> &str {
+        self.current(NameKind::Property, name)
+    }
+
+    /// Returns the current name of a flaw.
+    #[must_use]
+    pub fn flaw(self, name: &str) -> &str {
+        self.current(NameKind::Flaw, name)
+    }
+
+    /// Returns the current name of a coverage point.
+    #[must_use]
+    pub fn point(self, name: &str) -> &str {
+        self.current(NameKind::Point, name)
+    }
+
+    /// Returns the current name of a setting.
+    #[must_use]
+    pub fn setting(self, name: &str) -> &str {
+        self.current(NameKind::Setting, name)
+    }
+
+    /// Returns the current name of anything that a scenario can list under `expect`.
+    #[must_use]
+    pub fn expectation(self, name: &str) -> &str {
+        self.point(self.property(name))
+    }
+}
