@@ -1,7 +1,7 @@
 about: >
   Two of four nodes propose 0, and the other two propose 1. Neither value has a majority, so no node votes for a
   value until the coin tosses produce one.
-# Fails with --set config.flaw=half_quorum_of_even.
+# Fails with --set config.flaw=half_counts_as_majority.
 protocol: ben_or
 nodes: [A, B, C, D]
 network: { latency: 1ms..10ms }

@@ -6,11 +6,11 @@ nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }
 clients: { count: 4, rate: 10/s, timeout: 2s, until: 3s }
 faults:
-  - { corrupt: D, how: amnesia, at: 500ms }
-  - { corrupt: D, how: amnesia, at: 1s }
-  - { corrupt: D, how: amnesia, at: 1500ms }
-  - { corrupt: D, how: amnesia, at: 2s }
-  - { corrupt: D, how: amnesia, at: 2500ms }
+  - { byzantine: D, how: amnesia, at: 500ms }
+  - { byzantine: D, how: amnesia, at: 1s }
+  - { byzantine: D, how: amnesia, at: 1500ms }
+  - { byzantine: D, how: amnesia, at: 2s }
+  - { byzantine: D, how: amnesia, at: 2500ms }
 run: { for: 8s, seeds: 0..1_000 }
 expect:
   always: all

@@ -5,7 +5,7 @@ nodes: [A, B, C, D]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }
 clients: { count: 4, rate: 10/s, timeout: 2s, until: 3s }
 faults:
-  - { corrupt: D, how: replay, at: 0ms }
+  - { byzantine: D, how: replay, at: 0ms }
 run: { for: 6s, seeds: 0..1_000 }
 expect:
   always: all

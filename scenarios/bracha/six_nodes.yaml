@@ -7,7 +7,7 @@ nodes: [A, B, C, D, E, F]
 network: { latency: 1ms..20ms, duplicate: 5%, reorder: 5% }
 clients: { count: 6, rate: 10/s, timeout: 2s, until: 2s }
 faults:
-  - { corrupt: F, how: equivocate, at: 0ms }
+  - { byzantine: F, how: equivocate, at: 0ms }
 run: { for: 5s, seeds: 0..1_000 }
 expect:
   always: all

@@ -9,11 +9,11 @@ network: { latency: 1ms..4ms }
 script:
   - { at: 0s, through: A, do: order attack }
 swarm:
-  keep_each: 80%
+  enable_chance: 80%
   node_count: [4, 5, 7]
   network: { latency: 1ms..4ms, duplicate: 0%..20%, reorder: 0%..30% }
   faults:
-    corrupt:
+    byzantine:
       at_most: f
       how:
         - mute

@@ -12,7 +12,7 @@ swarm:
   extends: all
   node_count: [2, 3, 4, 5]
 faults:
-  - { jump: it, by: -300ms, when: { step: request, chance: 1% } }
-  - { jump: it, by: +300ms, when: { step: request, chance: 1% } }
+  - { clock_jump: it, by: -300ms, when: { step: request, chance: 1% } }
+  - { clock_jump: it, by: +300ms, when: { step: request, chance: 1% } }
 expect:
   sometimes: [early, behind, side_by_side, clock_behind, asked_again]

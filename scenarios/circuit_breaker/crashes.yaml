@@ -7,7 +7,7 @@ network: { latency: 1ms..20ms, loss: 5% }
 disk: { fsync: 1ms }
 clients: { count: 40, rate: 60/s, timeout: 5s }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 50ms..500ms, lasting: 5ms..100ms, at_most: any, mid_step: 50% }
 run: { chaos: 8s, calm: 6s, seeds: 0..1_000 }

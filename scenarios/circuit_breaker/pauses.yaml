@@ -8,7 +8,7 @@ network: { latency: 1ms..5ms, loss: 5% }
 disk: { fsync: 1ms }
 clients: { count: 40, rate: 60/s, timeout: 5s }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     pause: { every: 100ms..1s, lasting: 10ms..1s, at_most: any }
 run: { chaos: 8s, calm: 6s, seeds: 0..1_000 }

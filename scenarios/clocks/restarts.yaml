@@ -11,8 +11,8 @@ faults:
     when: { message: Message, chance: 5%, until: 6s }
     mid_step: true
     lasting: 10ms..100ms
-  - { jump: A, by: -400ms, at: 2s }
-  - { crash: A, at: 2s, until: 2050ms, regardless: true }
+  - { clock_jump: A, by: -400ms, at: 2s }
+  - { crash: A, at: 2s, until: 2050ms, allow_overlap: true }
 run: { for: 9s, seeds: 0..1_000 }
 expect:
   always: all

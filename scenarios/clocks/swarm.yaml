@@ -8,8 +8,8 @@ swarm:
   extends: all
   node_count: [2, 3, 4, 5, 7]
 faults:
-  - { jump: it, by: -300ms, when: { message: Message, chance: 1% } }
-  - { jump: it, by: +300ms, when: { message: Message, chance: 1% } }
+  - { clock_jump: it, by: -300ms, when: { message: Message, chance: 1% } }
+  - { clock_jump: it, by: +300ms, when: { message: Message, chance: 1% } }
 expect:
   sometimes:
     - effect_before_cause

@@ -10,8 +10,8 @@ swarm:
   config:
     type: [~, pn_counter]     # a quarter of the runs have only a counter, and refuse the other operations
 faults:
-  - { jump: it, by: -300ms, when: { step: request, chance: 1% } }
-  - { jump: it, by: +300ms, when: { step: request, chance: 1% } }
+  - { clock_jump: it, by: -300ms, when: { step: request, chance: 1% } }
+  - { clock_jump: it, by: +300ms, when: { step: request, chance: 1% } }
 expect:
   eventually: { reply: ~ }     # some requests are rightly refused
   sometimes:

@@ -14,7 +14,7 @@ clients:
   keys: 6
   mix: { put: 38%, get: 56%, add: 3%, remove: 3% }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 500ms..2s, lasting: 10ms..300ms, at_most: minority, mid_step: 50% }
     partition: { every: 500ms..2s, lasting: 50ms..500ms, shape: [one_alone, halves, random] }

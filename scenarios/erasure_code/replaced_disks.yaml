@@ -14,11 +14,11 @@ script:
   - { at: 12s, through: F, do: get y, expect: value 2 }
 faults:
   - { crash: 'A,B', at: 1s, until: 2s }
-  - { disk_forgets: 'A,B', at: 1500ms }
+  - { disk_wipe: 'A,B', at: 1500ms }
   - { crash: 'C,D', at: 5s, until: 6s }
-  - { disk_forgets: 'C,D', at: 5500ms }
+  - { disk_wipe: 'C,D', at: 5500ms }
   - { crash: 'E,F', at: 9s, until: 10s }
-  - { disk_forgets: 'E,F', at: 9500ms }
+  - { disk_wipe: 'E,F', at: 9500ms }
 run: { for: 14s, seeds: 0..1_000 }
 expect:
   always: all

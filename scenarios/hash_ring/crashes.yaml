@@ -14,7 +14,7 @@ clients:
   keys: 5
   mix: { put: 30%, get: 35%, cas: 20%, add: 8%, remove: 7% }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 100ms..1s, lasting: 5ms..200ms, at_most: any, mid_step: 50% }
 run: { chaos: 8s, calm: 7s, seeds: 0..1_000 }

@@ -8,7 +8,7 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 1ms }
 clients: { count: 5, think: 0ms..50ms, timeout: 3s, retry: 200ms, keys: 2, until: 8s, mix: { read: 20%, append: 80% } }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 100ms..500ms, lasting: 5ms..200ms, at_most: any, mid_step: 50% }
     pause: { every: 100ms..500ms, lasting: 50ms..500ms, at_most: any }

@@ -3,15 +3,15 @@ about: >
 protocol: maelstrom
 nodes:
   - n0
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: echo }
 network: { latency: 1ms..10ms }
 clients: { count: 1, think: 20ms..200ms, until: 5s, mix: { echo: 1 } }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   # A fault that would only affect the spared services is dropped, so these intervals are short.
   faults:

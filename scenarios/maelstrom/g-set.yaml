@@ -5,10 +5,10 @@ nodes:
   - n0
   - { name: n1, clock: { skew: +1ms } }
   - { name: n2, clock: { skew: +2ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: g-set }
 network: { latency: 1ms..10ms }
 clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { insert: 50%, elements: 50% } }
@@ -17,7 +17,7 @@ script:
   - { at: 15s, through: n1, do: elements finally, expect: ok }
   - { at: 15s, through: n2, do: elements finally, expect: ok }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   # A fault that would only affect the spared services is dropped, so these intervals are short.
   faults:

@@ -6,10 +6,10 @@ nodes:
   - n0
   - { name: n1, clock: { skew: +1ms } }
   - { name: n2, clock: { skew: +2ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: pn-counter }
 network: { latency: 1ms..10ms }
 clients: { count: 3, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { add: 25%, subtract: 25%, count: 50% } }
@@ -18,7 +18,7 @@ script:
   - { at: 15s, through: n1, do: count finally, expect: ok }
   - { at: 15s, through: n2, do: count finally, expect: ok }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   faults:
     partition: { every: 500ms..3s, lasting: 100ms..2s, shape: [halves, one_alone, random] }

@@ -5,15 +5,15 @@ nodes:
   - n0
   - { name: n1, clock: { skew: +1ms } }
   - { name: n2, clock: { skew: +2ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: txn-list-append }
 network: { latency: 1ms..10ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 5, mix: { append: 1 } }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   faults:
     partition: { every: 500ms..3s, lasting: 100ms..2s, shape: [halves, one_alone, random] }

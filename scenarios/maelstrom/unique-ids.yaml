@@ -6,16 +6,16 @@ nodes:
   - n0
   - { name: n1, clock: { skew: +1ms } }
   - { name: n2, clock: { skew: +2ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: unique-ids }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
 clients: { count: 3, think: 20ms..200ms, until: 5s, mix: { generate: 1 } }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   # A fault that would only affect the spared services is dropped, so these intervals are short.
   faults:

@@ -1,7 +1,7 @@
 about: >
   Four nodes start out partitioned into two halves, A,B | C,D. Neither half is a majority, so no leader may be
   elected and no write may be acknowledged until the network heals.
-# Fails with --set config.flaw=half_quorum_of_even.
+# Fails with --set config.flaw=half_counts_as_majority.
 protocol: multi_paxos
 nodes: [A, B, C, D]
 config: { heartbeat: 50ms, election_timeout: 150ms..300ms }

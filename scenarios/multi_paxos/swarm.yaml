@@ -14,7 +14,7 @@ clients:
   until: 21s            # clients stop early so that the logs can converge
   mix: { put: 40%, get: 40%, cas: 10%, delete: 10% }
 swarm:
-  keep_each: 50%
+  enable_chance: 50%
   node_count: [3, 4, 5, 6, 7]
   network: { latency: 1ms..100ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
   disk: { fsync: 0ms..20ms }
@@ -31,10 +31,10 @@ swarm:
       every: 300ms..4s
       lasting: 10ms..2s
       at_most: any
-      aim: [any, minority, all, rolling]
+      target: [any, minority, all, rolling]
       mid_step: 50%
-      for_ever: 5%
-    traps: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
+      permanent: 5%
+    triggered: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
     pause: { every: 500ms..4s, lasting: 10ms..1s, at_most: minority }
     clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }
 run: { chaos: 15s, calm: 8s, seeds: 0..1_000 }

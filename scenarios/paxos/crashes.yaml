@@ -13,7 +13,7 @@ network: { latency: 1ms..50ms, duplicate: 20% }
 disk: { fsync: 1ms }
 clients: { count: 3, think: 10ms, timeout: 1s, until: 3s }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 20ms..100ms, lasting: 1ms..20ms, at_most: any, mid_step: 50% }
 run: { chaos: 2s, calm: 3s, seeds: 0..1_000 }

@@ -7,7 +7,7 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 clients: { count: 4, rate: 20/s, timeout: 4s, until: 4s }
 faults:
-  - { corrupt: A, how: null_request, at: 0ms }
+  - { byzantine: A, how: null_request, at: 0ms }
 run: { for: 8s, seeds: 0..1_000 }
 expect:
   always: all

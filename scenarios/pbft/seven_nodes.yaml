@@ -7,8 +7,8 @@ network: { latency: 1ms..20ms, loss: 2%, duplicate: 2%, reorder: 5% }
 disk: { fsync: 2ms }
 clients: { count: 4, rate: 10/s, timeout: 4s, until: 4s }
 faults:
-  - { corrupt: A, how: mute, at: 0ms }
-  - { corrupt: D, how: equivocate, at: 0ms }
+  - { byzantine: A, how: mute, at: 0ms }
+  - { byzantine: D, how: equivocate, at: 0ms }
 run: { for: 9s, seeds: 0..1_000 }
 expect:
   always: all

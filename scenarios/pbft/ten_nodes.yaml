@@ -8,9 +8,9 @@ network: { latency: 1ms..20ms, loss: 1% }
 disk: { fsync: 2ms }
 clients: { count: 4, rate: 10/s, timeout: 4s, until: 4s }
 faults:
-  - { corrupt: A, how: mute, towards: "E,F,G", at: 0ms }
-  - { corrupt: B, how: late, late: 300ms, at: 0ms }
-  - { corrupt: C, how: parrot, at: 0ms }
+  - { byzantine: A, how: mute, towards: "E,F,G", at: 0ms }
+  - { byzantine: B, how: late, late: 300ms, at: 0ms }
+  - { byzantine: C, how: parrot, at: 0ms }
 run: { for: 9s, seeds: 0..1_000 }
 expect:
   always: all

@@ -16,7 +16,7 @@ clients:
   until: 9s
   mix: { read: 40%, append: 60% }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 100ms..1s, lasting: 5ms..200ms, at_most: any, mid_step: 50% }
 run: { chaos: 8s, calm: 3s, seeds: 0..1_000 }

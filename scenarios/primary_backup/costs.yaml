@@ -42,7 +42,7 @@ matrix:
     backup restarts:
       faults: [{ crash: B, at: 100ms, until: 200ms }]
       expect.measured: { latency: 21.5ms..22.5ms, messages_per_request: 14 }
-    # A server that dies while the view service is down is replaced one `patience` timeout after the restart.
+    # A server that dies while the view service is down is replaced one `timeout` after the restart.
     view service restarts:
       faults: [{ crash: V, at: 100ms, until: 200ms }, { crash: B, at: 150ms }]
       run.for: 4s

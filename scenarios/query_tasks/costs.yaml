@@ -1,6 +1,6 @@
 about: >
   A query costs four messages per task, plus three to collect the sum and delete the outputs. A lost message costs one
-  `patience` timeout. An exchange that restarts after the query has no outputs left, provided that the deletion
+  `timeout`. An exchange that restarts after the query has no outputs left, provided that the deletion
   reached its disk.
 protocol: query_tasks
 nodes: [coordinator, exchange, A, B]

@@ -10,7 +10,7 @@ clients: { count: 3, rate: 60/s, timeout: 1s, mix: { put: 60%, get: 40% } }
 faults:
   - { partition: "A,B | C", at: 2s, until: 4s }
   - { crash: B, at: 3900ms, until: 4050ms }
-  - { disk_forgets: B, at: 4s }
+  - { disk_wipe: B, at: 4s }
   - { crash: A, at: 4s, until: 6s }
 run: { for: 8s, seeds: 0..1_000 }
 expect: { violated: [leader_completeness] }

@@ -8,7 +8,7 @@ network: { latency: 1ms..60ms }
 disk: { fsync: 2ms }
 clients: { count: 2, rate: 10/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 swarm:
-  keep_each: 90%
+  enable_chance: 90%
   faults:
     partition: { every: 200ms..800ms, lasting: 100ms..600ms, shape: [one_alone, one_way] }
     crash: { every: 20ms..150ms, lasting: 1ms..15ms, at_most: any, mid_step: 50% }

@@ -9,7 +9,7 @@ disk: { fsync: 2ms }
 clients: { count: 2, rate: 20/s, timeout: 1s }
 faults:
   - { crash: B, at: 2s, until: 6s }
-  - { crash: rack, at: 3s, until: 4s, regardless: true }      # whether or not a node is up
+  - { crash: rack, at: 3s, until: 4s, allow_overlap: true }      # whether or not a node is up
 run: { for: 12s, seeds: 0..1_000 }
 expect:
   always: all

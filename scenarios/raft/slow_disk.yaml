@@ -9,7 +9,7 @@ disk: { fsync: 5ms..60ms }
 # Unanswered requests are retried after the faults end, and then the logs converge.
 clients: { count: 5, rate: 25/s, timeout: 1s, until: 15500ms, mix: { put: 50%, get: 50% } }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     partition: { every: 500ms..2s, lasting: 100ms..500ms, shape: [one_alone] }
     crash: { every: 100ms..400ms, lasting: 5ms..50ms, at_most: any, mid_step: 30% }
@@ -19,7 +19,7 @@ faults:
   - { disk_fails: C, at: 9s, until: 9010ms }
 run: { chaos: 15s, calm: 5s, seeds: 0..1_000 }
 expect:
-  # With `unsynced_tail`, the excluded invariant would end each run before an entry is lost.
+  # With `follower_acks_before_sync`, the excluded invariant would end each run before an entry is lost.
   always: [all, not counts_its_own_term]
   eventually: { reply: 3s, stable_leader: 3s, same_log: 4s }
   sometimes: [entries_synced_together, disk_lost_entries, log_truncated, old_term_entry_committed]

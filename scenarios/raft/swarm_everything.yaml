@@ -12,7 +12,7 @@ swarm:
   extends: all
   config: { reads: [read_index] }
   majority_remains: ~
-  faults: { crash: { for_ever: 0% }, disk_rots: ~ }
+  faults: { crash: { permanent: 0% }, disk_corruption: ~ }
 expect:
   eventually: { same_log: 18s, no_change_pending: 18s, reply: ~, stable_leader: ~ }
   sometimes:

@@ -13,7 +13,7 @@ clients:
   until: 19s            # a follower that gets one entry per message needs time to catch up
   mix: { put: 40%, get: 40%, cas: 10%, delete: 10% }
 swarm:
-  keep_each: 50%
+  enable_chance: 50%
   node_count: [3, 4, 5, 6, 7]
   network: { latency: 1ms..100ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
   disk: { fsync: 0ms..20ms, torn_write: 0%..50%, lose_unsynced: 0%..100% }
@@ -36,17 +36,17 @@ swarm:
       every: 300ms..4s
       lasting: 10ms..2s
       at_most: any
-      aim: [any, minority, all, rolling]
+      target: [any, minority, all, rolling]
       mid_step: 50%
-      for_ever: 5%
-    traps: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
+      permanent: 5%
+    triggered: { at: [leader, messages], count: 3, after: 0ms..150ms, lasting: 50ms..400ms }
     pause: { every: 500ms..4s, lasting: 10ms..1s, at_most: minority }
     clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }
     clock_stops: { every: 500ms..5s, lasting: 10ms..1s, at_most: any }
     disk_fails: { every: 1s..5s, lasting: 1ms..500ms, at_most: any }
     disk_full: { every: 1s..5s, lasting: 10ms..1s, at_most: minority }
     disk_slow: { every: 1s..5s, lasting: 100ms..2s, at_most: any, fsync: 20ms..200ms }
-    disk_rots: { every: 500ms..5s, at_most: minority }
+    disk_corruption: { every: 500ms..5s, at_most: minority }
     buggify: all
 run: { chaos: 15s, calm: 8s, seeds: 0..1_000 }
 expect:

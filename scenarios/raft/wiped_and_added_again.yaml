@@ -11,7 +11,7 @@ script:
   - { at: 5s, through: A, do: add C, expect: ok }
 faults:
   - { crash: C, at: 2s, until: 4s }
-  - { disk_forgets: C, at: 3500ms }
+  - { disk_wipe: C, at: 3500ms }
 run: { for: 8s, seeds: 0..1_000 }
 expect:
   always: all

@@ -8,7 +8,7 @@ network: { latency: 1ms..40ms, loss: 20% }
 disk: { fsync: 2ms }
 clients: { count: 3, rate: 20/s, timeout: 1s, mix: { put: 50%, get: 50% } }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     partition: { every: 300ms..1s, lasting: 200ms..800ms, shape: [one_alone] }
     crash: { every: 300ms..1s, lasting: 20ms..200ms, at_most: any, mid_step: 50% }

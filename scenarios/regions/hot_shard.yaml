@@ -1,5 +1,5 @@
 about: >
-  A table starts as a single shard, so one of three nodes serves all requests. With `hot: 40%`, a node that serves
+  A table starts as a single shard, so one of three nodes serves all requests. With `overload_threshold: 40%`, a node that serves
   more than 40 % of the requests splits its shards and hands them to the other nodes.
 protocol: regions
 nodes: [A, B, C]

@@ -8,7 +8,7 @@ network: { latency: 1ms..40ms, reorder: 20% }
 disk: { fsync: 1ms }
 clients: { count: 4, think: 0ms..50ms, timeout: 500ms, keys: 100, until: 8s }
 swarm:
-  keep_each: 100%
+  enable_chance: 100%
   faults:
     crash: { every: 50ms..500ms, lasting: 5ms..300ms, at_most: any, mid_step: 50% }
 run: { chaos: 8s, calm: 4s, seeds: 0..1_000 }

@@ -13,7 +13,7 @@ clients:
   until: 10s
   mix: { type: 60%, erase: 30%, read: 10% }
 swarm:
-  keep_each: 50%
+  enable_chance: 50%
   node_count: [2, 3, 4, 5]
   network: { latency: 1ms..200ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
   disk: { fsync: 0ms..20ms, lose_unsynced: 0%..100%, torn_write: 0%..50% }
@@ -29,9 +29,9 @@ swarm:
       every: 300ms..4s
       lasting: 10ms..2s
       at_most: any
-      aim: [any, minority, all, rolling]
+      target: [any, minority, all, rolling]
       mid_step: 50%
-    traps: { at: messages, count: 3, after: 0ms..50ms, lasting: 10ms..400ms }
+    triggered: { at: messages, count: 3, after: 0ms..50ms, lasting: 10ms..400ms }
     pause: { every: 500ms..4s, lasting: 10ms..1s, at_most: any }
     clock_stops: { every: 1s..5s, lasting: 10ms..1s, at_most: any }
     clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }

@@ -5,7 +5,7 @@ protocol: swim
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }
 swarm:
-  keep_each: 50%
+  enable_chance: 50%
   node_count: [2, 3, 5, 8, 20]
   network: { latency: 1ms..40ms, loss: 0%..20%, duplicate: 0%..10%, reorder: 0%..30% }
   clock: { skew: 0ms..500ms, drift: 0ppm..200ppm }
@@ -24,13 +24,13 @@ swarm:
       every: 300ms..4s
       lasting: 10ms..4s
       at_most: any
-      aim: [any, minority, all, rolling]
+      target: [any, minority, all, rolling]
       mid_step: 50%
-      for_ever: 10%
+      permanent: 10%
     pause: { every: 500ms..4s, lasting: 10ms..3s, at_most: any }
     clock_stops: { every: 1s..5s, lasting: 10ms..1s, at_most: any }
     clog: { every: 1s..5s, lasting: 50ms..2s, swizzle: 50% }
-    traps: { at: [declared_dead, refuted, helped], count: 3, after: 0ms..150ms, lasting: 50ms..2s }
+    triggered: { at: [declared_dead, refuted, helped], count: 3, after: 0ms..150ms, lasting: 50ms..2s }
 # With `targets: random`, a member that missed the news of a crash has no deadline for probing that node itself. Among 20
 # nodes, it has not done so after 19 s in one case in 12, and after 79 s in one case in 40,000.
 run: { chaos: 15s, calm: 80s, seeds: 0..1_000 }

@@ -10,6 +10,6 @@ cd "$(dirname "$0")/../.."
 cargo build --quiet --release --bin sim
 (cd sim-core/benches/stateright && CARGO_TARGET_DIR=../../../target/stateright cargo build --quiet --release)
 for _ in $(seq "$rounds"); do
-    target/release/sim explore scenarios/paxos/every_ballot.yaml --jobs "$threads" | grep 'states'
+    target/release/sim explore scenarios/paxos/all_interleavings.yaml --jobs "$threads" | grep 'states'
     target/stateright/release/paxos-in-stateright "$threads"
 done

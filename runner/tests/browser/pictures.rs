@@ -58,14 +58,14 @@ const SCREENSHOTS: [ScreenshotSpec; 9] = [
     },
     ScreenshotSpec {
         name: "two_liars",
-        page: &["replay", "scenarios/bracha/two_liars.yaml", "--seed", "0"],
+        page: &["replay", "scenarios/bracha/two_byzantine_nodes.yaml", "--seed", "0"],
         height: 800,
         then: "",
         verdict: "violated",
     },
     ScreenshotSpec {
         name: "equivocation",
-        page: &["replay", "scenarios/pbft/one_liar_too_many.yaml", "--seed", "0"],
+        page: &["replay", "scenarios/pbft/too_many_byzantine.yaml", "--seed", "0"],
         height: 940,
         then: "",
         verdict: "violated",

@@ -12,6 +12,7 @@ mod explores;
 mod exports;
 mod fair_shrinks;
 mod faults;
+mod former_names;
 #[cfg(unix)]
 mod interactive;
 mod learns;

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use crate::fingerprints::{prepare, scenarios};
+use crate::fingerprints::prepare;
 use crate::{index, root};
 
 /// A set of overrides that must make an example command fail.
@@ -121,7 +121,7 @@ fn every_example_has_a_control_and_every_control_an_example() {
 #[test]
 fn every_control_is_complete_and_leaves_the_expectations_alone() {
     let table = read("runner/tests/controls.txt");
-    let scenarios = scenarios();
+
     for NegativeControl { command, removes, overrides, seeds, fails } in controls(&table) {
         let is_complete = !removes.is_empty() && !overrides.is_empty() && !fails.is_empty();
         assert!(is_complete, "`{command}` needs `removes`, `set` and `fails`");
@@ -132,7 +132,7 @@ fn every_control_is_complete_and_leaves_the_expectations_alone() {
         }
         let name = command.split(' ').nth(1).expect("a command names a scenario");
         // This panics if the scenario no longer accepts the overrides.
-        drop(prepare(&scenarios[name], &overrides));
+        drop(prepare(&root().join(format!("scenarios/{name}.yaml")), &overrides));
     }
 }
 

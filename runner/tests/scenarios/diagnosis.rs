@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use serde_json::Value;
 use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
+use sim_runner::scenario::ScenarioSource;
 
 use crate::root;
 
@@ -62,7 +63,7 @@ fn diagnose(protocol: &str, flaw: &Flaw, limits: Limits) -> Diagnosis {
     let file = |name: &str| root().join(format!("scenarios/{name}.yaml"));
     // A grid has no single run to shrink.
     let is_grid =
-        std::fs::read_to_string(file(flaw.scenario)).is_ok_and(|it| it.contains("\nmatrix:"));
+        ScenarioSource::read(file(flaw.scenario)).is_ok_and(|it| it.text.contains("\nmatrix:"));
     let scenario = file(flaw.swarm.filter(|_| is_grid).unwrap_or(flaw.scenario));
     let scenario = scenario.to_str().expect("the path is UTF-8");
     let flawed = format!("--set=config.flaw={}", flaw.name);

@@ -5,7 +5,7 @@ use std::fs;
 
 use sim_runner::summary::SweepVerdict;
 
-use crate::fingerprints::{prepare, run, scenarios};
+use crate::fingerprints::{prepare, run};
 use crate::root;
 
 /// Extracts the arguments of each `sim` command in the page's tables.
@@ -23,14 +23,13 @@ fn every_command_of_the_index_gives_its_answer() {
         .expect("the page is readable");
     let explored = root().join("runner/tests/explored.txt");
     let explored = fs::read_to_string(explored).expect("the results of the searches");
-    let scenarios = scenarios();
+
     let commands = commands(&page);
     assert!(commands.len() > 100, "only {} commands", commands.len());
     for command in commands {
         let command_line = command.join(" ");
         let (verb, name) = (command[0], command[1]);
-        let path =
-            scenarios.get(name).unwrap_or_else(|| panic!("`{command_line}`: no such scenario"));
+        let path = &root().join(format!("scenarios/{name}.yaml"));
         let overrides: Vec<&str> =
             command.windows(2).filter(|pair| pair[0] == "--set").map(|pair| pair[1]).collect();
         if verb == "explore" {

@@ -1,5 +1,6 @@
 # agreement does not hold under the flaw decides_by_one_vote: A decided 1, but B decided 0.
-# Shrunk from seed 2 of scenarios/ben_or/poll.yaml with config.flaw=decides_by_one_vote:
+# Shrunk from seed 2 of scenarios/ben_or/first_phase_majority.yaml with
+# config.flaw=decides_by_one_vote:
 #   from 0 faults, 5 requests, 5 nodes, 68.3ms, 142 events
 #   to   0 faults, 2 requests, 3 nodes, 2 decisions, 4.00ms, 21 events
 # It fails on every seed.

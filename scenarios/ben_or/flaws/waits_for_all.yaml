@@ -1,5 +1,5 @@
-# decides does not hold under the flaw waits_for_all: not satisfied within 400ms of the last fault:
-# A, B have not decided.
+# termination does not hold under the flaw waits_for_all: not satisfied within 400ms of the last
+# fault: A, B have not decided.
 # Shrunk from seed 0 of scenarios/ben_or/one_crash.yaml with config.flaw=waits_for_all:
 #   from 1 fault, 2 requests, 3 nodes, 500ms, 16 events
 #   to   1 fault, 1 request, 3 nodes, 410ms, 12 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/ben_or/flaws/waits_for_all.yaml --seed 0
 about: >-
   Reproduces a known bug: each phase waits for all nodes, so a single crash prevents any decision.
-  This violates the `decides` property.
+  This violates the `termination` property.
 protocol: ben_or
 nodes: [A, B, C]
 config: { flaw: waits_for_all }
@@ -18,4 +18,4 @@ faults:
   - crash: C
     at: 0s
 run: { for: 410ms, seeds: 0..1 }
-expect: { eventually: { decides: 400ms }, violated: [decides] }
+expect: { eventually: { termination: 400ms }, violated: [termination] }

@@ -17,7 +17,7 @@ script:
   - { at: 0s, through: E, do: broadcast 1 }
 faults:
   - towards: [A, B]
-    corrupt: E
+    byzantine: E
     how: equivocate
     at: 0s
 run: { for: 2100us, seeds: 0..1 }

@@ -17,7 +17,7 @@ script:
   - { at: 0s, through: D, do: broadcast 1 }
 faults:
   - towards: C
-    corrupt: D
+    byzantine: D
     how: equivocate
     at: 0s
 run: { for: 1ms, seeds: 0..1 }

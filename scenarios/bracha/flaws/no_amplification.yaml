@@ -1,6 +1,7 @@
 # totality does not hold under the flaw no_amplification: not satisfied within 5s of the last fault:
 # C has not delivered broadcast D/1.
-# Shrunk from seed 0 of scenarios/bracha/mute_towards_some.yaml with config.flaw=no_amplification:
+# Shrunk from seed 0 of scenarios/bracha/selectively_silent_node.yaml with
+# config.flaw=no_amplification:
 #   from 1 fault, 29 requests, 4 nodes, 6.00s, 840 events
 #   to   1 fault, 1 request, 4 nodes, 5.30s, 26 events
 # It fails on every seed.
@@ -15,7 +16,7 @@ network: { latency: 1ms }
 script:
   - { at: 4s, through: D, do: broadcast 1 }
 faults:
-  - corrupt: D
+  - byzantine: D
     how: mute
     towards: C
     at: 0s

@@ -1,6 +1,6 @@
 # loyal_commander_obeyed does not hold under the flaw sender_not_checked: the loyal commander gave
 # the order to attack, but C decided to retreat.
-# Shrunk from seed 1 of scenarios/byzantine_generals/in_anothers_name.yaml with
+# Shrunk from seed 1 of scenarios/byzantine_generals/impersonation.yaml with
 # config.flaw=sender_not_checked:
 #   from 1 fault, 1 request, 4 nodes, 150ms, 26 events
 #   to   1 fault, 1 request, 4 nodes, 2 decisions, 150ms, 27 events
@@ -16,7 +16,7 @@ network: { latency: 1ms }
 script:
   - { at: 0s, through: A, do: order attack }
 faults:
-  - corrupt: D
+  - byzantine: D
     how: in_anothers_name
     at: 0ms
 schedule:

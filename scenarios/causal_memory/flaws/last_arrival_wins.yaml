@@ -1,6 +1,6 @@
-# nothing_unseen_is_lost does not hold under the flaw last_arrival_wins: B discarded write 1/B to x,
+# no_lost_updates does not hold under the flaw last_arrival_wins: B discarded write 1/B to x,
 # although no client had read and then overwritten it.
-# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/dark_or_light.yaml with
+# Shrunk (stopped early) from seed 0 of scenarios/causal_memory/conflicting_writes.yaml with
 # config.flaw=last_arrival_wins:
 #   from 1 fault, 2 requests, 2 nodes, 2.02s, 37 events
 #   to   0 faults, 2 requests, 2 nodes, 10.0ms, 11 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/causal_memory/flaws/last_arrival_wins.yaml --seed 0
 about: >-
   Reproduces a known bug: each node keeps whichever of two concurrent writes arrived last, so
-  replicas diverge. This violates the `nothing_unseen_is_lost` property.
+  replicas diverge. This violates the `no_lost_updates` property.
 protocol: causal_memory
 nodes: [A, B]
 config: { flaw: last_arrival_wins }
@@ -17,4 +17,4 @@ script:
   - { at: 0s, through: A, do: put x 1 }
   - { at: 0s, through: B, do: put x 2 }
 run: { for: 12000001ns, seeds: 0..1 }
-expect: { violated: [nothing_unseen_is_lost] }
+expect: { violated: [no_lost_updates] }

@@ -1,6 +1,6 @@
 # lamport_order does not hold under the flaw orders_by_wall_clock: event B#1 was stamped 4000000,
 # which is not later than the timestamp of its causal predecessor A#1 (10000000).
-# Shrunk from seed 0 of scenarios/clocks/which_came_first.yaml with
+# Shrunk from seed 0 of scenarios/clocks/causality_inversions.yaml with
 # config.flaw=orders_by_wall_clock:
 #   from 0 faults, 6 requests, 5 nodes, 1.07s, 22 events
 #   to   0 faults, 1 request, 2 nodes, 4.00ms, 6 events

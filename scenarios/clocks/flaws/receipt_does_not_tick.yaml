@@ -1,6 +1,6 @@
 # lamport_order does not hold under the flaw receipt_does_not_tick: event A#1 was stamped 1, which
 # is not later than the timestamp of its causal predecessor B#1 (1).
-# Shrunk from seed 0 of scenarios/clocks/wrong_clocks.yaml with config.flaw=receipt_does_not_tick:
+# Shrunk from seed 0 of scenarios/clocks/clock_skew.yaml with config.flaw=receipt_does_not_tick:
 #   from 3 faults, 7 requests, 3 nodes, 1.05s, 37 events
 #   to   0 faults, 1 request, 2 nodes, 1.00ms, 6 events
 # It fails on every seed.

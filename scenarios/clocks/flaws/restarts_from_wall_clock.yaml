@@ -16,7 +16,7 @@ script:
   - { at: 1ms, through: A, do: work }
   - { at: 51ms, through: A, do: work }
 faults:
-  - jump: A
+  - clock_jump: A
     by: -400ms
     at: 40ms
 schedule:

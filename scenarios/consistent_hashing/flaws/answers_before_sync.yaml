@@ -1,4 +1,4 @@
-# changes_are_kept does not hold under the flaw answers_before_sync: Ring listed the servers
+# ring_changes_durable does not hold under the flaw answers_before_sync: Ring listed the servers
 # {"server3": 1} before its restart, but {} afterwards.
 # From scenarios/consistent_hashing/swarm.yaml with config.flaw=answers_before_sync:
 #   from 5 faults, 8 requests, 2 nodes, 910ms, 44 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/consistent_hashing/flaws/answers_before_sync.yaml --seed 0
 about: >-
   Reproduces a known bug: a change to the ring is acknowledged before it is durable. This violates
-  the `changes_are_kept` property.
+  the `ring_changes_durable` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: answers_before_sync, keys: 10 }
@@ -19,4 +19,4 @@ faults:
     at: 1ms
     until: 2ms
 run: { for: 10ms, seeds: 0..1 }
-expect: { violated: [changes_are_kept] }
+expect: { violated: [ring_changes_durable] }

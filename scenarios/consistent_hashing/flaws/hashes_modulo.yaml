@@ -1,5 +1,5 @@
-# moves_little does not hold under the flaw hashes_modulo: key_0 moved from server6 to server5,
-# although neither server was added or removed.
+# minimal_key_movement does not hold under the flaw hashes_modulo: key_0 moved from server6 to
+# server5, although neither server was added or removed.
 # Shrunk (stopped early) from seed 2 of scenarios/consistent_hashing/churn.yaml with
 # config.flaw=hashes_modulo:
 #   from 0 faults, 9 requests, 1 node, 174ms, 33 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/consistent_hashing/flaws/hashes_modulo.yaml --seed 8
 about: >-
   Reproduces a known bug: keys are placed by hash modulo the number of virtual nodes, so any change
-  moves most keys. This violates the `moves_little` property.
+  moves most keys. This violates the `minimal_key_movement` property.
 protocol: consistent_hashing
 nodes: [Ring]
 config: { flaw: hashes_modulo, virtual_nodes: 1, replicas: 1 }
@@ -18,4 +18,4 @@ script:
   - { at: 0s, through: Ring, do: add server6 weight 1.5 }
   - { at: 3991914ns, through: Ring, do: add server2 }
 run: { for: 3991915ns, seeds: 8..9 }
-expect: { violated: [moves_little] }
+expect: { violated: [minimal_key_movement] }

@@ -10,7 +10,7 @@ about: >-
   one replica short. This violates the `members_are_up` property.
 protocol: dynamo
 nodes: [A, B, C, D]
-config: { flaw: never_fails_over, failover: 1s }
+config: { flaw: never_fails_over, failover_after: 1s }
 network: { latency: 1ms }
 faults:
   - crash: C

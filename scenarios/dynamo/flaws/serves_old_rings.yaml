@@ -1,5 +1,5 @@
-# up_to_date does not hold under the flaw serves_old_rings: c2#1 read `nothing` from key x, although
-# an earlier quorum operation had already observed `1 (1/B)`.
+# no_stale_quorum_reads does not hold under the flaw serves_old_rings: c2#1 read `nothing` from key
+# x, although an earlier quorum operation had already observed `1 (1/B)`.
 # Shrunk (stopped early) from seed 0 of scenarios/dynamo/old_ring.yaml with
 # config.flaw=serves_old_rings:
 #   from 3 faults, 4 requests, 5 nodes, 8.00s, 219 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/dynamo/flaws/serves_old_rings.yaml --seed 0
 about: >-
   Reproduces a known bug: replicas serve coordinators that use an old ring, whose quorums may not
-  overlap those of the new ring. This violates the `up_to_date` property.
+  overlap those of the new ring. This violates the `no_stale_quorum_reads` property.
 protocol: dynamo
 nodes:
   - name: Keeper
@@ -32,4 +32,4 @@ faults:
   - partition: B | D
     at: 3100ms
 run: { for: 3500ms, seeds: 0..1 }
-expect: { violated: [up_to_date] }
+expect: { violated: [no_stale_quorum_reads] }

@@ -1,5 +1,5 @@
-# acknowledged_is_kept does not hold under the flaw announces_uncommitted: B became leader in epoch
-# 2, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
+# acknowledged_records_durable does not hold under the flaw announces_uncommitted: B became leader
+# in epoch 2, but was missing records up to offset 0 that had been confirmed to c1#1 in epoch 1.
 # Shrunk (stopped early) from seed 0 of scenarios/kraft/isolated_controller.yaml with
 # config.flaw=announces_uncommitted:
 #   from 2 faults, 46 requests, 7 nodes, 2.49s, 1,635 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/kraft/flaws/announces_uncommitted.yaml --seed 0
 about: >-
   Reproduces a known bug: a controller announces changes before they are committed, so an isolated
-  controller can appoint a second leader. This violates the `acknowledged_is_kept` property.
+  controller can appoint a second leader. This violates the `acknowledged_records_durable` property.
 protocol: kraft
 nodes: [K1, K2, K3, A, B, C]
 config: { flaw: announces_uncommitted }
@@ -28,4 +28,4 @@ schedule:
   - choice: K3 Quorum(Election)#1
     is: 1s
 run: { for: 2s, seeds: 0..1 }
-expect: { violated: [acknowledged_is_kept] }
+expect: { violated: [acknowledged_records_durable] }

@@ -2,7 +2,8 @@
 # level (times in ms):
 #   c2#1  0.000..208.000   append k3,y  returned k3 [], y []
 #   c1#1  20.000..208.000  append z,y   returned z [], y []
-# Shrunk from seed 0 of scenarios/lock_manager/sleepers.yaml with config.flaw=no_fencing:
+# Shrunk from seed 0 of scenarios/lock_manager/pauses_outlast_leases.yaml with
+# config.flaw=no_fencing:
 #   from 1 fault, 146 requests, 5 nodes, 12.0s, 5,087 events
 #   to   1 fault, 2 requests, 4 nodes, 210ms, 38 events
 # It fails on every seed.

@@ -2,7 +2,8 @@
 # isolation level (times in ms):
 #   c1#1  0.000..255.000   append k3,z  returned k3 [], z []
 #   c2#1  20.000..255.000  append k3,z  returned k3 [], z []
-# Shrunk from seed 19 of scenarios/lock_manager/sleepers.yaml with config.flaw=reads_do_not_fence:
+# Shrunk from seed 19 of scenarios/lock_manager/pauses_outlast_leases.yaml with
+# config.flaw=reads_do_not_fence:
 #   from 1 fault, 103 requests, 5 nodes, 12.0s, 4,218 events
 #   to   1 fault, 2 requests, 3 nodes, 260ms, 58 events
 # It fails on every seed.

@@ -1,5 +1,5 @@
-# wanted does not hold under the flaw keeps_dead_waiters: a lock was granted to c1#1, which was no
-# longer waiting for it.
+# grants_only_to_waiters does not hold under the flaw keeps_dead_waiters: a lock was granted to
+# c1#1, which was no longer waiting for it.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/keeps_dead_waiters.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 44 events
 #   to   0 faults, 4 requests, 2 nodes, 1.40s, 44 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/lock_service/flaws/keeps_dead_waiters.yaml --seed 0
 about: >-
   Reproduces a known bug: a client that has given up stays in the queue and is later granted the
-  lock. This violates the `wanted` property.
+  lock. This violates the `grants_only_to_waiters` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: keeps_dead_waiters }
@@ -19,4 +19,4 @@ script:
   - { at: 1300ms, through: S, do: release x }
   - { at: 1400ms, through: A, do: release x }
 run: { for: 1400000001ns, seeds: 0..1 }
-expect: { violated: [wanted] }
+expect: { violated: [grants_only_to_waiters] }

@@ -1,5 +1,5 @@
-# newest_token does not hold under the flaw no_fencing: c2#2 wrote x with token #1, after another
-# lock holder had used token #2.
+# stale_tokens_rejected does not hold under the flaw no_fencing: c2#2 wrote x with token #1, after
+# another lock holder had used token #2.
 # Shrunk (stopped early) from seed 0 of scenarios/lock_service/flaws/no_fencing.yaml:
 #   from 0 faults, 4 requests, 2 nodes, 1.40s, 48 events
 #   to   0 faults, 4 requests, 2 nodes, 1.40s, 48 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/lock_service/flaws/no_fencing.yaml --seed 0
 about: >-
   Reproduces a known bug: the store ignores fencing tokens, so it accepts writes from a client whose
-  lease has expired. This violates the `newest_token` property.
+  lease has expired. This violates the `stale_tokens_rejected` property.
 protocol: lock_service
 nodes: [S, A]
 config: { flaw: no_fencing, lease: 100ms }
@@ -18,4 +18,4 @@ script:
   - { at: 1300ms, through: S, do: write x }
   - { at: 1400ms, through: A, do: write x }
 run: { for: 1401000001ns, seeds: 0..1 }
-expect: { violated: [newest_token] }
+expect: { violated: [stale_tokens_rejected] }

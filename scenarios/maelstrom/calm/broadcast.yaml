@@ -6,10 +6,10 @@ nodes:
   - { name: n2, clock: { skew: +2ms } }
   - { name: n3, clock: { skew: +3ms } }
   - { name: n4, clock: { skew: +4ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: broadcast, topology: grid }
 network: { latency: 1ms..10ms }
 clients: { count: 5, think: 20ms..200ms, timeout: 5s, until: 5s, mix: { broadcast: 50%, messages: 50% } }

@@ -5,10 +5,10 @@ nodes:
   - n0
   - { name: n1, clock: { skew: +1ms } }
   - { name: n2, clock: { skew: +2ms } }
-  - { name: lin-kv, config: { service: lin-kv }, spared: true }
-  - { name: seq-kv, config: { service: seq-kv }, spared: true }
-  - { name: lww-kv, config: { service: lww-kv }, spared: true }
-  - { name: lin-tso, config: { service: lin-tso }, spared: true }
+  - { name: lin-kv, config: { service: lin-kv }, no_random_faults: true }
+  - { name: seq-kv, config: { service: seq-kv }, no_random_faults: true }
+  - { name: lww-kv, config: { service: lww-kv }, no_random_faults: true }
+  - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: lin-kv }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
@@ -21,7 +21,7 @@ script:
   - { at: 6s, through: n0, do: cas 3 1 1 }
   - { at: 6s, through: n0, do: cas 3 1 1 }
 swarm:
-  keep_each: 70%
+  enable_chance: 70%
   network: { latency: 1ms..100ms }
   faults:
     crash: { every: 500ms..3s, lasting: 10ms..1s, at_most: any }

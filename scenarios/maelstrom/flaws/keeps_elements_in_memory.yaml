@@ -1,5 +1,5 @@
-# all_elements does not hold under the flaw keeps_elements_in_memory: lost element: c1#1 added 1,
-# but it is missing from c1#2 and from every later read:
+# no_lost_elements does not hold under the flaw keeps_elements_in_memory: lost element: c1#1 added
+# 1, but it is missing from c1#2 and from every later read:
 #   c1#1 insert 1: ok
 #   c1#2 elements finally: []
 # Shrunk from seed 0 of scenarios/maelstrom/crashes/g-set.yaml with
@@ -10,7 +10,7 @@
 #   sim replay scenarios/maelstrom/flaws/keeps_elements_in_memory.yaml --seed 0
 about: >-
   Reproduces a known bug: a node acknowledges adding an element to the set before writing it to
-  disk. This violates the `all_elements` property.
+  disk. This violates the `no_lost_elements` property.
 protocol: maelstrom
 nodes: [n2]
 config: { flaw: keeps_elements_in_memory }
@@ -24,4 +24,4 @@ faults:
     at: 2ms
     until: 3ms
 run: { for: 3100ms, seeds: 0..1 }
-expect: { violated: [all_elements] }
+expect: { violated: [no_lost_elements] }

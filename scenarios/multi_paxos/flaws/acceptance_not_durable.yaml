@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw acceptance_not_durable: two entries were chosen in slot 1:
 # c1#1 put k4 1 in ballot 1/A and c1#2 put k4 1 in ballot 2/A.
-# Shrunk from seed 34 of scenarios/multi_paxos/hunted_leaders.yaml with
+# Shrunk from seed 34 of scenarios/multi_paxos/new_leaders_crash.yaml with
 # config.flaw=acceptance_not_durable:
 #   from 3 faults, 56 requests, 5 nodes, 3.25s, 1,259 events
 #   to   1 fault, 2 requests, 1 node, 351ms, 13 events

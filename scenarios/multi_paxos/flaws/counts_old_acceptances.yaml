@@ -1,4 +1,4 @@
-# counts_its_own_ballot does not hold under the flaw counts_old_acceptances: A counted a reply from
+# no_stale_acks_counted does not hold under the flaw counts_old_acceptances: A counted a reply from
 # D, although D had not replied in ballot 2/A.
 # From scenarios/multi_paxos/swarm.yaml with config.flaw=counts_old_acceptances:
 #   from 38 faults, 95 requests, 7 nodes, 14.6s, 5,070 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/multi_paxos/flaws/counts_old_acceptances.yaml --seed 0
 about: >-
   Reproduces a known bug: a leader counts acceptances from one of its own earlier ballots. This
-  violates the `counts_its_own_ballot` property.
+  violates the `no_stale_acks_counted` property.
 protocol: multi_paxos
 nodes: [{ name: A, config: { election_timeout: 200ms } }, B, C, D]
 config: { flaw: counts_old_acceptances, election_timeout: 10s }
@@ -19,4 +19,4 @@ faults:
   - { crash: A, at: 280ms, until: 290ms }
   - { cut: A -> D, at: 280ms }
 run: { for: 700ms, seeds: 0..1 }
-expect: { violated: [counts_its_own_ballot] }
+expect: { violated: [no_stale_acks_counted] }

@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw first_acceptance_wins: two entries were chosen in slot 1:
 # c1#1 delete y in ballot 2/D and c2#1 delete y in ballot 2/E.
-# Shrunk (stopped early) from seed 8 of scenarios/multi_paxos/hunted_leaders.yaml with
+# Shrunk (stopped early) from seed 8 of scenarios/multi_paxos/new_leaders_crash.yaml with
 # config.flaw=first_acceptance_wins:
 #   from 3 faults, 17 requests, 5 nodes, 663ms, 382 events
 #   to   2 faults, 2 requests, 5 nodes, 6 decisions, 444ms, 71 events

@@ -10,7 +10,7 @@ about: >-
   the `promises_kept` property.
 protocol: paxos
 nodes: [A, B]
-config: { flaw: accepts_against_promise, patience: 200ms, back_off: 40ms }
+config: { flaw: accepts_against_promise, timeout: 200ms, back_off: 40ms }
 network: { latency: 50ms }
 script:
   - { at: 0s, through: A, do: propose 1 }

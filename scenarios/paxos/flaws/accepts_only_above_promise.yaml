@@ -1,6 +1,7 @@
 # learned does not hold under the flaw accepts_only_above_promise: not satisfied within 3s of the
 # last fault: A has not learned the chosen value.
-# Shrunk from seed 0 of scenarios/paxos/duel.yaml with config.flaw=accepts_only_above_promise:
+# Shrunk from seed 0 of scenarios/paxos/duelling_proposers.yaml with
+# config.flaw=accepts_only_above_promise:
 #   from 0 faults, 5 requests, 5 nodes, 4.00s, 1,653 events
 #   to   0 faults, 1 request, 1 node, 3.00s, 15 events
 # It fails on every seed.

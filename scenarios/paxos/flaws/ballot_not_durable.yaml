@@ -1,6 +1,6 @@
 # one_value_per_ballot does not hold under the flaw ballot_not_durable: two values were accepted in
 # ballot 1/C: A accepted 1, and A accepted 2.
-# Shrunk from seed 1 of scenarios/paxos/reborn_proposers.yaml with config.flaw=ballot_not_durable:
+# Shrunk from seed 1 of scenarios/paxos/proposers_restart.yaml with config.flaw=ballot_not_durable:
 #   from 2 faults, 12 requests, 5 nodes, 138ms, 164 events
 #   to   1 fault, 2 requests, 3 nodes, 9 decisions, 87.0ms, 62 events
 # It fails on every seed.
@@ -16,7 +16,7 @@ nodes:
     config: { roles: [proposer] }
   - name: C
     config: { roles: [proposer] }
-config: { flaw: ballot_not_durable, patience: 100ms, back_off: 50ms }
+config: { flaw: ballot_not_durable, timeout: 100ms, back_off: 50ms }
 network: { latency: 1ms }
 clients: { count: 1, retry: 10ms }
 script:

@@ -14,7 +14,7 @@ nodes:
   - name: B
     config: { roles: [proposer] }
   - C
-config: { flaw: promise_not_durable, patience: 200ms, back_off: 50ms, ask: 120ms }
+config: { flaw: promise_not_durable, timeout: 200ms, back_off: 50ms, learner_timeout: 120ms }
 network: { latency: 50ms }
 faults:
   - crash: A

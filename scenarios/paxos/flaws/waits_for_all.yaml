@@ -1,6 +1,6 @@
 # reply does not hold under the flaw waits_for_all: c1#1 was not answered: it had been waiting for
 # 5100ms when the run ended.
-# Shrunk from seed 0 of scenarios/paxos/deaf_proposer.yaml with config.flaw=waits_for_all:
+# Shrunk from seed 0 of scenarios/paxos/proposer_cannot_receive.yaml with config.flaw=waits_for_all:
 #   from 1 fault, 5 requests, 5 nodes, 8.00s, 2,041 events
 #   to   1 fault, 1 request, 3 nodes, 5.10s, 237 events
 # It fails on every seed.

@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw commit_quorum_2f: at sequence number 1, A executed batch
 # fec8, but B executed batch 6932.
-# Shrunk from seed 0 of scenarios/pbft/lone_commit.yaml with config.flaw=commit_quorum_2f:
+# Shrunk from seed 0 of scenarios/pbft/commit_below_quorum.yaml with config.flaw=commit_quorum_2f:
 #   from 3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 59 events
 #   to   3 faults, 2 requests, 4 nodes, 2 decisions, 106ms, 62 events
 # It fails on every seed.
@@ -10,17 +10,17 @@ about: >-
   `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
-config: { flaw: commit_quorum_2f, patience: 100ms }
+config: { flaw: commit_quorum_2f, view_change_timeout: 100ms }
 network: { latency: 1ms }
 script:
   - { at: 0s, through: C, do: put x 1 }
   - { at: 20ms, through: B, do: put x 1 }
 faults:
-  - corrupt: D
+  - byzantine: D
     how: commits_at_once
     at: 0s
     until: 50ms
-  - corrupt: D
+  - byzantine: D
     how: conceals_prepared
     at: 0s
   - partition: A | B,C,D

@@ -1,5 +1,5 @@
-# in_order does not hold under the flaw executes_out_of_order: B executed sequence number 2 when 1
-# was next.
+# executes_in_order does not hold under the flaw executes_out_of_order: B executed sequence number 2
+# when 1 was next.
 # Shrunk from seed 0 of scenarios/pbft/normal.yaml with config.flaw=executes_out_of_order:
 #   from 0 faults, 13 requests, 4 nodes, 480ms, 522 events
 #   to   0 faults, 2 requests, 2 nodes, 1 decision, 4.00ms, 15 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/pbft/flaws/executes_out_of_order.yaml --seed 0
 about: >-
   Reproduces a known bug: a replica executes a committed batch without waiting for batches with
-  lower sequence numbers. This violates the `in_order` property.
+  lower sequence numbers. This violates the `executes_in_order` property.
 protocol: pbft
 nodes: [A, B]
 config: { flaw: executes_out_of_order }
@@ -19,4 +19,4 @@ schedule:
   - message: A -> B Commit#1
     delay: 5ms
 run: { for: 4100us, seeds: 0..1 }
-expect: { violated: [in_order] }
+expect: { violated: [executes_in_order] }

@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw new_view_ignores_certificates: at sequence number 2, C
 # executed batch 4ee2, but B executed batch f03a.
-# Shrunk from seed 0 of scenarios/pbft/hunted_primaries.yaml with
+# Shrunk from seed 0 of scenarios/pbft/new_primaries_partitioned.yaml with
 # config.flaw=new_view_ignores_certificates:
 #   from 2 faults, 59 requests, 4 nodes, 2.96s, 2,826 events
 #   to   1 fault, 3 requests, 4 nodes, 507ms, 163 events
@@ -11,7 +11,7 @@ about: >-
   violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
-config: { flaw: new_view_ignores_certificates, patience: 200ms }
+config: { flaw: new_view_ignores_certificates, view_change_timeout: 200ms }
 network: { latency: 1ms }
 clients: { count: 1 }
 script:

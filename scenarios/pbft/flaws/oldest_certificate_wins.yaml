@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw oldest_certificate_wins: at sequence number 1, A executed
 # batch 6f33, but D executed batch 2179.
-# Shrunk from seed 0 of scenarios/pbft/two_certificates.yaml with
+# Shrunk from seed 0 of scenarios/pbft/conflicting_certificates.yaml with
 # config.flaw=oldest_certificate_wins:
 #   from 7 faults, 3 requests, 4 nodes, 1.30s, 147 events
 #   to   2 faults, 3 requests, 4 nodes, 7 decisions, 512ms, 186 events
@@ -11,7 +11,7 @@ about: >-
   instead of the newest. This violates the `agreement` property.
 protocol: pbft
 nodes: [A, B, C, D]
-config: { flaw: oldest_certificate_wins, patience: 200ms, status: 1s }
+config: { flaw: oldest_certificate_wins, view_change_timeout: 200ms, status_interval: 1s }
 network: { latency: 1ms }
 clients: { count: 3, retry: 100ms }
 script:

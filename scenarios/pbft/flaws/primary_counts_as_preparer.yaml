@@ -1,5 +1,5 @@
-# one_certificate does not hold under the flaw primary_counts_as_preparer: in view 0 at sequence
-# number 1, B prepared batch 5a31, but C prepared batch 6f33.
+# no_conflicting_prepares does not hold under the flaw primary_counts_as_preparer: in view 0 at
+# sequence number 1, B prepared batch 5a31, but C prepared batch 6f33.
 # Shrunk from seed 0 of scenarios/pbft/equivocating_primary.yaml with
 # config.flaw=primary_counts_as_preparer and faults.0.towards=C:
 #   from 1 fault, 1 request, 4 nodes, 70.1ms, 15 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/pbft/flaws/primary_counts_as_preparer.yaml --seed 0
 about: >-
   Reproduces a known bug: the primary's proposal also counts as a prepare vote, as if the primary
-  were a backup. This violates the `one_certificate` property.
+  were a backup. This violates the `no_conflicting_prepares` property.
 protocol: pbft
 nodes: [A, B, C, D]
 config: { flaw: primary_counts_as_preparer }
@@ -17,8 +17,8 @@ script:
   - { at: 0s, through: A, do: put k3 1 }
 faults:
   - towards: C
-    corrupt: A
+    byzantine: A
     how: equivocate
     at: 0s
 run: { for: 1ms, seeds: 0..1 }
-expect: { violated: [one_certificate] }
+expect: { violated: [no_conflicting_prepares] }

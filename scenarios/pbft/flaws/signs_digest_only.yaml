@@ -1,6 +1,6 @@
 # agreement does not hold under the flaw signs_digest_only: at sequence number 2, B executed batch
 # 5a31, but C executed batch 974b.
-# Shrunk from seed 0 of scenarios/pbft/relabelled_votes.yaml with config.flaw=signs_digest_only:
+# Shrunk from seed 0 of scenarios/pbft/replayed_votes.yaml with config.flaw=signs_digest_only:
 #   from 2 faults, 20 requests, 4 nodes, 935ms, 1,031 events
 #   to   1 fault, 2 requests, 4 nodes, 3 decisions, 202ms, 84 events
 # It fails on every seed.
@@ -16,7 +16,7 @@ script:
   - { at: 0s, through: A, do: put k3 1 }
   - { at: 50ms, through: A, do: put k3 1 }
 faults:
-  - corrupt: D
+  - byzantine: D
     how: relabels
     at: 0s
 schedule:

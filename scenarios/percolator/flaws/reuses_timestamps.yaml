@@ -1,5 +1,5 @@
-# timestamps_grow does not hold under the flaw reuses_timestamps: c1#1 was assigned timestamp @1,
-# although @1 had already been issued.
+# monotonic_timestamps does not hold under the flaw reuses_timestamps: c1#1 was assigned timestamp
+# @1, although @1 had already been issued.
 # Shrunk from seed 0 of scenarios/percolator/crashes.yaml with config.flaw=reuses_timestamps:
 #   from 16 faults, 18 requests, 3 nodes, 392ms, 218 events
 #   to   1 fault, 2 requests, 1 node, 2.00ms, 10 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/percolator/flaws/reuses_timestamps.yaml --seed 0
 about: >-
   Reproduces a known bug: after a crash, the oracle hands out the same timestamps again. This
-  violates the `timestamps_grow` property.
+  violates the `monotonic_timestamps` property.
 protocol: percolator
 nodes: [A]
 config: { flaw: reuses_timestamps }
@@ -21,4 +21,4 @@ faults:
     at: 1ms
     until: 2ms
 run: { for: 2100us, seeds: 0..1 }
-expect: { violated: [timestamps_grow] }
+expect: { violated: [monotonic_timestamps] }

@@ -1,6 +1,6 @@
-# answered_is_kept does not hold under the flaw acknowledges_before_sync: C became the primary in
-# view 2 without request c1#1, which had already been acknowledged.
-# Shrunk from seed 0 of scenarios/primary_backup/reborn_backup.yaml with
+# acknowledged_writes_durable does not hold under the flaw acknowledges_before_sync: C became the
+# primary in view 2 without request c1#1, which had already been acknowledged.
+# Shrunk from seed 0 of scenarios/primary_backup/backup_restarts.yaml with
 # config.flaw=acknowledges_before_sync:
 #   from 3 faults, 15 requests, 4 nodes, 2.18s, 545 events
 #   to   2 faults, 1 request, 3 nodes, 205ms, 35 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/primary_backup/flaws/acknowledges_before_sync.yaml --seed 0
 about: >-
   Reproduces a known bug: the backup acknowledges an operation before syncing it, loses it in a
-  crash, and then becomes primary. This violates the `answered_is_kept` property.
+  crash, and then becomes primary. This violates the `acknowledged_writes_durable` property.
 protocol: primary_backup
 nodes: [A, B, C]
 config: { flaw: acknowledges_before_sync }
@@ -22,4 +22,4 @@ faults:
   - crash: primary
     at: 52ms
 run: { for: 210ms, seeds: 0..1 }
-expect: { violated: [answered_is_kept] }
+expect: { violated: [acknowledged_writes_durable] }

@@ -2,7 +2,7 @@
 # operations conflict (times in ms):
 #   c1#1  205.000..207.000  delete k3  returned done
 #   c2#2  208.000..210.000  get k3     returned 1
-# Shrunk from seed 0 of scenarios/primary_backup/deposed_unawares.yaml with
+# Shrunk from seed 0 of scenarios/primary_backup/view_service_unreachable.yaml with
 # config.flaw=obeys_old_primary:
 #   from 1 fault, 425 requests, 4 nodes, 10.0s, 4,149 events
 #   to   1 fault, 3 requests, 3 nodes, 220ms, 51 events

@@ -1,5 +1,5 @@
-# answered_is_held does not hold under the flaw ack_not_durable: c1#1 was acknowledged when key x
-# had been stored on only 1 of the required 2 disks.
+# acknowledged_writes_on_quorum does not hold under the flaw ack_not_durable: c1#1 was acknowledged
+# when key x had been stored on only 1 of the required 2 disks.
 # Shrunk from seed 0 of scenarios/quorum_store/lossy.yaml with config.flaw=ack_not_durable:
 #   from 0 faults, 4 requests, 5 nodes, 49.7ms, 36 events
 #   to   0 faults, 1 request, 2 nodes, 17.0ms, 9 events
@@ -7,7 +7,7 @@
 #   sim replay scenarios/quorum_store/flaws/ack_not_durable.yaml --seed 0
 about: >-
   Reproduces a known bug: a replica acknowledges a write that is not on its disk yet. This violates
-  the `answered_is_held` property.
+  the `acknowledged_writes_on_quorum` property.
 protocol: quorum_store
 nodes: [A, B]
 config: { flaw: ack_not_durable }
@@ -16,4 +16,4 @@ disk: { fsync: 1ms }
 script:
   - { at: 0s, through: A, do: put x 1 }
 run: { for: 18ms, seeds: 0..1 }
-expect: { violated: [answered_is_held] }
+expect: { violated: [acknowledged_writes_on_quorum] }

@@ -1,6 +1,6 @@
 # versions_never_regress does not hold under the flaw version_by_clock: B replaced version
 # 402000000/A of y with the older version 3000000/B.
-# Shrunk from seed 0 of scenarios/quorum_store/wrong_clocks.yaml with config.flaw=version_by_clock:
+# Shrunk from seed 0 of scenarios/quorum_store/clock_skew.yaml with config.flaw=version_by_clock:
 #   from 0 faults, 22 requests, 3 nodes, 1.46s, 302 events
 #   to   0 faults, 2 requests, 2 nodes, 3.00ms, 11 events
 # It fails on every seed.

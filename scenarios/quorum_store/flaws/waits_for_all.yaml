@@ -1,6 +1,7 @@
 # reply does not hold under the flaw waits_for_all: c1#1 put z 1 was not answered (outcome:
 # unknown).
-# Shrunk from seed 0 of scenarios/quorum_store/deaf_node.yaml with config.flaw=waits_for_all:
+# Shrunk from seed 0 of scenarios/quorum_store/node_cannot_receive.yaml with
+# config.flaw=waits_for_all:
 #   from 1 fault, 27 requests, 3 nodes, 3.09s, 545 events
 #   to   1 fault, 1 request, 3 nodes, 2.00s, 114 events
 # It fails on every seed.

@@ -1,6 +1,7 @@
 # one_leader_per_term does not hold under the flaw duplicate_votes_counted: B and D are both leader
 # of term 1.
-# Shrunk from seed 1 of scenarios/raft/copied_votes.yaml with config.flaw=duplicate_votes_counted:
+# Shrunk from seed 1 of scenarios/raft/duplicate_votes.yaml with
+# config.flaw=duplicate_votes_counted:
 #   from 0 faults, 1 request, 5 nodes, 339ms, 61 events
 #   to   0 faults, 0 requests, 4 nodes, 5 decisions, 151ms, 20 events
 # It fails on every seed.

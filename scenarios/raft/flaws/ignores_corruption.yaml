@@ -1,6 +1,6 @@
 # leader_completeness does not hold under the flaw ignores_corruption: A is leader of term 2, but
 # its log (ending at term/index 2/1) lacks entries that A committed in term 1, up to index 2.
-# Shrunk from seed 0 of scenarios/raft/rotten_disk.yaml with config.flaw=ignores_corruption:
+# Shrunk from seed 0 of scenarios/raft/disk_corruption.yaml with config.flaw=ignores_corruption:
 #   from 6 faults, 255 requests, 3 nodes, 4.29s, 2,889 events
 #   to   2 faults, 1 request, 1 node, 222ms, 21 events
 # It fails on every seed.
@@ -16,7 +16,7 @@ disk: { fsync: 1ms }
 script:
   - { at: 50ms, through: A, do: delete k3 }
 faults:
-  - disk_rots: A
+  - disk_corruption: A
     place: 90%
     at: 120ms
   - crash: A

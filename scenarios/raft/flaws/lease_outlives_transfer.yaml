@@ -1,6 +1,6 @@
 # lease_is_exclusive does not hold under the flaw lease_outlives_transfer: B told another node to
 # take over while it still held a lease.
-# Shrunk from seed 0 of scenarios/raft/leadership_moves.yaml with
+# Shrunk from seed 0 of scenarios/raft/leadership_transfer.yaml with
 # config.flaw=lease_outlives_transfer:
 #   from 1 fault, 107 requests, 5 nodes, 2.00s, 2,054 events
 #   to   0 faults, 1 request, 2 nodes, 1 decision, 121ms, 14 events

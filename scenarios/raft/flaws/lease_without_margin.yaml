@@ -17,7 +17,7 @@ nodes:
 config:
   election_timeout: 150ms
   reads: lease
-  clock_bound: 150_000ppm
+  max_clock_drift: 150_000ppm
   flaw: lease_without_margin
 network: { latency: 3ms }
 script:

@@ -1,6 +1,7 @@
 # one_leader_per_term does not hold under the flaw no_joint_consensus: D and C are both leader of
 # term 2.
-# Shrunk from seed 1 of scenarios/raft/all_replaced.yaml with config.flaw=no_joint_consensus:
+# Shrunk from seed 1 of scenarios/raft/all_members_replaced.yaml with
+# config.flaw=no_joint_consensus:
 #   from 2 faults, 189 requests, 6 nodes, 4.32s, 3,131 events
 #   to   0 faults, 1 request, 6 nodes, 3 decisions, 334ms, 77 events
 # It fails on every seed.
@@ -14,11 +15,11 @@ nodes:
   - B
   - C
   - name: D
-    config: { standing: outsider }
+    config: { membership: outsider }
   - name: E
-    config: { standing: outsider }
+    config: { membership: outsider }
   - name: F
-    config: { standing: outsider }
+    config: { membership: outsider }
 config: { flaw: no_joint_consensus, election_timeout: 150ms }
 network: { latency: 1ms }
 script:

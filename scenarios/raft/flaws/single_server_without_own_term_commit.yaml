@@ -1,7 +1,7 @@
 # leader_completeness does not hold under the flaw single_server_without_own_term_commit: A is
 # leader of term 3, but its log (ending at term/index 3/3) lacks entries that B committed in term 2,
 # up to index 3.
-# Shrunk from seed 0 of scenarios/raft/two_changes.yaml with
+# Shrunk from seed 0 of scenarios/raft/concurrent_reconfigurations.yaml with
 # config.flaw=single_server_without_own_term_commit:
 #   from 3 faults, 44 requests, 5 nodes, 2.18s, 1,000 events
 #   to   2 faults, 2 requests, 5 nodes, 506ms, 74 events
@@ -20,7 +20,7 @@ nodes:
   - C
   - D
   - name: E
-    config: { standing: learner }
+    config: { membership: learner }
 config: { flaw: single_server_without_own_term_commit, election_timeout: 400ms }
 network: { latency: 1ms, links: { B -> D: { latency: 40ms } } }
 script:

@@ -1,4 +1,4 @@
-# snapshot_is_the_prefix does not hold under the flaw snapshot_of_unapplied: A's snapshot up to
+# snapshot_matches_log does not hold under the flaw snapshot_of_unapplied: A's snapshot up to
 # term/index 1/2 covers more than the 1 committed entries.
 # Shrunk from seed 0 of scenarios/raft/snapshot_to_a_laggard.yaml with
 # config.flaw=snapshot_of_unapplied:
@@ -8,7 +8,7 @@
 #   sim replay scenarios/raft/flaws/snapshot_of_unapplied.yaml --seed 0
 about: >-
   Reproduces a known bug: a snapshot claims to cover the whole log, but contains only the applied
-  entries. This violates the `snapshot_is_the_prefix` property.
+  entries. This violates the `snapshot_matches_log` property.
 protocol: raft
 nodes: [A, B]
 config: { flaw: snapshot_of_unapplied, election_timeout: 100ms, snapshot_after: 1 }
@@ -21,4 +21,4 @@ schedule:
   - choice: B Election#1
     is: 200ms
 run: { for: 180ms, seeds: 0..1 }
-expect: { violated: [snapshot_is_the_prefix] }
+expect: { violated: [snapshot_matches_log] }

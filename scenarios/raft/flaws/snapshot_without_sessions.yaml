@@ -1,4 +1,4 @@
-# snapshot_is_the_prefix does not hold under the flaw snapshot_without_sessions: A's snapshot up to
+# snapshot_matches_log does not hold under the flaw snapshot_without_sessions: A's snapshot up to
 # term/index 1/2 does not match the client sessions produced by its entries.
 # Shrunk from seed 0 of scenarios/raft/snapshot_to_a_laggard.yaml with
 # config.flaw=snapshot_without_sessions:
@@ -8,7 +8,7 @@
 #   sim replay scenarios/raft/flaws/snapshot_without_sessions.yaml --seed 0
 about: >-
   Reproduces a known bug: snapshots omit the client sessions, so a retried request is applied twice.
-  This violates the `snapshot_is_the_prefix` property.
+  This violates the `snapshot_matches_log` property.
 protocol: raft
 nodes: [A]
 config: { flaw: snapshot_without_sessions, election_timeout: 100ms, snapshot_after: 1 }
@@ -16,4 +16,4 @@ network: { latency: 1ms }
 script:
   - { at: 100ms, through: A, do: delete k4 }
 run: { for: 110ms, seeds: 0..1 }
-expect: { violated: [snapshot_is_the_prefix] }
+expect: { violated: [snapshot_matches_log] }

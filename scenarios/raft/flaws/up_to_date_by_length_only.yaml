@@ -1,6 +1,7 @@
 # leader_completeness does not hold under the flaw up_to_date_by_length_only: A is leader of term 3,
 # but its log (ending at term/index 3/3) lacks entries that C committed in term 2, up to index 2.
-# Shrunk from seed 2 of scenarios/raft/split_twice.yaml with config.flaw=up_to_date_by_length_only:
+# Shrunk from seed 2 of scenarios/raft/successive_partitions.yaml with
+# config.flaw=up_to_date_by_length_only:
 #   from 6 faults, 616 requests, 5 nodes, 3.49s, 14,005 events
 #   to   2 faults, 1 request, 3 nodes, 3 decisions, 464ms, 38 events
 # It fails on every seed.

@@ -1,6 +1,7 @@
 # committed_is_final does not hold under the flaw longest_log_wins: node eu committed `c1#1 x = 1`
 # in shard 1, but another replica committed `home asia` at the same log position.
-# Shrunk from seed 0 of scenarios/regions/both_write.yaml with config.flaw=longest_log_wins:
+# Shrunk from seed 0 of scenarios/regions/conflicting_async_writes.yaml with
+# config.flaw=longest_log_wins:
 #   from 2 faults, 270 requests, 3 nodes, 6.69s, 3,079 events
 #   to   2 faults, 1 request, 3 nodes, 2.58s, 227 events
 # It fails on every seed.

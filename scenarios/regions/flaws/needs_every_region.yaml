@@ -1,6 +1,6 @@
 # reply does not hold under the flaw needs_every_region: c1#1 put k3 1 was not answered (outcome:
 # unknown).
-# Shrunk from seed 0 of scenarios/regions/dies.yaml with config.flaw=needs_every_region:
+# Shrunk from seed 0 of scenarios/regions/region_dies.yaml with config.flaw=needs_every_region:
 #   from 1 fault, 53 requests, 3 nodes, 12.0s, 1,259 events
 #   to   1 fault, 1 request, 3 nodes, 6.00s, 506 events
 # It fails on every seed.

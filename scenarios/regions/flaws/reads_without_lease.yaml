@@ -1,6 +1,6 @@
 # lease_is_exclusive does not hold under the flaw reads_without_lease: node eu was still serving
 # reads of shard 1 under its lease from epoch 1 after node asia had acquired the lease in epoch 2.
-# Shrunk from seed 0 of scenarios/regions/cut_off.yaml with config.flaw=reads_without_lease:
+# Shrunk from seed 0 of scenarios/regions/region_isolated.yaml with config.flaw=reads_without_lease:
 #   from 3 faults, 108 requests, 3 nodes, 3.32s, 931 events
 #   to   1 fault, 1 request, 3 nodes, 1.10s, 91 events
 # It fails on every seed.

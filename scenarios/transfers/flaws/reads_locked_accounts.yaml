@@ -2,7 +2,7 @@
 # linearizable: 2 operations conflict (times in ms):
 #   c2#1  750.000..752.000  balance y               returned 101
 #   c3#1  753.000..757.000  balance x               returned 100
-# Shrunk from seed 2 of scenarios/transfers/slow_outcome.yaml with
+# Shrunk from seed 2 of scenarios/transfers/delayed_commit_decision.yaml with
 # config.flaw=reads_locked_accounts:
 #   from 0 faults, 51 requests, 3 nodes, 7.00s, 2,033 events
 #   to   0 faults, 3 requests, 3 nodes, 2 decisions, 1.60s, 257 events

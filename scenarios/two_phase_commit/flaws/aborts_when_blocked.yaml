@@ -1,6 +1,6 @@
-# no_lone_decision does not hold under the flaw aborts_when_blocked: B voted yes on c1#1, and then
-# aborted it without a decision from the coordinator.
-# Shrunk from seed 0 of scenarios/two_phase_commit/coordinator_away.yaml with
+# no_unilateral_decision does not hold under the flaw aborts_when_blocked: B voted yes on c1#1, and
+# then aborted it without a decision from the coordinator.
+# Shrunk from seed 0 of scenarios/two_phase_commit/coordinator_restarts.yaml with
 # config.flaw=aborts_when_blocked:
 #   from 1 fault, 2 requests, 3 nodes, 2.21s, 29 events
 #   to   1 fault, 1 request, 3 nodes, 205ms, 11 events
@@ -8,7 +8,7 @@
 #   sim replay scenarios/two_phase_commit/flaws/aborts_when_blocked.yaml --seed 0
 about: >-
   Reproduces a known bug: a participant that voted yes aborts on its own after a timeout. This
-  violates the `no_lone_decision` property.
+  violates the `no_unilateral_decision` property.
 protocol: two_phase_commit
 nodes: [A, B, C]
 config: { flaw: aborts_when_blocked }
@@ -19,4 +19,4 @@ faults:
   - crash: A
     at: 10ms
 run: { for: 210ms, seeds: 0..1 }
-expect: { violated: [no_lone_decision] }
+expect: { violated: [no_unilateral_decision] }

@@ -44,6 +44,7 @@ mod checks;
 mod detector;
 pub mod flaw;
 mod released;
+mod renames;
 mod rounds;
 mod rules;
 mod scheduler;

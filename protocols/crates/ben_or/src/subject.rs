@@ -21,6 +21,7 @@ impl Subject for BenOrSubject {
     type Client = SingleReplyClient<BenOrNode>;
 
     const NAME: &'static str = "ben_or";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "all nodes decide the same binary value, with no bound on message delays";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

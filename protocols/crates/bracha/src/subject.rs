@@ -19,6 +19,7 @@ impl Subject for BrachaSubject {
     type Client = SingleReplyClient<BrachaNode>;
 
     const NAME: &'static str = "bracha";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "all honest nodes deliver the same broadcasts, if fewer than a third are Byzantine";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

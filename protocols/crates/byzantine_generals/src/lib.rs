@@ -48,6 +48,7 @@ pub mod flaw;
 mod forge;
 mod oral;
 mod released;
+mod renames;
 mod rules;
 mod signed;
 mod subject;

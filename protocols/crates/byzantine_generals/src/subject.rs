@@ -21,6 +21,7 @@ impl Subject for ByzantineGeneralsSubject {
     type Client = SingleReplyClient<General>;
 
     const NAME: &'static str = "byzantine_generals";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "despite traitors, all loyal lieutenants obey the same order: the \
                                    commander's order, if he is loyal";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -54,6 +54,7 @@ mod early;
 mod entries;
 pub mod flaw;
 mod released;
+mod renames;
 mod ring;
 mod rules;
 mod statistics;

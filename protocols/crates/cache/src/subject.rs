@@ -22,6 +22,7 @@ impl Subject for CacheSubject {
     type Client = SingleReplyClient<CacheClusterNode>;
 
     const NAME: &'static str = "cache";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "a linearizable cache in front of a database, available while \
          a majority of a key's replicas is up";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

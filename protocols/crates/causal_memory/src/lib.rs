@@ -60,6 +60,7 @@ mod early;
 mod flaw;
 mod quantities;
 mod released;
+mod renames;
 mod replication;
 mod resolve;
 mod retiring;

@@ -29,6 +29,7 @@ impl Subject for CausalMemorySubject {
     type Client = StickyClient<Command, CausalPast>;
 
     const NAME: &'static str = "causal_memory";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "causal consistency across keys: no reader sees a write \
          without the writes that it depends on";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

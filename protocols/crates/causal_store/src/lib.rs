@@ -60,6 +60,7 @@ mod early;
 pub mod flaw;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod serving;
 mod session;

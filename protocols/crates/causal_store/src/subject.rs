@@ -25,6 +25,7 @@ impl Subject for CausalStoreSubject {
     type Client = StickyClient<Command, CausalContext>;
 
     const NAME: &'static str = "causal_store";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "an always-available store in which a write replaces only \
          the values that its client has seen";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -92,7 +92,7 @@ impl OpenCircuits {
 }
 
 /// `left_alone`: while its circuit is not closed, a caller makes at most one call per cool-down
-/// period (`rest`).
+/// period (`cooldown`).
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct NoCallsDuringCoolDown {
     callers: OpenCircuits,

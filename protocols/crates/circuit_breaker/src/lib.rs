@@ -47,6 +47,7 @@ mod checks;
 mod early;
 pub mod flaw;
 mod released;
+mod renames;
 mod rules;
 mod service;
 mod subject;

@@ -22,6 +22,7 @@ impl Subject for CircuitBreakerSubject {
     type Client = SingleReplyClient<PaymentNode>;
 
     const NAME: &'static str = "circuit_breaker";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "an overloaded service recovers quickly, and no payment is made twice";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

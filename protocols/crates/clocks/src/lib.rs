@@ -73,6 +73,7 @@ mod lamport;
 pub mod laws;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod vector;

@@ -23,6 +23,7 @@ impl Subject for LogicalClocksSubject {
     type Client = StickyClient<Request>;
 
     const NAME: &'static str = "clocks";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "timestamps that respect causal order, even if the wall clocks are wrong";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

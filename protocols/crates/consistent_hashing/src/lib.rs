@@ -34,6 +34,7 @@
 mod checks;
 mod flaw;
 mod released;
+mod renames;
 mod ring;
 mod rules;
 mod subject;

@@ -20,6 +20,7 @@ impl Subject for ConsistentHashingSubject {
     type Client = SingleReplyClient<RingManager>;
 
     const NAME: &'static str = "consistent_hashing";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "an MD5 hash ring with virtual nodes: replicas are on distinct \
                                    servers, and membership changes move few keys";
     const ROLES: &'static [&'static str] = &["keeper", "spare"];

@@ -63,6 +63,7 @@ mod flaw;
 mod quantities;
 mod register;
 mod released;
+mod renames;
 mod rules;
 mod set;
 mod state;

@@ -27,6 +27,7 @@ impl Subject for CrdtSubject {
     type Client = StickyClient<Command>;
 
     const NAME: &'static str = "crdt";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "counters, a set and a register that each node updates \
          independently, and whose replicas converge";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -26,6 +26,7 @@ impl Subject for DynamoSubject {
     type Client = StickyClient<ClientOperation, CausalContext>;
 
     const NAME: &'static str = "dynamo";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "a sharded, replicated store in which each request chooses \
          between consistency and availability";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

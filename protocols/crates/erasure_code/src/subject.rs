@@ -20,6 +20,7 @@ impl Subject for ErasureCodeSubject {
     type Client = StickyClient<Command>;
 
     const NAME: &'static str = "erasure_code";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "an object store that can reconstruct each object from any `k` of its shards";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

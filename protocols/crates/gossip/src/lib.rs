@@ -60,6 +60,7 @@ pub mod laws;
 mod members;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod rumours;
 mod serving;

@@ -26,6 +26,7 @@ impl Subject for GossipSubject {
     type Client = StickyClient<Request>;
 
     const NAME: &'static str = "gossip";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "an eventually consistent map that any node can read and write at any time";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -24,6 +24,7 @@ impl Subject for HashRingSubject {
     type Client = SingleReplyClient<HashRingNode>;
 
     const NAME: &'static str = "hash_ring";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a linearizable sharded store in which few keys move when nodes join or leave";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -55,6 +55,7 @@ pub mod flaw;
 mod lookup;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod table;

@@ -22,6 +22,7 @@ impl Subject for KademliaSubject {
     type Client = SingleReplyClient<KademliaNode>;
 
     const NAME: &'static str = "kademlia";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a distributed hash table in which any node finds a document in O(log n) hops";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

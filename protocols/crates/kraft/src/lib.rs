@@ -50,6 +50,7 @@ mod flaw;
 mod host;
 mod metadata;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod wire;

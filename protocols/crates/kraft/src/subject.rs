@@ -24,6 +24,7 @@ impl Subject for KraftSubject {
     type Client = SingleReplyClient<KraftNode>;
 
     const NAME: &'static str = "kraft";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "a Kafka partition that survives controller and broker \
          failures without losing acknowledged records";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -22,6 +22,7 @@ impl Subject for LockManagerSubject {
     type Client = SingleReplyClient<LockManagerNode>;
 
     const NAME: &'static str = "lock_manager";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "strictly serializable transactions, even if leases expire while their holders are paused";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -45,6 +45,7 @@ mod flaw;
 mod host;
 mod manager;
 mod released;
+mod renames;
 mod rules;
 mod spec;
 mod store;

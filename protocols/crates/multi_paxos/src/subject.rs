@@ -23,6 +23,7 @@ impl Subject for MultiPaxosSubject {
     type Client = SingleReplyClient<MultiPaxos<Kv>>;
 
     const NAME: &'static str = "multi_paxos";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "all nodes apply the same log, and clients get replies while a majority is up";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;

@@ -43,6 +43,7 @@ mod early;
 mod flaw;
 mod primary;
 mod released;
+mod renames;
 mod replica;
 mod rules;
 mod subject;

@@ -21,6 +21,7 @@ impl Subject for MvccSubject {
     type Client = ClientSession;
 
     const NAME: &'static str = "mvcc";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "snapshot isolation: transactions read from snapshots, and the \
          first of two conflicting writers to commit wins";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

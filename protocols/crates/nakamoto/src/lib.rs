@@ -56,6 +56,7 @@ mod ledger;
 mod miner;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod secret;
 mod selfish;

@@ -24,6 +24,7 @@ impl Subject for NakamotoSubject {
     type Client = SingleReplyClient<NakamotoNode>;
 
     const NAME: &'static str = "nakamoto";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a permissionless ledger in which each confirmation makes a payment harder to reverse";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

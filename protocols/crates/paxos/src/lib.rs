@@ -49,6 +49,7 @@ pub mod flaw;
 mod learner;
 mod proposer;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 #[cfg(test)]

@@ -12,7 +12,7 @@
 //! Authenticators have a weakness. A Byzantine node can build an authenticator that is valid for only some nodes, so
 //! one replica may accept a proof that another rejects. This never causes a wrong batch to be executed. However, it
 //! causes view changes from honest replicas to be rejected, so new views cannot start (see
-//! `scenarios/pbft/half_proven.yaml`). The 1999 paper avoids the problem by signing view changes, and the 2002 paper
+//! `scenarios/pbft/partial_mac_attack.yaml`). The 1999 paper avoids the problem by signing view changes, and the 2002 paper
 //! uses a view change protocol that needs no such proofs. This implementation uses neither remedy.
 
 mod keyring;

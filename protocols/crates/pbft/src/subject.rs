@@ -24,6 +24,7 @@ impl Subject for PbftSubject {
     type Client = PbftClient<Kv>;
 
     const NAME: &'static str = "pbft";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "a linearizable replicated state machine, as long as fewer than a third of the \
          nodes are Byzantine";
     const MESSAGES: &'static [&'static str] = MESSAGES;

@@ -22,6 +22,7 @@ impl Subject for PercolatorSubject {
     type Client = TransactionClient;
 
     const NAME: &'static str = "percolator";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "atomic transactions across many nodes, each reading from a single snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -19,6 +19,7 @@ impl Subject for PrimaryBackupSubject {
     type Client = SingleReplyClient<PrimaryBackupNode<Kv>>;
 
     const NAME: &'static str = "primary_backup";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a primary and a backup act as a single server, and a view service manages failover";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;

@@ -47,6 +47,7 @@ mod early;
 mod exchange;
 pub mod flaw;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 #[cfg(test)]

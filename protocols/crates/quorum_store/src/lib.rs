@@ -62,6 +62,7 @@ mod coordinator;
 mod early;
 pub mod flaw;
 mod released;
+mod renames;
 mod replica;
 mod rules;
 mod subject;

@@ -25,6 +25,7 @@ impl Subject for QuorumStoreSubject {
     type Client = StickyClient<Command>;
 
     const NAME: &'static str = "quorum_store";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a linearizable register per key, served by any node while a majority is up";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
@@ -52,7 +53,8 @@ impl Subject for QuorumStoreSubject {
         for (key, size) in
             [("read", (|config| config.read) as fn(&Config) -> _), ("write", |config| config.write)]
         {
-            let reason = "with `level: weak`, each node answers without consulting the others";
+            let reason =
+                "with `consistency: weak`, each node answers without consulting the others";
             review.ignored(key, |config| config.level == ConsistencyLevel::Weak, reason);
             let size = |config: &Config| {
                 size(config)

@@ -27,6 +27,7 @@ impl Subject for RaftSubject {
     type Client = SingleReplyClient<Raft<Kv>>;
 
     const NAME: &'static str = "raft";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "an elected leader replicates one log; clients get replies while a majority is up";
     const MESSAGES: &'static [&'static str] = Message::<Kv>::NAMES;

@@ -66,6 +66,7 @@ mod lease_transfer;
 mod leaseholder;
 mod placement;
 mod released;
+mod renames;
 mod replica;
 mod rows;
 mod rules;

@@ -32,6 +32,7 @@ impl Subject for RegionsSubject {
     type Client = StickyClient<ClientOperation, ClientSession>;
 
     const NAME: &'static str = "regions";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a multi-region database in which acknowledged writes survive the loss of one region";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -34,6 +34,7 @@ mod checks;
 mod early;
 mod flaw;
 mod released;
+mod renames;
 mod rules;
 mod server;
 mod subject;

@@ -21,6 +21,7 @@ impl Subject for RegistrySubject {
     type Client = SingleReplyClient<DiscoveryNode>;
 
     const NAME: &'static str = "registry";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "service discovery: a service is listed while it renews its lease, and clients are \
      notified of changes";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -34,6 +34,7 @@ mod checks;
 mod flaw;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod wire;

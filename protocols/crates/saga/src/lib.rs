@@ -48,6 +48,7 @@ mod definitions;
 mod early;
 pub mod flaw;
 mod released;
+mod renames;
 mod rules;
 mod service;
 mod subject;

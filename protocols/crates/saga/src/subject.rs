@@ -27,6 +27,7 @@ impl Subject for SagaSubject {
     type Client = SingleReplyClient<SagaNode>;
 
     const NAME: &'static str = "saga";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "a trip is eventually booked at all services or at none, without locks";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
@@ -68,6 +69,7 @@ impl Subject for NamedSagaSubject {
     type Client = SingleReplyClient<NamedSagaNode>;
 
     const NAME: &'static str = SagaSubject::NAME;
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = SagaSubject::PROMISE;
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

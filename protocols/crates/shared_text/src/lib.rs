@@ -58,6 +58,7 @@ pub mod flaw;
 mod order;
 mod positions;
 mod released;
+mod renames;
 mod replication;
 mod rules;
 mod subject;

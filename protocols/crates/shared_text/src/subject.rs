@@ -28,6 +28,7 @@ macro_rules! subject {
             type Client = StickyClient<Command>;
 
             const NAME: &'static str = "shared_text";
+            const RENAMES: subject::Renames = crate::renames::RENAMES;
             const PROMISE: &'static str =
                 "users see their own edits immediately, even offline, and all copies \
                  eventually converge";

@@ -53,6 +53,7 @@ mod news;
 mod probe;
 mod quantities;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod views;

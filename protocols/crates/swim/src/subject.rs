@@ -22,6 +22,7 @@ impl Subject for SwimSubject {
     type Client = NoClient;
 
     const NAME: &'static str = "swim";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "all members detect a crashed member, and a running member refutes any claim that it \
          has failed";
     const MESSAGES: &'static [&'static str] = ProbePayload::NAMES;

@@ -53,6 +53,7 @@ mod early;
 mod engine;
 pub mod flaw;
 mod released;
+mod renames;
 mod rules;
 mod store;
 mod subject;

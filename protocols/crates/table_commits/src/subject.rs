@@ -20,6 +20,7 @@ impl Subject for TableCommitsSubject {
     type Client = SingleReplyClient<Node>;
 
     const NAME: &'static str = "table_commits";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "serializable transactions on a table of files, using compare-and-swap on its \
          current snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

@@ -44,6 +44,7 @@ mod flaw;
 mod host;
 mod ledger;
 mod released;
+mod renames;
 mod rules;
 mod shard;
 mod subject;

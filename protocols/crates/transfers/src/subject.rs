@@ -18,6 +18,7 @@ impl Subject for TransfersSubject {
     type Client = SingleReplyClient<BankNode>;
 
     const NAME: &'static str = "transfers";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "transfers between regions are atomic: both accounts change or neither does, and \
          no account is overdrawn";
     const MESSAGES: &'static [&'static str] = Message::NAMES;

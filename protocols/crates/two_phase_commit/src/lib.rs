@@ -47,6 +47,7 @@ mod early;
 pub mod flaw;
 mod participant;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 mod wire;

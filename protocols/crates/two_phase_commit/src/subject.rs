@@ -21,6 +21,7 @@ impl Subject for TwoPhaseCommitSubject {
     type Client = SingleReplyClient<TwoPhaseCommitNode>;
 
     const NAME: &'static str = "two_phase_commit";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str = "all participants commit a transaction or none does; they block while the coordinator is down";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;

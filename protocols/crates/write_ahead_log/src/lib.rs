@@ -48,6 +48,7 @@ mod format;
 mod log;
 mod recovery;
 mod released;
+mod renames;
 mod rules;
 mod subject;
 #[cfg(test)]

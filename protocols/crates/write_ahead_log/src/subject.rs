@@ -17,6 +17,7 @@ impl Subject for WriteAheadLogSubject {
     type Client = SingleReplyClient<WriteAheadLog>;
 
     const NAME: &'static str = "write_ahead_log";
+    const RENAMES: subject::Renames = crate::renames::RENAMES;
     const PROMISE: &'static str =
         "confirmed changes survive every crash, on a disk that loses unsynced data";
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;

@@ -43,6 +43,7 @@ mod program;
 mod published;
 mod readings;
 mod reference;
+mod renames;
 mod rules;
 mod running;
 mod servers;
@@ -98,6 +99,7 @@ impl Subject for MaelstromSubject {
     type Client = WorkloadClient;
 
     const NAME: &'static str = "maelstrom";
+    const RENAMES: subject::Renames = renames::RENAMES;
     const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
     const TIMERS: &'static [&'static str] = &["Wake"];
     const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;

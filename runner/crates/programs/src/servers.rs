@@ -35,6 +35,7 @@ impl Subject for RealServerSubject {
     type Client = ServerWorkloadClient;
 
     const NAME: &'static str = "linux";
+    const RENAMES: sim_core::subject::Renames = crate::renames::OF_SERVERS;
     const PROMISE: &'static str =
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;

@@ -4,20 +4,21 @@ use std::fs;
 
 use serde_json::Value;
 use sim_core::engine::ProtocolMetadata;
-use sim_core::subject::FaultClass;
+use sim_core::subject::{FaultClass, NameKind};
 use sim_core::time::Duration;
 
 /// Returns each step as an override of the form `key=value`.
 pub(super) fn of(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
     let sizes = [1, 2, 4, 9].map(|size| format!("nodes={size}"));
-    sizes.into_iter().chain(settings(facts.name, schema)).chain(common_keys(facts)).collect()
+    sizes.into_iter().chain(settings(facts, schema)).chain(common_keys(facts)).collect()
 }
 
 fn scaled(time: Duration, percent: u64) -> Duration {
     Duration::from_nanos(time.as_nanos() / 100 * percent)
 }
 
-fn settings(protocol: &str, schema: &Value) -> Vec<String> {
+fn settings(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
+    let protocol = facts.name;
     let page = crate::root().join(format!("docs/reference/protocols/{protocol}.md"));
     let page = fs::read_to_string(page).expect("every protocol has a page");
     let mut parts = schema["allOf"].as_array().into_iter().flatten();
@@ -25,7 +26,12 @@ fn settings(protocol: &str, schema: &Value) -> Vec<String> {
     let config = &part.expect("every protocol has a schema")["then"]["properties"]["config"];
     let mut steps = Vec::new();
     for (key, shape) in config["properties"].as_object().into_iter().flatten() {
+        // The schema has a renamed setting twice. The manual has its current name, and the step its identifier.
+        if facts.renames.setting(key) != key {
+            continue;
+        }
         let row = page.lines().find_map(|line| line.strip_prefix(&format!("| `{key}` ")));
+        let key = facts.renames.identifier(NameKind::Setting, key);
         let default = row.and_then(|row| row.split('|').nth(1)).unwrap_or_default();
         let default = default.trim_matches([' ', '`']);
         let is_per_node = row.is_some_and(|row| row.starts_with("(per node)"));

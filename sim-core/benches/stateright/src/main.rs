@@ -1,4 +1,4 @@
-//! Models the Paxos scenario `scenarios/paxos/every_ballot.yaml` with stateright's actors, and explores its state space
+//! Models the Paxos scenario `scenarios/paxos/all_interleavings.yaml` with stateright's actors, and explores its state space
 //! breadth first. There are three acceptors and two proposers, and each proposer starts one ballot. Messages may be
 //! reordered or lost.
 //!

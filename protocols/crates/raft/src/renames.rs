@@ -1,0 +1,36 @@
+//! The former and the current form of each name that has changed since its release.
+
+use sim_core::subject::{Rename, Renames};
+
+pub(crate) const RENAMES: Renames = Renames::new(&[
+    Rename::property("one_change_at_a_time", "one_reconfiguration_at_a_time"),
+    Rename::property("counts_its_own_term", "no_stale_acks_counted"),
+    Rename::property("snapshot_is_the_prefix", "snapshot_matches_log"),
+    Rename::property("no_change_pending", "reconfiguration_completes"),
+    Rename::flaw("commits_own_tail", "follower_commits_stale_entries"),
+    Rename::flaw("half_quorum_of_even", "half_counts_as_majority"),
+    Rename::flaw("lease_from_answer", "lease_timed_from_reply"),
+    Rename::flaw("ignores_members_between", "removed_voter_never_campaigns"),
+    Rename::flaw("no_previous_check", "no_prev_log_check"),
+    Rename::flaw("unsynced_tail", "follower_acks_before_sync"),
+    Rename::flaw("exercise_as_written", "volatile_votes_and_early_replies"),
+    Rename::flaw("lecture_as_written", "majority_off_by_one"),
+    Rename::flaw("lab_as_written", "random_votes_no_heartbeats"),
+    Rename::flaw("deaf_leader_stays", "no_check_quorum"),
+    Rename::flaw("counts_old_answers", "stale_acks_counted"),
+    Rename::point("half_voted", "half_of_votes_received"),
+    Rename::point("copied_vote", "duplicate_vote"),
+    Rename::point("foreign_tail", "stale_log_suffix"),
+    Rename::point("fast_backup", "fast_log_backtracking"),
+    Rename::point("old_term_counted", "old_term_entry_on_majority"),
+    Rename::point("lonely_leader_resigned", "check_quorum_failed"),
+    Rename::point("candidate_disregarded", "vote_request_ignored"),
+    Rename::point("told_to_stand", "timeout_now_received"),
+    Rename::point("change_held_back", "reconfiguration_deferred"),
+    Rename::point("change_undone", "reconfiguration_reverted"),
+    Rename::point("voter_in_between", "interim_voter_campaigned"),
+    Rename::point("stream_broken", "pipeline_gap"),
+    Rename::point("session_answered", "retry_deduplicated"),
+    Rename::setting("clock_bound", "max_clock_drift"),
+    Rename::setting("standing", "membership"),
+]);

@@ -1,0 +1,35 @@
+//! The former and the current form of each name that has changed since its release.
+
+use sim_core::subject::{Rename, Renames};
+
+pub(crate) const RENAMES: Renames = Renames::new(&[
+    Rename::property("one_home", "one_leaseholder_per_epoch"),
+    Rename::property("survives", "writes_survive_region_loss"),
+    Rename::property("atomic", "atomic_commit"),
+    Rename::property("one_shard", "one_shard_per_row"),
+    Rename::property("stays_in_region", "data_residency"),
+    Rename::property("within_bound", "bounded_staleness"),
+    Rename::property("reads_its_writes", "read_your_writes"),
+    Rename::property("replicated", "fully_replicated"),
+    Rename::flaw("forgets_sessions", "no_read_your_writes"),
+    Rename::flaw("reads_at_once", "reads_before_catch_up"),
+    Rename::flaw("keeps_the_epoch", "epoch_not_incremented"),
+    Rename::flaw("obeys_old_homes", "accepts_stale_epoch"),
+    Rename::flaw("commits_alone", "unilateral_commit"),
+    Rename::flaw("aborts_alone", "unilateral_abort"),
+    Rename::flaw("repeats_transactions", "retry_not_deduplicated"),
+    Rename::flaw("copies_everywhere", "ignores_data_residency"),
+    Rename::flaw("writes_what_leaves", "writes_during_split"),
+    Rename::flaw("serves_both_halves", "serves_rows_after_split"),
+    Rename::flaw("forgets_retries", "split_drops_sessions"),
+    Rename::flaw("forgets_locks", "split_drops_locks"),
+    Rename::flaw("restarts_epochs", "split_resets_versions"),
+    Rename::flaw("ignores_regions", "placement_ignores_regions"),
+    Rename::flaw("lease_from_answer", "lease_timed_from_reply"),
+    Rename::point("read_nearby", "follower_read"),
+    Rename::point("too_old", "replica_too_stale"),
+    Rename::point("moved", "leaseholder_changed"),
+    Rename::point("handed_over", "lease_transferred"),
+    Rename::point("divided", "shard_split"),
+    Rename::setting("hot", "overload_threshold"),
+]);

@@ -1,0 +1,24 @@
+# agreement does not hold under the flaw decides_in_first_phase: A decided 1, but C decided 0.
+# Shrunk from seed 2 of scenarios/ben_or/first_phase_majority.yaml with
+# config.flaw=decides_in_first_phase:
+#   from 0 faults, 5 requests, 5 nodes, 64.3ms, 130 events
+#   to   0 faults, 2 requests, 3 nodes, 2 decisions, 3.00ms, 17 events
+# It fails on every seed.
+#   sim replay scenarios/ben_or/flaws/decides_in_first_phase.yaml --seed 0
+about: >-
+  Reproduces a known bug: a node decides a value as soon as a majority reports it, although other
+  nodes may not see that majority. This violates the `agreement` property.
+protocol: ben_or
+nodes: [A, B, C]
+config: { flaw: decides_in_first_phase }
+network: { latency: 1ms, links: { 'A -> B,C': { latency: 100ms } } }
+script:
+  - { at: 0ms, through: B, do: propose 1 }
+  - { at: 0ms, through: C, do: propose 0 }
+schedule:
+  - choice: B#1
+    is: 0
+  - choice: C#1
+    is: 0
+run: { for: 3100us, seeds: 0..1 }
+expect: { violated: [agreement] }
