@@ -7,8 +7,7 @@ use sim_core::chance::DelayDistribution;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::FaultKind;
 use sim_core::rng::KeyedRng;
-use sim_core::subject::FaultClass;
-use sim_core::swarm::{DiskFaultSettings, SwarmSettings};
+use sim_core::swarm::SwarmSettings;
 use sim_core::time::Duration;
 use sim_core::trap::{IT, REST, Trigger, TriggeredAction, TriggeredFault, another};
 use sim_core::world::EnvironmentSettings;
@@ -16,28 +15,9 @@ use sim_core::world::EnvironmentSettings;
 use super::{apart, ends, pick};
 use crate::swarm_all::percent;
 
-/// Returns the role to disrupt, if the protocol has one. Byzantine protocols gained nothing from these runs.
+/// Returns the role to disrupt, if the protocol has one.
 pub(super) fn leading_role(facts: &ProtocolMetadata) -> Option<&'static str> {
-    let role = ["leader", "primary"].into_iter().find(|role| facts.roles.contains(role));
-    role.filter(|_| !facts.fault_model.tolerates(FaultClass::Byzantine))
-}
-
-/// Returns `swarm` without its faults. The network stays unreliable in half of the runs.
-pub(super) fn healthy(swarm: &SwarmSettings, draw: &mut KeyedRng) -> SwarmSettings {
-    let swarm = SwarmSettings {
-        partition: None,
-        crash: None,
-        pause: None,
-        clog: None,
-        clock_stops: None,
-        disks: DiskFaultSettings::healthy(),
-        traps: None,
-        ..swarm.clone()
-    };
-    if draw.below(2) == 0 {
-        return swarm;
-    }
-    SwarmSettings { latency: None, loss: None, duplicate: None, reorder: None, ..swarm }
+    ["leader", "primary"].into_iter().find(|role| facts.roles.contains(role))
 }
 
 /// Builds a fault that disrupts every node soon after it takes on `role`. Times are multiples of `latency`.
