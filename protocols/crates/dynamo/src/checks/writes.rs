@@ -21,13 +21,16 @@ fn has_just_started(
 /// key moves to other nodes.
 ///
 /// When a write is acknowledged, enough replicas must have it on disk. A node may drop a key only after the key's
-/// replicas have stored every write in that node's copy.
+/// replicas have stored every write in that node's copy. When a ring change completes, every write that was
+/// acknowledged at `quorum` or `all` must be on a majority of the key's new replicas, unless quorums are sloppy.
 #[derive(Clone, Default, Hash, Debug, Described)]
 pub struct WriteDurability {
     disks: SortedMap<NodeId, DiskModel>,
     incarnations: LastObservedValues<Option<u32>>,
     /// For each client, the latest write to which a coordinator has assigned a version.
     assigned_versions: SortedMap<ClientId, (Key, WriteMetadata)>,
+    /// The writes that were acknowledged at `quorum` or `all`.
+    acknowledged: BTreeMap<Key, DotSet>,
     /// The assignment of keys to replicas in the newest ring that any node knows. The checker needs it because a node
     /// with an older ring may not know a key's current replicas.
     latest: Option<Rc<ReplicaPlacement>>,
@@ -84,20 +87,54 @@ impl WriteDurability {
         let mut lists = self.placements(step).flat_map(|placement| placement.lists_of(key));
         lists.any(|list| list.iter().all(|node| self.has_stored(*node, key, seen)))
     }
+
+    /// Replaces the model of a node's disk with the copies that the node has recovered from it.
+    fn recover(&mut self, node: NodeId, durable: BTreeMap<Key, Rc<Siblings>>) {
+        let before = self.disks.insert(node, DiskModel { durable, buffered: Vec::new() });
+        for (key, copy) in before.into_iter().flat_map(|disk| disk.durable) {
+            // The next ring change is not to blame for synced data that a disk has lost.
+            if !self.has_stored(node, key, copy.seen()) {
+                self.acknowledged.remove(&key);
+            }
+        }
+    }
+
+    /// Checks that any quorum read on a new ring would find every acknowledged write.
+    fn check_new_ring(&self, ring: &ReplicaPlacement) -> Result<(), String> {
+        if ring.is_sloppy() || ring.membership().next.is_some() {
+            return Ok(());
+        }
+        for (&key, writes) in &self.acknowledged {
+            let is_held = |seen: &DotSet| {
+                self.is_sufficiently_stored(ring, ConsistencyLevel::Quorum, key, seen)
+            };
+            // One majority usually has all writes, but each write may have a different one.
+            if !is_held(writes)
+                && let Some(dot) = writes.iter().find(|dot| !is_held(&[*dot].into_iter().collect()))
+            {
+                return Err(format!(
+                    "the ring of epoch {} took effect before a majority of its replicas had \
+                     stored the acknowledged version {dot:?} of {key:?}",
+                    ring.epoch()
+                ));
+            }
+        }
+        Ok(())
+    }
 }
 
 impl Invariant<DynamoNode> for WriteDurability {
     fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let node = step.node;
+        let mut new_ring = None;
         if let Some(state) = step.state {
             if has_just_started(&mut self.incarnations, step) {
-                // The node has just started, so its copies are exactly what it recovered from disk.
-                let durable = state.copies().clone();
-                self.disks.insert(node, DiskModel { durable, buffered: Vec::new() });
+                self.recover(node, state.copies().clone());
             }
             let placement = state.placement();
             if self.latest.as_ref().is_none_or(|latest| latest.epoch() < placement.epoch()) {
                 self.latest = Some(placement.clone());
+                new_ring = Some(placement);
             }
         }
         // If a crash interrupted the step, the node's state is not available, so we cannot tell which ring the node was
@@ -129,8 +166,8 @@ impl Invariant<DynamoNode> for WriteDurability {
                         continue;
                     };
                     let seen = [*dot].into_iter().collect();
-                    let mut known = self.placements(step);
-                    let is_held = known
+                    let is_held = self
+                        .placements(step)
                         .any(|ring| self.is_sufficiently_stored(ring, write.level, key, &seen));
                     if knows_the_ring && write.id == *request && !is_held {
                         let level = write.level.name();
@@ -139,11 +176,14 @@ impl Invariant<DynamoNode> for WriteDurability {
                              too few replicas stored version {dot:?} of {key:?}"
                         ));
                     }
+                    if write.id == *request && write.level >= ConsistencyLevel::Quorum {
+                        self.acknowledged.entry(key).or_default().insert(*dot);
+                    }
                 }
                 _ => {}
             }
         }
-        Ok(())
+        new_ring.map_or(Ok(()), |ring| self.check_new_ring(ring))
     }
 }
 
