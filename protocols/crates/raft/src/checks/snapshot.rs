@@ -5,13 +5,15 @@ use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::sessions::Sessions;
 
 use super::LastObservedValues;
-use crate::log::{Entry, EntryPayload, Index, Log};
+use crate::log::{Entry, EntryId, EntryPayload, Index, Log};
 use crate::{Raft, Snapshot};
 
 /// `snapshot_is_the_prefix`: a snapshot equals the result of applying the committed entries that it
 /// covers.
 ///
-/// The state machine, the client sessions and the membership are all compared (Raft §7).
+/// The state machine, the client sessions and the membership are all compared (Raft §7). A snapshot also replaces
+/// no more than it covers: a follower that installs one keeps any later entries from its current leader, which may
+/// have counted them towards a majority.
 ///
 /// To compute the expected state, the checker replays the committed entries itself. For each node, it resumes from the
 /// state that it computed for that node's previous snapshot.
@@ -20,6 +22,7 @@ pub struct SnapshotConsistency<M: StateMachine> {
     /// The committed entries. They are collected only from nodes that use snapshots, to avoid slowing down other runs.
     entries: Vec<Entry<M::Command>>,
     seen: LastObservedValues<Option<ReplayedState<M>>>,
+    log_ends: LastObservedValues<EntryId>,
 }
 
 /// The state obtained by applying the committed entries up to a certain index.
@@ -35,7 +38,11 @@ struct ReplayedState<M: StateMachine> {
 
 impl<M: StateMachine> Default for SnapshotConsistency<M> {
     fn default() -> Self {
-        Self { entries: Vec::new(), seen: LastObservedValues::default() }
+        Self {
+            entries: Vec::new(),
+            seen: LastObservedValues::default(),
+            log_ends: LastObservedValues::default(),
+        }
     }
 }
 
@@ -55,6 +62,20 @@ impl<M: StateMachine> SnapshotConsistency<M> {
         let applied = self.seen.row(step.seat.index()).get_or_insert_with(ReplayedState::empty);
         if std::mem::replace(&mut applied.commit, state.commit) != state.commit {
             learn(&mut self.entries, &state.log, state.commit);
+        }
+        let end = state.log.last();
+        let before = self.log_ends.note(step.seat.index(), end);
+        let installs =
+            |effect: &_| matches!(effect, Effect::Reached { point: "snapshot_installed" });
+        if end.index < before.index
+            && before.term == state.term
+            && step.effects.iter().any(installs)
+        {
+            return Err(format!(
+                "{} installed a snapshot and discarded the entry at term/index {before}, which \
+                 the snapshot does not cover",
+                step.node
+            ));
         }
         match state.snapshot() {
             Some(snapshot) if snapshot.last().index != applied.upto => {
@@ -174,6 +195,19 @@ mod tests {
             "n0's snapshot up to term/index 1/2 does not match the client sessions produced by \
              its entries"
         );
+    }
+
+    #[test]
+    fn installing_a_snapshot_keeps_later_entries_of_the_current_term() {
+        let install = |term, kept| {
+            let mut check = SnapshotConsistency::default();
+            observe(&mut check, 0, 0, &taken(3, 2, None).0, &[])?;
+            let after = Raft { term: crate::Term(term), ..taken(kept, 2, None).1 };
+            observe(&mut check, 0, 0, &after, &[Effect::Reached { point: "snapshot_installed" }])
+        };
+        assert_eq!(install(1, 3), Ok(()));
+        assert_eq!(install(2, 2), Ok(()), "a later leader may overrule the entry");
+        assert!(install(1, 2).is_err_and(|error| error.contains("entry at term/index 1/3")));
     }
 
     #[test]
