@@ -8,6 +8,8 @@ use super::snapshot::Snapshot;
 
 /// A message between nodes. There is no sender field, because the engine passes the true sender to the message handler.
 #[derive(Clone, PartialEq, Eq, Hash, CustomDebug, Named)]
+// With a one-byte discriminant, a clone copies the padding after it in overlapping pieces, which stalls the processor.
+#[repr(isize)]
 pub enum Message<M: StateMachine> {
     /// A candidate asks for a vote.
     #[debug(

@@ -66,7 +66,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     }
 
     /// Completes a flush, and applies the effects that were waiting for it.
-    #[inline(never)]
+    #[inline]
     pub(super) fn durable(&mut self, seat: MachineId, incarnation: u32, upto: u64) {
         let node = &mut self.nodes[seat.index()];
         if node.incarnation != incarnation || !node.status.is_alive() {
