@@ -8,8 +8,6 @@
 
 /// A bucket with more keys than this is split instead of sorted, unless all its keys have the same time.
 const SORTED: usize = 64;
-/// A queue with at most this many keys keeps all of them sorted.
-const FEW: usize = 16;
 /// The maximum number of keys for [`sort_by_rank`], whose cost is quadratic.
 const RANKED: usize = 8;
 /// The average number of keys per bucket to aim for when dividing keys into buckets.
@@ -107,22 +105,33 @@ impl LadderQueue {
         self.crowded = 0;
     }
 
-    #[inline(always)]
+    /// Moves all keys to the unsorted list, as if none had been looked at yet.
+    pub(super) fn unsort(&mut self) {
+        let mut keys = std::mem::take(&mut self.far);
+        while self.first().is_some() {
+            keys.append(&mut self.near);
+        }
+        self.clear();
+        self.far = keys;
+    }
+
+    #[inline(never)]
     pub(super) fn push(&mut self, key: u128) {
         if time(key) >= self.horizon {
-            if self.near.len() >= FEW || !self.far.is_empty() || self.used > 0 {
-                return self.defer(key);
-            }
-            self.horizon = time(key).saturating_add(1);
+            self.defer(key);
         } else if self.near.len() >= SORTED {
-            return self.insert_crowded(key);
+            self.insert_crowded(key);
+        } else {
+            self.insert(key);
         }
-        self.insert(key);
     }
 
     /// Inserts a key into `near` by insertion sort, which is fast because the list is short.
+    ///
+    /// A new or cleared ladder can be used as a sorted list by calling this method instead of `push`. Call
+    /// [`unsort`](Self::unsort) before the first `push`.
     #[inline(always)]
-    fn insert(&mut self, key: u128) {
+    pub(super) fn insert(&mut self, key: u128) {
         self.near.push(key);
         let Some((mut place, others)) = self.near.split_last_mut() else { return };
         for earlier in others.iter_mut().rev() {
@@ -150,7 +159,7 @@ impl LadderQueue {
         self.near.pop();
     }
 
-    #[inline]
+    #[inline(always)]
     fn defer(&mut self, key: u128) {
         if key < self.crowded {
             return self.insert_late(key);
@@ -294,7 +303,9 @@ impl Rung {
 
     #[inline(always)]
     fn push(&mut self, key: u128, cells: &mut ListArena) {
-        let bucket = &mut self.buckets[((time(key) - self.start) >> self.width) as usize];
+        // The bounds check also catches a key that is earlier than the rung.
+        let bucket =
+            &mut self.buckets[time(key).wrapping_sub(self.start).wrapping_shr(self.width) as usize];
         *bucket = cells.put(ListNode { key, next: *bucket });
     }
 
