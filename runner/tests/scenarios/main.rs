@@ -21,6 +21,7 @@ mod register;
 mod remedies;
 mod roles;
 mod stories;
+mod subscriptions;
 mod swarm_all;
 mod swarm_defaults;
 mod swarm_faults;

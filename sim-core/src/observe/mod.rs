@@ -4,6 +4,7 @@ pub mod events;
 pub mod history;
 pub mod trace;
 
+pub(crate) mod subscription;
 #[cfg(feature = "serde")]
 pub(crate) mod tracer;
 pub(crate) mod violation;

@@ -8,4 +8,5 @@ pub(crate) mod fault_causes;
 pub(crate) mod node;
 pub(crate) mod panics;
 pub(crate) mod queue;
+pub(crate) mod subscribers;
 pub(crate) mod timers;

@@ -21,5 +21,6 @@ mod preconditions;
 mod process;
 mod schedule;
 mod sketches;
+mod subscriptions;
 mod symmetry;
 mod trap;

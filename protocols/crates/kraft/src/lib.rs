@@ -57,6 +57,7 @@ mod wire;
 
 use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
@@ -131,6 +132,8 @@ impl Protocol for KraftNode {
     type Request = Request;
     type Reply = Reply;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] = &[embed::guests_aspect()];
 
     const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] = &[
         ("Quorum", sim_raft::Message::<Metadata>::NAMES),

@@ -55,6 +55,7 @@ mod table;
 mod testing;
 mod wire;
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
@@ -97,6 +98,8 @@ impl Protocol for LockServiceNode {
     type Request = Request;
     type Reply = Reply;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] = &[embed::guests_aspect()];
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         match me {

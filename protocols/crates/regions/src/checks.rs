@@ -1,5 +1,7 @@
 //! The database's invariants and liveness property.
 
+use sim_core::check::Subscription;
+use sim_core::hash::Fingerprint;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
@@ -102,6 +104,17 @@ const fn applied_length(replica: &Replica) -> u64 {
     replica.rows.version.length
 }
 
+/// The name of the aspect that holds the number of entries that each of a server's replicas has applied.
+pub(super) const APPLIED: &str = "regions.applied";
+
+pub(super) fn applied_digest(server: &Server) -> u64 {
+    let mut digest = Fingerprint::default();
+    for (shard, replica) in &server.replicas {
+        digest.absorb_both(content(shard), applied_length(replica));
+    }
+    digest.value()
+}
+
 /// Tracks the committed log of each shard, and how much of it each node has applied.
 #[derive(Clone, Default, Hash, Debug)]
 struct CommittedLogs {
@@ -144,6 +157,10 @@ impl CommittedLogs {
 pub struct CommittedLogAgreement(CommittedLogs);
 
 impl Invariant<Server> for CommittedLogAgreement {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[APPLIED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let node = step.node;
         self.0.follow(step, |shard, entry, first, _| match entry == first {
@@ -168,6 +185,10 @@ pub struct OneShardPerRow {
 }
 
 impl Invariant<Server> for OneShardPerRow {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[APPLIED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Self { entries, left } = self;
         entries.follow(step, |shard, entry, _, is_new| {
@@ -199,6 +220,10 @@ pub struct Atomicity {
 }
 
 impl Invariant<Server> for Atomicity {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[APPLIED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Self { entries, leaseholder_epochs, committed, aborted, half_committed } = self;
         let Some(server) = step.state else { return Ok(()) };
@@ -340,6 +365,10 @@ impl Invariant<Server> for EpochPromiseSafety {
 pub struct DataResidency;
 
 impl Invariant<Server> for DataResidency {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         let Some(server) = step.state else { return Ok(()) };
         let is_away = |shard: &ShardId| {
@@ -386,6 +415,10 @@ impl EventualReplication {
 }
 
 impl LivenessChecker<Server> for EventualReplication {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[APPLIED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Server>) {
         let Some(server) = step.state else { return };
         let mut lengths = std::mem::take(&mut self.lengths);

@@ -79,6 +79,7 @@ mod testing;
 mod transactions;
 mod wire;
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::prelude::*;
 
 use self::placement::RegionMap;
@@ -195,6 +196,9 @@ impl Protocol for Server {
     type Request = Request;
     type Reply = Reply;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] =
+        &[Aspect::new(checks::APPLIED, checks::applied_digest)];
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let flaw = released::flaw_of(cluster.mutant(me), cluster.config(me).flaw);

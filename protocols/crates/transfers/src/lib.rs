@@ -52,6 +52,7 @@ mod wire;
 
 use std::num::{NonZeroU8, NonZeroU64};
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::embed;
 use sim_protocol_parts::prelude::*;
 
@@ -135,6 +136,8 @@ impl Protocol for BankNode {
     type Request = Request;
     type Reply = Reply;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] = &[embed::guests_aspect()];
 
     const EMBEDDED_MESSAGES: &'static [(&'static str, &'static [&'static str])] =
         &[("Raft", sim_raft::Message::<Ledger>::NAMES)];

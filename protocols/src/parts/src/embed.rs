@@ -11,8 +11,9 @@
 
 use std::marker::PhantomData;
 
-use sim_core::check::Unhashed;
+use sim_core::check::{Aspect, Subscription, Unhashed};
 use sim_core::context::EffectAdapter;
+use sim_core::hash::Fingerprint;
 use sim_core::protocol::{RecoveredEntry, Tag};
 
 use crate::prelude::*;
@@ -166,6 +167,22 @@ pub fn kind<H: Protocol>(own: &[&str], position: usize, wrapped: MessageKindId) 
     MessageKindId(u8::try_from(number).expect("a protocol has at most 256 kinds of messages"))
 }
 
+/// Returns an aspect that changes whenever an aspect of any guest of type `G` does. If the host lists it in
+/// [`Protocol::ASPECTS`], a [`GuestInvariant`] that has a subscription skips the other steps. A host with several types of
+/// guests must list it for each of them, or for none.
+#[must_use]
+pub const fn guests_aspect<H: HostProtocol<G>, G: Protocol>() -> Aspect<H> {
+    Aspect::new(GUESTS, |host| {
+        let mut digest = Fingerprint::default();
+        for guest in host.guests() {
+            G::ASPECTS.iter().for_each(|aspect| digest.absorb(aspect.digest(guest)));
+        }
+        digest.value()
+    })
+}
+
+const GUESTS: &str = "guests";
+
 /// Adapts an invariant `I` of the guest protocol so that it can be checked on the host protocol. The invariant keeps
 /// its name, and a separate instance of it is used for each guest index.
 ///
@@ -223,6 +240,10 @@ impl<G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> GuestInvarian
 impl<H: HostProtocol<G>, G: Protocol, I: Invariant<G> + Default, const MESSAGES: bool> Invariant<H>
     for GuestInvariant<G, I, MESSAGES>
 {
+    fn subscription(&self) -> Subscription {
+        I::default().subscription().of_guest::<G>(&[GUESTS])
+    }
+
     fn observe(&mut self, step: &Step<'_, H>) -> Result<(), String> {
         let Some(host) = step.state else { return self.observe_fully(step) };
         if MESSAGES && step.messages().any(|message| H::unwrap_message(message).is_some()) {

@@ -1,7 +1,9 @@
 //! Checks that membership changes happen one at a time.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::replica::aspects::LEADERSHIP;
 
 use super::LastObservedValues;
 use crate::Raft;
@@ -30,6 +32,10 @@ struct LeaderConfigIndex {
 }
 
 impl<M: StateMachine> Invariant<Raft<M>> for SerialMembershipChanges {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[LEADERSHIP])
+    }
+
     fn observe(&mut self, step: &Step<'_, Raft<M>>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, term) = (step.incarnation, state.term);

@@ -28,6 +28,9 @@ pub use self::snapshot::SnapshotConsistency;
 
 use sim_protocol_parts::replica::LastObservedValues;
 
+/// The name of the aspect that holds a node's vote.
+pub(super) const VOTE: &str = "raft.vote";
+
 #[cfg(test)]
 mod testing {
     //! Test helpers that build a `Step` by hand and pass it to an invariant.

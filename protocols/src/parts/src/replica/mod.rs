@@ -1,6 +1,7 @@
 //! Code shared by the leader-based log replication protocols. It provides their liveness properties and tracks the
 //! requests that a leader has yet to answer.
 
+pub mod aspects;
 mod awaited;
 mod liveness;
 

@@ -1,0 +1,50 @@
+//! Tests that no checker's subscription changes the result of a run.
+//!
+//! Collecting coverage attaches a trace, and a traced run shows every step to every checker.
+
+use sim_runner::Catalogue;
+use sim_runner::catalogue::WorkerOptions;
+use sim_runner::scenario::ScenarioSource;
+
+use crate::root;
+
+fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) {
+    let source = ScenarioSource::read(root().join(format!("scenarios/{name}.yaml")));
+    let source = source.and_then(|source| source.with_overrides(overrides));
+    let scenario =
+        source.and_then(|source| catalogue.prepare(&source)).expect("the scenario is valid");
+    let mut workers = [false, true]
+        .map(|coverage| scenario.worker_noting(WorkerOptions { coverage, signatures: false }));
+    for seed in scenario.seeds().take(2) {
+        let [subscribed, traced] = workers.each_mut().map(|worker| {
+            let outcome = worker.run(seed);
+            (format!("{:?}", outcome.verdict), outcome.fingerprint)
+        });
+        assert_eq!(subscribed, traced, "{name} {overrides:?}, seed {seed}");
+    }
+}
+
+#[test]
+fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
+    let catalogue = Catalogue::standard();
+    for entry in catalogue.entries() {
+        for flaw in entry.flaws() {
+            assert_same_results(&catalogue, &format!("{}/flaws/{}", entry.name(), flaw.name), &[]);
+        }
+    }
+}
+
+/// A run ends at its first violation, so a checker that is usually second is only tested when it runs alone.
+#[test]
+fn each_invariant_of_raft_gives_the_same_results_on_its_own() {
+    let catalogue = Catalogue::standard();
+    let raft = catalogue.entries().find(|entry| entry.name() == "raft").expect("Raft is built in");
+    let partition = ScenarioSource::read(root().join("scenarios/partition.yaml"));
+    let partition = partition.and_then(|source| catalogue.prepare(&source));
+    for invariant in partition.expect("the scenario is valid").expectations().always {
+        let only = [format!("expect={{ always: [{invariant}] }}")];
+        for flaw in raft.flaws() {
+            assert_same_results(&catalogue, &format!("raft/flaws/{}", flaw.name), &only);
+        }
+    }
+}
