@@ -11,8 +11,9 @@ use crate::values::report::Evidence;
 
 /// An anomaly, together with the data needed to describe it in terms of the original operations.
 pub(super) struct Counterexample<'a> {
-    pub(super) records: &'a [TransactionRecord],
-    pub(super) lists: &'a ListInterner<'a>,
+    /// The transactions that the anomaly involves, by their index in the history.
+    pub(super) records: &'a BTreeMap<u32, TransactionRecord>,
+    pub(super) lists: &'a ListInterner,
     pub(super) found: Finding,
     pub(super) required_order: RequiredOrder,
 }
@@ -199,7 +200,7 @@ impl<'a> Counterexample<'a> {
     }
 
     fn record(&self, index: u32) -> &'a TransactionRecord {
-        &self.records[index as usize]
+        &self.records[&index]
     }
 
     /// Yields a transaction's appends as (list, value) pairs.

@@ -92,12 +92,17 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
 
     fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
         let operations = history.operations();
+        // Convert one operation at a time. Each read returns a whole list, so together they take quadratic space.
         let record = |operation| TransactionRecord::of(operation, self.reading);
-        let records: Vec<TransactionRecord> = operations.iter().map(record).collect();
         let mut lists = ListInterner::default();
-        match lists.judge(&records, self.level, self.required_order) {
+        match lists.judge(&mut operations.iter().map(record), self.level, self.required_order) {
             Verdict::Holds => PropertyResult::Held,
             Verdict::Violated(found) => {
+                let in_cycle = found.cycle.iter().flat_map(|edge| [edge.from, edge.to]);
+                let mut records = BTreeMap::new();
+                for index in in_cycle.chain(found.among.iter().copied()) {
+                    records.entry(index).or_insert_with(|| record(&operations[index as usize]));
+                }
                 let counterexample = Counterexample {
                     records: &records,
                     lists: &lists,
@@ -147,30 +152,30 @@ impl TransactionRecord {
 
 /// Assigns numeric IDs to the lists in a history and to their values. The lists are keyed by name.
 #[derive(Default)]
-pub(super) struct ListInterner<'a>(BTreeMap<&'a Value, InternedList<'a>>);
+pub(super) struct ListInterner(BTreeMap<Value, InternedList>);
 
 /// The numeric IDs assigned to one list and to its values.
 #[derive(Default)]
-struct InternedList<'a> {
+struct InternedList {
     number: u32,
     /// Each value's ID, and whether a transaction has appended it.
-    values: BTreeMap<&'a Value, (u32, bool)>,
+    values: BTreeMap<Value, (u32, bool)>,
     /// The values returned by the most recent read of this list. Their IDs are cached in `numbers`, because the next
     /// read usually starts with the same values.
-    latest: &'a [Value],
+    latest: Vec<Value>,
     numbers: Vec<u32>,
 }
 
-impl<'a> ListInterner<'a> {
+impl ListInterner {
     fn judge(
         &mut self,
-        records: &'a [TransactionRecord],
+        records: &mut dyn Iterator<Item = TransactionRecord>,
         level: ConsistencyModel,
         required_order: RequiredOrder,
     ) -> Verdict {
         let mut history = TransactionHistory::default();
         for record in records {
-            if let Err(why) = self.add(record, &mut history) {
+            if let Err(why) = self.add(&record, &mut history) {
                 // The rest of the history cannot be checked. If an invalid read has already been found, still report it
                 // as a violation.
                 let wrong = history.reads.direct_anomalies(level).next().cloned();
@@ -194,7 +199,7 @@ impl<'a> ListInterner<'a> {
     /// Adds a transaction to the history, or returns the reason why it cannot be checked.
     fn add(
         &mut self,
-        record: &'a TransactionRecord,
+        record: &TransactionRecord,
         history: &mut TransactionHistory,
     ) -> Result<(), &'static str> {
         // For each access: the list, the value appended (if any) and the values read.
@@ -231,31 +236,33 @@ impl<'a> ListInterner<'a> {
         Ok(())
     }
 
-    fn list(&mut self, name: &'a Value) -> &mut InternedList<'a> {
+    fn list(&mut self, name: &Value) -> &mut InternedList {
         let number = self.0.len() as u32;
-        self.0.entry(name).or_insert_with(|| InternedList { number, ..InternedList::default() })
+        self.0
+            .entry(name.clone())
+            .or_insert_with(|| InternedList { number, ..InternedList::default() })
     }
 
     /// Looks up a list's name by ID.
-    pub(super) fn name(&self, object: Option<u32>) -> &'a Value {
+    pub(super) fn name(&self, object: Option<u32>) -> &Value {
         let found = self.0.iter().find(|(_, list)| Some(list.number) == object);
         found.map_or(&Value::Nil, |(name, _)| name)
     }
 
     /// Looks up a value in a list by ID.
-    pub(super) fn value(&self, list: &Value, value: Option<u32>) -> &'a Value {
+    pub(super) fn value(&self, list: &Value, value: Option<u32>) -> &Value {
         let found = self.0[list].values.iter().find(|(_, (number, _))| Some(*number) == value);
         found.map_or(&Value::Nil, |(value, _)| value)
     }
 }
 
-impl<'a> InternedList<'a> {
-    fn entry(&mut self, value: &'a Value) -> &mut (u32, bool) {
+impl InternedList {
+    fn entry(&mut self, value: &Value) -> &mut (u32, bool) {
         let number = self.values.len() as u32;
-        self.values.entry(value).or_insert((number, false))
+        self.values.entry(value.clone()).or_insert((number, false))
     }
 
-    fn append(&mut self, value: &'a Value) -> Result<u32, &'static str> {
+    fn append(&mut self, value: &Value) -> Result<u32, &'static str> {
         let (number, is_appended) = self.entry(value);
         if std::mem::replace(is_appended, true) {
             return Err("appends a value that had already been appended");
@@ -263,14 +270,15 @@ impl<'a> InternedList<'a> {
         Ok(*number)
     }
 
-    fn read(&mut self, values: &'a [Value]) -> Vec<u32> {
-        let same = values.iter().zip(self.latest).take_while(|(one, other)| one == other).count();
+    fn read(&mut self, values: &[Value]) -> Vec<u32> {
+        let same = values.iter().zip(&self.latest).take_while(|(one, other)| one == other).count();
         self.numbers.truncate(same);
         for value in &values[same..] {
             let (number, _) = *self.entry(value);
             self.numbers.push(number);
         }
-        self.latest = values;
+        self.latest.truncate(same);
+        self.latest.extend_from_slice(&values[same..]);
         self.numbers.clone()
     }
 }
