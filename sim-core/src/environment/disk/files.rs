@@ -1,6 +1,7 @@
 //! Passes file calls to the [`FileSystemModel`] that a process has attached, or else to the engine's own [`Volume`].
 
 use std::hash::Hasher;
+use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
 use super::volume::{SurvivorSelector, Volume};
@@ -12,8 +13,17 @@ use crate::contract::files::model::{Completion, FileSystemModel, Losses, MountPo
 /// The files on one disk. Only an exhaustive search clones and hashes them, and it offers no mount point.
 #[derive(Clone, Default)]
 pub(super) struct Files {
-    volume: Volume,
+    volume: ManuallyDrop<Volume>,
     mount_point: Option<Arc<MountPoint>>,
+}
+
+/// Drops the volume in this crate. The compiler would otherwise generate the code that drops its maps again for every
+/// protocol. The empty volume that is left behind owns no memory.
+impl Drop for Files {
+    #[inline(never)]
+    fn drop(&mut self) {
+        *self.volume = Volume::default();
+    }
 }
 
 impl Losses for (SurvivorSelector<'_>, LostWrites<'_>) {
