@@ -10,7 +10,7 @@ jobs:
       - run: cargo test
       - name: Run 10,000 new seeds
         run: >
-          cargo run --release -- run swarm --seeds ${{ github.run_number }}0000..${{ github.run_number }}9999
+          cargo run --release -- run swarm --seeds 10000 --salt ${{ github.run_id }}
           --format html=results/report.html
       - name: Check that every known flaw is still found
         run: cargo run --release -- zoo --fast
