@@ -17,20 +17,45 @@ fn every_link_of_a_page_leads_somewhere() {
         for link in links(&text) {
             let (path, heading) = link.split_once('#').unwrap_or((link, ""));
             let target = if path.is_empty() { page.clone() } else { folder.join(path) };
-            let leads = match heading {
-                "" => target.exists(),
-                heading => {
-                    fs::read_to_string(&target).is_ok_and(|text| has_heading(&text, heading))
-                }
-            };
             checked += 1;
-            if !leads {
+            if !exists(&target, heading) {
                 broken.push(format!("{}: {link}", page.strip_prefix(&root).unwrap().display()));
             }
         }
     }
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
     assert!(checked > 500, "only {checked} links");
+}
+
+/// Comments, messages and starters name a page by its path in the repository.
+#[test]
+fn every_page_that_the_source_mentions_exists() {
+    let root = super::root();
+    let endings = ["rs", "md", "toml", "yaml", "yml", "sh", "py", "go", "js", "html", "txt"];
+    let mut checked = 0;
+    for file in [&root, &root.join(".ci")].into_iter().flat_map(|folder| files(folder, &endings)) {
+        let bytes = fs::read(&file).expect("the file is readable");
+        let text = String::from_utf8_lossy(&bytes);
+        let lines = text.lines().filter(|line| line.contains("docs/"));
+        let is_separator = |it: char| !it.is_alphanumeric() && !"/._-#*".contains(it);
+        for word in lines.flat_map(|line| line.split(is_separator)) {
+            let link = word.trim_end_matches('.');
+            if link.starts_with("docs/") && link.contains(".md") && !link.contains('*') {
+                let (path, heading) = link.split_once('#').unwrap_or((link, ""));
+                assert!(exists(&root.join(path), heading), "{}: {link}", file.display());
+                checked += 1;
+            }
+        }
+    }
+    assert!(checked > 20, "only {checked} mentions");
+}
+
+/// Returns whether `target` exists and, unless `heading` is empty, has that heading.
+fn exists(target: &Path, heading: &str) -> bool {
+    match heading {
+        "" => target.exists(),
+        _ => fs::read_to_string(target).is_ok_and(|text| has_heading(&text, heading)),
+    }
 }
 
 /// Returns the links to local pages and files. External links are not checked.

@@ -5,12 +5,18 @@ mod commands;
 mod examples;
 mod links;
 mod quotations;
+mod shell;
+mod snippets;
+mod stack;
 mod tables;
 #[cfg(unix)]
 mod tutorial;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+
+/// This page has a test of its own, which compiles its code and runs its commands.
+const TUTORIAL: &str = "docs/tutorial.md";
 
 /// The root of the repository.
 fn root() -> PathBuf {
@@ -20,6 +26,17 @@ fn root() -> PathBuf {
 /// Reads a file, given its path relative to the repository root.
 fn read(path: &str) -> String {
     fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// The path and text of the README and of each page of the manual.
+fn pages() -> Vec<(String, String)> {
+    let paths = files(&root().join("docs"), &["md"]).into_iter().chain([root().join("README.md")]);
+    let page = |path: PathBuf| {
+        let name =
+            path.strip_prefix(root()).expect("the file is in the repository").display().to_string();
+        (name.replace('\\', "/"), fs::read_to_string(&path).expect("a page can be read"))
+    };
+    paths.map(page).collect()
 }
 
 /// Returns the language and content of each fenced code block in `page`.

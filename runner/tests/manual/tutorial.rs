@@ -6,9 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use crate::commands::{ConsoleExample, examples, first_missing};
-use crate::{blocks, read, root};
-
-pub(super) const PAGE: &str = "docs/tutorial.md";
+use crate::{TUTORIAL, blocks, read, root};
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
@@ -16,7 +14,7 @@ fn every_step_prints_what_the_tutorial_shows() {
     let scratch = tempfile::tempdir().expect("a temporary folder");
     let mut session = TutorialSession { folder: scratch.path().to_owned(), seed: None };
     let mut ran = 0;
-    for (language, block) in blocks(&read(PAGE)) {
+    for (language, block) in blocks(&read(TUTORIAL)) {
         let folder = &session.folder;
         let (first, rest) = block.split_once('\n').expect("a block has a line");
         match (&*language, first.split_once(' ')) {
