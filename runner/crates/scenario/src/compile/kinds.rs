@@ -296,7 +296,7 @@ mod tests {
     fn the_manual_has_each_kind_with_its_further_keys() {
         let manual = include_str!("../../../../../docs/reference/scenarios/faults.md");
         for kind in KINDS.iter().filter(|kind| !kind.tampers()) {
-            let begins = format!("| `{}: ", kind.key);
+            let begins = format!("| `{}: ", kind.name());
             let row = manual.lines().find(|line| line.starts_with(&begins));
             let row = row.unwrap_or_else(|| panic!("no row begins with {begins}"));
             assert!(kind.extra_keys.iter().all(|key| row.contains(&format!("`{key}"))), "{row}");
