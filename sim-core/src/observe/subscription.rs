@@ -6,6 +6,17 @@ use crate::contract::protocol::Protocol;
 
 /// A named part of a node's state, to which checkers can [subscribe](Subscription). A protocol lists its aspects in
 /// [`Protocol::ASPECTS`].
+///
+/// ```
+/// use sim_core::check::Aspect;
+///
+/// struct Voter {
+///     term: u64,
+/// }
+///
+/// const TERM: Aspect<Voter> = Aspect::new("term", |voter| voter.term);
+/// assert_ne!(TERM.digest(&Voter { term: 1 }), TERM.digest(&Voter { term: 2 }));
+/// ```
 pub struct Aspect<P> {
     name: &'static str,
     digest: fn(&P) -> u64,
