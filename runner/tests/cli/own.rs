@@ -93,6 +93,8 @@ fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
         .assert_code(0);
     let source = "git = \"https://example.com/sim\", rev = \"1a\"";
     assert_eq!(sandbox.read("there/Cargo.toml").matches(source).count(), 3);
+    assert!(manifest.contains("\nsim-workloads"));
+    assert!(sandbox.read("there/Cargo.toml").contains("\n# sim-workloads"));
 }
 
 /// The starters of all workloads come from one template, so every workload must define the names that it imports.
