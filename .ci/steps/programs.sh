@@ -242,7 +242,7 @@ step_learn() {
         verify_exercises rust rs "${SEEDS:-2}"
         # The tests build solutions with the toolchain that built the tests.
         with_oldest_rust rustup target add wasm32-wasip1
-        with_oldest_rust cargo test --workspace --test cli learns:: -- --ignored
+        SIM=$sim with_oldest_rust cargo test --workspace --test cli learns:: -- --ignored
     else
         skip "the exercises in Rust: the target wasm32-wasip1 cannot be installed"
     fi

@@ -15,10 +15,10 @@ step_format() {
 }
 
 step_lint() {
-    local workspace
+    local workspace target=${CARGO_TARGET_DIR:-$PWD/target}
     for workspace in "${workspaces[@]}"; do
         # One target folder lets the workspaces share dependencies. Nothing is linked, so libFuzzer need not be built.
-        (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --target-dir "$OLDPWD/target" \
+        (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --target-dir "$target" \
             --workspace --all-targets -- -D warnings)
     done
     # As a crate from `sim new` uses it.
@@ -43,6 +43,30 @@ lint_scripts() {
 }
 
 step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
+
+# Starts `lint` and `docs` in the background, unless that has happened.
+static_job=
+start_static_checks() {
+    [ -z "$static_job" ] || return 0
+    # Other steps run rustup too, which is not safe to run twice at once.
+    has_target wasm32-unknown-unknown || true
+    (
+        renice -n 19 -p "$(exec sh -c 'echo $PPID')" >/dev/null || true
+        # Cargo locks its target folder, which the other steps need.
+        export CARGO_TARGET_DIR=$PWD/target/lint
+        step_lint
+        step_docs
+    ) >"$scratch/static.log" 2>&1 &
+    static_job=$!
+}
+
+finish_static_checks() {
+    [ "$static_job" != finished ] || return 0
+    start_static_checks
+    wait "$static_job" || { cat "$scratch/static.log"; exit 1; }
+    cat "$scratch/static.log"
+    static_job=finished
+}
 
 step_workflows() {
     if has_tool shellcheck; then

@@ -5,6 +5,13 @@
 
 step_tests() { with_oldest_rust cargo test --workspace; }
 
+# The tests of the command line that take long without optimisation. These are all ignored tests that no other step runs.
+step_slow() {
+    needs_release_build
+    SIM=$sim with_oldest_rust cargo test --workspace --test cli -- --ignored \
+        --skip released:: --skip sabotage:: --skip own:: --skip learns:: --skip under_ptrace --skip slurm
+}
+
 # CHROMIUM can name another browser.
 find_chromium() { command -v "${CHROMIUM:-chromium}" || command -v chromium-browser || command -v google-chrome; }
 

@@ -151,12 +151,13 @@ fn states_are_not_recorded_beyond_the_budget() {
 #[test]
 fn a_long_file_name_keeps_its_line_number() {
     let scenario = "consistent_hashing/flaws/answers_before_sync";
-    let brief = Sandbox::new().sim(&["explain", scenario, ENOUGH_TIME]).assert_code(0).out;
+    let brief = Sandbox::new().sim(&["explain", scenario, "--budget=1ms"]).assert_code(0).out;
     let (_, after) = brief.split_once("_hashing/src/lib.rs:").unwrap_or_else(|| panic!("{brief}"));
     assert!(after.lines().next().is_some_and(|line| line.parse::<u32>().is_ok()), "{brief}");
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn it_does_not_depend_on_the_number_of_threads() {
     let sandbox = sandbox();
     for arguments in [OF_EVEN.to_vec(), of_stale()] {
@@ -183,6 +184,7 @@ fn each_chain_begins_with_a_timer() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_stale_read_is_explained_by_the_read_and_what_it_missed() {
     let sandbox = sandbox();
     let explanation = explained(&sandbox, &of_stale());
@@ -229,6 +231,7 @@ fn a_missing_answer_is_explained_by_what_did_not_arrive() {
 /// `sim explain` suggests a change to one random decision that prevents the failure. Adding it to the scenario's
 /// `schedule` must make the run pass.
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn the_counterfactual_passes_when_added_to_the_schedule() {
     let sandbox = sandbox();
     let sibling = &explained(&sandbox, &of_stale())["sibling"];
@@ -245,6 +248,7 @@ fn the_counterfactual_passes_when_added_to_the_schedule() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_run_is_shrunk_first_and_the_last_line_replays_the_shrunk_run() {
     let sandbox = sandbox();
     let arguments = ["explain", "even.yaml", "--set=config.flaw=half_quorum_of_even", "--seed=0"];
@@ -334,6 +338,7 @@ fn a_saved_failure_is_explained_like_its_seed() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_restart_shows_the_state_that_it_lost() {
     let flaw = "--set=config.flaw=vote_not_durable";
     let command = ["explain", "raft/lost_vote", flaw, "--seed=0", "--no-control", ENOUGH_TIME];

@@ -37,6 +37,7 @@ fn a_final_read_keeps_its_pause_and_a_hundred_runs_remove_most_requests() {
 
 #[cfg(feature = "all-protocols")]
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_small_budget_is_enough_if_another_seed_needs_fewer_requests() {
     let sandbox = Sandbox::new();
     let options = ["--no-control", "--runs=1000"];
@@ -47,6 +48,7 @@ fn a_small_budget_is_enough_if_another_seed_needs_fewer_requests() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_liveness_violation_keeps_the_nodes_and_the_request_that_it_needs() {
     let sandbox = Sandbox::new();
     let options = ["--no-control", "--runs=300"];
@@ -70,6 +72,7 @@ fn a_bug_that_needs_impatient_clients_gets_a_request_after_the_violation() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_schedule_is_optional_unless_the_fixed_code_has_applied_it() {
     let sandbox = Sandbox::new();
     let text = |options| shrunk(&sandbox, "raft/lost_vote", "vote_not_durable", options).1;
@@ -80,6 +83,7 @@ fn a_schedule_is_optional_unless_the_fixed_code_has_applied_it() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn the_user_can_name_a_control() {
     let sandbox = Sandbox::new();
     let shrunk = |control| {

@@ -50,6 +50,7 @@ fn isolate_is_written_in_the_scenario_of_a_run() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn isolate_is_shrunk_to_the_node_that_matters() {
     let sandbox = sandbox("A, B, C, D, E", "isolate: 'A,E', at: 1s, until: 4500ms");
     sandbox.write("x.yaml", &sandbox.read("x.yaml").replace("put x 1", "put x 1, expect: ok"));

@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use serde_json::{Value, json};
 
-use super::sandbox::{CommandOutput, SIM, Sandbox};
+use super::sandbox::{CommandOutput, Sandbox, fastest_sim};
 
 fn shipped(path: &str) -> String {
     let exercises = Path::new(env!("CARGO_MANIFEST_DIR")).join("learn/exercises");
@@ -18,7 +18,7 @@ fn shipped(path: &str) -> String {
 /// Runs `sim` with a `PATH` that contains no compilers.
 fn without_tools(sandbox: &Sandbox, arguments: &[&str]) -> CommandOutput {
     CommandOutput::run(
-        sandbox.command(Path::new(SIM), arguments).env("PATH", sandbox.at("scenarios")),
+        sandbox.command(&fastest_sim(), arguments).env("PATH", sandbox.at("scenarios")),
     )
 }
 
@@ -221,7 +221,7 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
         "n0 restarts, finds on disk",
         "the start of its new block",
     ] {
-        let mut command = sandbox.command(Path::new(SIM), &["learn", "--hint"]);
+        let mut command = sandbox.command(&fastest_sim(), &["learn", "--hint"]);
         let hint = CommandOutput::run(command.current_dir(sandbox.at("same-id"))).assert_code(1);
         let (judged, given) = hint.out.split_once("Hint").unwrap();
         assert!(!judged.contains("passed"), "progress survives: {hint:#?}");
@@ -229,7 +229,7 @@ fn a_learner_is_led_from_a_failure_to_the_end() {
         assert!(given.join(" ").contains(expected), "{hint:#?}");
     }
 
-    let mut command = sandbox.command(Path::new(SIM), &["learn", "same-id"]);
+    let mut command = sandbox.command(&fastest_sim(), &["learn", "same-id"]);
     let mut watcher = command.stdout(Stdio::piped()).spawn().unwrap();
     let mut saves = ["not Rust".into(), shipped("same-id/reference.rs")].into_iter();
     let mut verdicts = Vec::new();

@@ -150,6 +150,7 @@ fn round_trip((scenario, results): ExportCase, verdict: &str) {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn the_export_of_a_correct_run_passes_or_gets_no_verdict() {
     // Skip the `linux` protocol, which needs an installed server. `.ci/run servers` checks its export.
     for entry in sim_runner::Catalogue::standard().entries().filter(|it| it.name() != "linux") {

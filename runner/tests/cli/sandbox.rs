@@ -39,6 +39,11 @@ expect:
 /// The path of the `sim` binary.
 pub(super) const SIM: &str = env!("CARGO_BIN_EXE_sim");
 
+/// The `sim` that [`Sandbox::sim`] runs. The environment variable `SIM` can name a release build for the slow tests.
+pub(super) fn fastest_sim() -> PathBuf {
+    std::env::var_os("SIM").map_or_else(|| SIM.into(), PathBuf::from)
+}
+
 /// A temporary working directory for commands, which initially contains two scenarios.
 pub(super) struct Sandbox {
     pub(super) folder: tempfile::TempDir,
@@ -90,7 +95,7 @@ impl Sandbox {
 
     /// Runs `sim`.
     pub(super) fn sim(&self, arguments: &[&str]) -> CommandOutput {
-        CommandOutput::run(&mut self.command(Path::new(SIM), arguments))
+        CommandOutput::run(&mut self.command(&fastest_sim(), arguments))
     }
 
     /// Runs a shell command, in which `$SIM` is the path of `sim`.

@@ -79,6 +79,7 @@ fn a_failing_seed_becomes_a_small_scenario_that_fails() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn the_number_of_threads_changes_nothing() {
     let sandbox = sandbox();
     for jobs in ["1", "3"] {
@@ -142,6 +143,7 @@ fn a_budget_ends_it_with_the_smallest_scenario_so_far() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_saved_failure_is_shrunk_beside_its_file() {
     let sandbox = sandbox();
     let _ = sandbox.sim(&["run", "scenarios/loses.yaml", "--seeds", "3..4"]).assert_code(1);
@@ -207,6 +209,7 @@ fn a_liveness_violation_keeps_its_deadline() {
 /// Shrinking must not produce a scenario in which no protocol could make progress. For example, an isolated or
 /// permanently crashed node never has a leader, which is not a bug.
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_shrunk_liveness_violation_still_needs_its_faults() {
     let sandbox = Sandbox::new();
     let shrink = ["shrink", "scenarios/small/agree.yaml", "--seed", "0", "--out", "goal.yaml"];
@@ -235,6 +238,7 @@ expect: { always: [one_leader_per_term, leader_completeness], eventually: { repl
 ";
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_flaw_that_ends_a_long_run_early_is_shrunk_as_far() {
     let sandbox = Sandbox::new();
     sandbox.write("scenarios/early.yaml", EARLY);
@@ -249,6 +253,7 @@ fn a_flaw_that_ends_a_long_run_early_is_shrunk_as_far() {
 /// A scheduled crash identifies the step to interrupt by its number. The shrinker must adjust that number when it
 /// removes earlier requests.
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
     let sandbox = Sandbox::new();
     let scenario =
@@ -266,6 +271,7 @@ fn a_crash_stays_in_its_step_when_earlier_steps_are_removed() {
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_request() {
     let sandbox = Sandbox::new();
     sandbox.write(
@@ -285,6 +291,7 @@ fn an_answer_that_a_partition_prevents_is_shrunk_to_the_partition_and_the_reques
 /// The request in this test fails by getting no reply, and it must fail in the same way after shrinking. If the
 /// shrinker removed the partition, the request would still fail, but by returning a wrong value.
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_failing_request_keeps_its_wrong_result() {
     let sandbox = Sandbox::new();
     sandbox.write(
@@ -333,6 +340,7 @@ expect: { always: [linearizable] }
 ";
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
     let sandbox = Sandbox::new();
     sandbox.write("two.yaml", TWO_BUGS);
@@ -360,6 +368,7 @@ fn two_bugs_of_one_protocol_have_an_entry_and_a_smallest_scenario_each() {
 /// Shrinking must not increase the number of requests. In this scenario, the partition blocks the clients, so removing
 /// it would let them send more requests.
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn an_unfinished_search_does_not_end_with_more_requests() {
     let sandbox = Sandbox::new();
     sandbox.write(
@@ -382,6 +391,7 @@ expect: { always: [linearizable] }
 }
 
 #[test]
+#[ignore = "needs a release build: `.ci/run slow`"]
 fn a_violation_by_another_input_is_reported() {
     let flaw = ["--set", "config.flaw=accepts_against_promise", "--seed=17", "--runs=300"];
     let output =
