@@ -58,9 +58,14 @@ sim=$release_target/release/sim
 release_job=
 start_release_build() {
     .ci/packages
+    # For an example, Cargo also builds the libraries of the tests. Neither program uses these large ones.
+    local library unused=()
+    for library in wast wasm-encoder http tungstenite libyaml-rs yaml_serde nix portable-pty vt100 clojure-reader; do
+        unused+=(--config "profile.release.package.$library.opt-level=0")
+    done
     (
         cd target/package/crates/sim-runner
-        exec nice -n 19 cargo build --release --bin sim --example peer --target-dir "$release_target"
+        exec nice -n 19 cargo build --release --bin sim --example peer --target-dir "$release_target" "${unused[@]}"
     ) >"$scratch/release.log" 2>&1 &
     release_job=$!
 }
