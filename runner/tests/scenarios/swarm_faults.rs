@@ -3,6 +3,7 @@
 use sim_runner::Catalogue;
 use sim_runner::scenario::ScenarioSource;
 
+use crate::fingerprints::{prepare, run};
 use crate::swarm_all::{count, error, source, sweep, written};
 
 fn runs_with(part: &str, protocol: &str, overrides: &[&str]) -> usize {
@@ -18,6 +19,7 @@ fn each_addition_occurs_and_can_be_switched_off() {
             "do: get",
             &["swarm.clients.final_reads=false", "clients.count=1", "clients.mix={ put: 1 }"],
         ),
+        ("retry: 400ms", &["clients.timeout=2s", "clients.retry=200ms"]),
         ("resume: seeded", &["resume=arrival", "ties=arrival"]),
         ("role: leader", &["swarm.faults.traps=~"]),
     ] {
@@ -26,6 +28,29 @@ fn each_addition_occurs_and_can_be_switched_off() {
             assert_eq!(runs_with(part, "raft", &[switch]), 0, "{switch}");
         }
     }
+}
+
+#[test]
+fn some_runs_are_partitioned_from_the_start_unless_partitions_are_configured() {
+    let runs = |overrides| {
+        let texts = written(&source("raft", overrides), 24);
+        let faults = texts.iter().flat_map(|text| text.split("\n  - "));
+        faults.filter(|fault| fault.starts_with("partition:") && fault.contains("at: 0s")).count()
+    };
+    assert!(runs(&[]) > 0);
+    assert_eq!(runs(&["swarm.faults.partition.every=1s"]), 0);
+    assert_eq!(runs(&["swarm.faults.traps=~"]), 0);
+}
+
+#[test]
+fn a_ring_change_that_leaves_a_write_behind_is_found_without_a_read() {
+    let path = crate::root().join("scenarios/dynamo/bootstrap_from_majority.yaml");
+    let fails = |flaw| {
+        let overrides = [flaw, "expect={ always: [acknowledged_is_held] }"];
+        run(&*prepare(&path, &overrides), 0..3, 1, true).failures
+    };
+    assert!(format!("{:?}", fails("config.flaw=fetches_from_one")).contains("took effect"));
+    assert!(fails("config.flaw=~").is_empty());
 }
 
 #[test]
