@@ -30,6 +30,7 @@ pub use self::simulator::{MetricValue, Operation, OperationView, Simulator};
 pub use self::tracer::{StateReconstructor, TracedNodes, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
 pub use crate::observe::tracer::{TraceCodec, Tracer};
+pub use crate::run::sim::CrashLimit;
 
 use std::marker::PhantomData;
 

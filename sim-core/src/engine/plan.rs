@@ -7,7 +7,7 @@ use crate::contract::client::ScriptedTask;
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
 use crate::environment::world::{EnvironmentSettings, TrafficLimits};
-use crate::run::sim::SeedChange;
+use crate::run::sim::{CrashLimit, SeedChange};
 use crate::values::id::RequestId;
 use crate::values::time::Duration;
 
@@ -103,6 +103,8 @@ pub struct RunPlan {
     /// Whether the seed orders the inputs that are waiting at the end of a pause. See
     /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
     pub seeded_resume: bool,
+    /// A limit on the number of nodes that crashes may take down.
+    pub crash_limit: Option<CrashLimit>,
 }
 
 /// The former name of [`RunPlan`], kept for backward compatibility.
@@ -202,6 +204,7 @@ impl RunPlan {
             decider: None,
             reseeds: Vec::new(),
             seeded_resume: false,
+            crash_limit: None,
         }
     }
 }

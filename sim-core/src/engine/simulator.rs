@@ -311,6 +311,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn begin(&mut self, mut plan: RunPlan) {
         let seeded_resume = plan.seeded_resume;
+        let crash_limit = plan.crash_limit.take();
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
         let setup = self.setup(plan);
@@ -322,6 +323,9 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             empty => empty.insert(Simulation::new(setup)),
         };
         simulation.limit(traffic);
+        if let Some(limit) = crash_limit {
+            simulation.limit_crashes(limit);
+        }
         if seeded_resume {
             simulation.resume_in_seeded_order();
         }

@@ -52,6 +52,12 @@ pub struct FaultModel {
     pub slowest_timer: Duration,
     /// The time that background work needs after the last request. Set by [`settles_within`](Self::settles_within).
     pub settling: Duration,
+    /// The shortest timeout that a round trip must beat. Set by [`times_out_after`](Self::times_out_after).
+    pub shortest_timeout: Duration,
+    /// How long the chaos phase may become. Set by [`faults_end_within`](Self::faults_end_within).
+    pub longest_chaos: Duration,
+    /// The roles in which a running node counts as down. Set by [`counts_as_down`](Self::counts_as_down).
+    pub down_roles: &'static [&'static str],
 }
 
 /// A kind of fault that a protocol may tolerate.
@@ -144,6 +150,9 @@ impl FaultModel {
         unsupported: &[],
         slowest_timer: Duration::ZERO,
         settling: Duration::ZERO,
+        shortest_timeout: Duration::MAX,
+        longest_chaos: Duration::MAX,
+        down_roles: &[],
     };
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
@@ -210,6 +219,31 @@ impl FaultModel {
     #[must_use]
     pub const fn waits_for(self, timer: Duration) -> Self {
         Self { slowest_timer: longer(self.slowest_timer, timer), ..self }
+    }
+
+    /// Declares a timeout that prevents progress unless a round trip, with a sync at each end, is faster. An example is
+    /// Raft's election timeout. If a scenario's network or disk is too slow for the shortest of these timeouts,
+    /// `swarm: all` says so, and does not check liveness by default.
+    #[must_use]
+    pub const fn times_out_after(self, timeout: Duration) -> Self {
+        Self { shortest_timeout: shorter(self.shortest_timeout, timeout), ..self }
+    }
+
+    /// Declares that safety depends on a bound on delays. Slow timers, links and disks then do not lengthen the default
+    /// chaos phase beyond this time.
+    #[must_use]
+    pub const fn faults_end_within(self, time: Duration) -> Self {
+        Self { longest_chaos: shorter(self.longest_chaos, time), ..self }
+    }
+
+    /// Declares that only a minority of the nodes may be down or in one of these roles at any time. This suits a replica
+    /// that recovers its state from its peers, as in Viewstamped Replication.
+    ///
+    /// `swarm: all` then skips the crashes that would exceed the limit. It also leaves out disk errors, which crash a
+    /// node, and permanent failures, which could keep a recovery from finishing.
+    #[must_use]
+    pub const fn counts_as_down(self, roles: &'static [&'static str]) -> Self {
+        Self { down_roles: roles, ..self }
     }
 
     /// Declares background work, such as anti-entropy, that may need this many `rounds` of the given `period` after the
@@ -292,6 +326,8 @@ impl FaultModel {
             startup: self.startup.max(other.startup),
             slowest_timer: self.slowest_timer.max(other.slowest_timer),
             settling: self.settling.max(other.settling),
+            shortest_timeout: self.shortest_timeout.min(other.shortest_timeout),
+            longest_chaos: self.longest_chaos.min(other.longest_chaos),
             ..self
         }
     }
@@ -303,6 +339,10 @@ const fn times(count: u32, time: Duration) -> Duration {
 
 const fn longer(one: Duration, other: Duration) -> Duration {
     if one.as_nanos() > other.as_nanos() { one } else { other }
+}
+
+const fn shorter(one: Duration, other: Duration) -> Duration {
+    if one.as_nanos() < other.as_nanos() { one } else { other }
 }
 
 const fn bits(mut hazards: &[FaultClass]) -> u32 {

@@ -88,6 +88,13 @@ pub enum ConfigDiagnosticKind {
         /// The minimum number of nodes.
         least: u32,
     },
+    /// The cluster can run, but is too small to make progress. The scenario gets a warning.
+    MissingRole {
+        /// The number of nodes that fills every role.
+        least: u32,
+        /// The operations that have no node to go to. The scenario is rejected if its workload includes one.
+        operations: &'static [&'static str],
+    },
     /// The node cannot start with this setting. The scenario is rejected.
     Unusable {
         /// The key under `config`.
@@ -222,6 +229,15 @@ impl<'a, C> ConfigDiagnostics<'a, C> {
     pub fn needs_nodes(&mut self, least: u32, reason: &str) {
         if self.cluster.size() < least {
             self.remark(NodeId(0), ConfigDiagnosticKind::TooFewNodes { least }, reason);
+        }
+    }
+
+    /// Warns that a cluster with fewer than `least` nodes lacks a role, and so cannot make progress. `swarm: all` does not
+    /// check the liveness of such a cluster by default.
+    pub fn stalls_below(&mut self, least: u32, reason: &str) {
+        if self.cluster.size() < least {
+            let finding = ConfigDiagnosticKind::MissingRole { least, operations: &[] };
+            self.remark(NodeId(0), finding, reason);
         }
     }
 

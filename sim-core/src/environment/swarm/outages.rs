@@ -110,7 +110,7 @@ impl AffectedNodeLimit {
     pub const ALL: [(&'static str, Self); 3] =
         [("one", Self::One), ("minority", Self::Minority), ("any", Self::Any)];
 
-    pub(super) const fn of(self, nodes: u32) -> usize {
+    pub(crate) const fn of(self, nodes: u32) -> usize {
         match self {
             Self::One => 1,
             Self::Minority => (nodes as usize - 1) / 2,

@@ -20,7 +20,11 @@ const MID_STEP: u64 = u64::MAX;
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
+        self.apply_crash_limit(number);
         let fault = self.state.world.fault(number);
+        if self.state.is_skipped(&fault.kind) {
+            return;
+        }
         self.emit(|| TraceEvent::FaultBegins { fault: &fault });
         let (network, id) = (&mut self.state.network, number as usize);
         match &fault.kind {
@@ -84,6 +88,9 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn end_fault(&mut self, number: u32) {
         let fault = self.state.world.fault(number);
+        if self.state.is_skipped(&fault.kind) {
+            return;
+        }
         self.emit(|| TraceEvent::FaultEnds { fault: &fault });
         match &fault.kind {
             FaultKind::Partition { .. }

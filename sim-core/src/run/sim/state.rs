@@ -7,6 +7,7 @@
 use std::any::Any;
 use std::mem::swap;
 
+use super::CrashLimit;
 use super::deadlines::Deadlines;
 use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
@@ -63,6 +64,7 @@ pub(super) struct RunState {
     pub(super) armed: ArmedTraps,
     /// Whether the seed orders the inputs that are waiting at the end of a pause.
     pub(super) seeded_resume: bool,
+    pub(super) crash_limit: Option<Box<CrashLimit>>,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes so far that were not listed in the fault schedule.
@@ -118,6 +120,7 @@ impl RunState {
             adversaries: 0,
             armed: ArmedTraps::default(),
             seeded_resume: false,
+            crash_limit: None,
             observed: false,
             swap: None,
             unplanned_crashes: 0,

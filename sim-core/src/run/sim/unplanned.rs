@@ -66,7 +66,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         let wanted = ask(self.state.decider.as_ref(), trapped, |decider, trapped| {
             decider.crash(&step, trapped)
         });
-        let Some(crash) = wanted.filter(|crash| crash.after <= effects) else { return planned };
+        let Some(crash) = wanted.filter(|crash| crash.after <= effects && self.may_crash(seat))
+        else {
+            return planned;
+        };
         let number = self.state.unplanned_crashes;
         self.state.unplanned_crashes += 1;
         let node = &mut self.nodes[seat.index()];

@@ -1,0 +1,106 @@
+//! Keeps crashes from taking down more nodes than a [`CrashLimit`] allows.
+//!
+//! The limit cannot be applied when the faults are generated, because only the run shows how long a recovery takes.
+
+use super::{RunState, Simulation};
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::environment::fault::{FaultCategory, FaultKind};
+use crate::environment::swarm::AffectedNodeLimit;
+use crate::run::node::Node;
+use crate::values::id::MachineId;
+
+/// A limit on the number of nodes that are down or still recovering. A crash or kill that would exceed it is skipped.
+///
+/// ```
+/// use sim_core::engine::CrashLimit;
+/// use sim_core::swarm::AffectedNodeLimit;
+///
+/// let limit = CrashLimit::new(AffectedNodeLimit::Minority, vec!["recovering"]);
+/// assert_eq!(limit.roles, ["recovering"]);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Debug)]
+pub struct CrashLimit {
+    /// How many nodes may be down at once.
+    pub at_most: AffectedNodeLimit,
+    /// The roles in which a running node counts as down.
+    pub roles: Vec<&'static str>,
+}
+
+impl CrashLimit {
+    /// Creates a limit under which nodes in these `roles` count as down.
+    #[must_use]
+    pub const fn new(at_most: AffectedNodeLimit, roles: Vec<&'static str>) -> Self {
+        Self { at_most, roles }
+    }
+
+    fn counts<P: Protocol>(&self, node: &Node<P>) -> bool {
+        // A mid-step crash sets `down_by` before the process ends.
+        !node.down_by.is_empty()
+            || node.process.as_ref().is_none_or(|process| self.roles.contains(&process.role()))
+    }
+}
+
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    /// Sets the limit for the current run.
+    pub fn limit_crashes(&mut self, limit: CrashLimit) {
+        self.state.crash_limit = Some(Box::new(limit));
+    }
+
+    /// Whether the limit, if there is one, allows this machine to crash now.
+    pub(super) fn may_crash(&self, seat: MachineId) -> bool {
+        self.allowance().is_none_or(|mut allowance| allowance.take(seat))
+    }
+
+    /// Removes the targets that must not crash from a fault that is about to begin.
+    pub(super) fn apply_crash_limit(&mut self, fault: u32) {
+        if let Some(allowance) = self.allowance() {
+            allowance.narrow(&mut self.state.world.faults[fault as usize].kind);
+        }
+    }
+
+    fn allowance(&self) -> Option<Allowance> {
+        let (limit, nodes) = (self.state.crash_limit.as_ref()?, self.state.world.nodes);
+        let mut down = Vec::new();
+        for seat in 0..nodes {
+            if limit.counts(&self.nodes[seat as usize]) {
+                down.push(MachineId(seat));
+            }
+        }
+        Some(Allowance { down, at_most: limit.at_most.of(nodes) })
+    }
+}
+
+impl RunState {
+    /// Whether the limit has removed all targets of a fault, which must then not appear in the trace.
+    pub(super) fn is_skipped(&self, kind: &FaultKind) -> bool {
+        self.crash_limit.is_some()
+            && kind.family() == FaultCategory::Crash
+            && kind.seats().is_empty()
+    }
+}
+
+/// The machines that count as down at one moment, and how many may.
+struct Allowance {
+    down: Vec<MachineId>,
+    at_most: usize,
+}
+
+impl Allowance {
+    /// Counts `seat` as down and returns `true`, unless that would exceed the limit.
+    fn take(&mut self, seat: MachineId) -> bool {
+        let is_new = !self.down.contains(&seat);
+        let fits = self.down.len() + usize::from(is_new) <= self.at_most;
+        self.down.extend((fits && is_new).then_some(seat));
+        fits
+    }
+
+    fn narrow(mut self, kind: &mut FaultKind) {
+        if let FaultKind::Crash { seats, .. } = kind {
+            seats.retain(|&seat| self.take(seat));
+        } else if kind.is_kill() && !kind.seats().iter().all(|&seat| self.take(seat)) {
+            *kind = FaultKind::Crash { seats: Vec::new(), mid_step: false };
+        }
+    }
+}
