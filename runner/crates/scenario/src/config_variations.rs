@@ -27,11 +27,15 @@ impl ConfigVariations {
     /// Reads `swarm.config` from a scenario.
     pub(super) fn of(tree: &Node) -> Self {
         let Some(swarm) = tree.get("swarm") else { return Self::default() };
-        let keep_each = swarm.get("keep_each").and_then(|keep| keep.text()?.parse().ok());
         let entries = swarm.get("config").map_or(&[][..], Node::entries).iter();
         let knobs = entries
             .map(|(key, value)| RandomizedSetting { key: key.clone(), values: extremes(value) });
-        Self { keep_each: keep_each.unwrap_or(Probability::ALWAYS), knobs: knobs.collect() }
+        Self { keep_each: Probability::ALWAYS, knobs: knobs.collect() }
+    }
+
+    /// Sets the probability that a run overrides each setting, if there is one.
+    pub(super) fn keeping(self, keep_each: Option<Probability>) -> Self {
+        Self { keep_each: keep_each.unwrap_or(self.keep_each), ..self }
     }
 
     /// Returns one partial config for every possible (setting, value) pair. Each config contains only that one setting.
@@ -131,8 +135,8 @@ mod tests {
     use super::*;
 
     fn knobs() -> ConfigVariations {
-        let text = "swarm: { keep_each: 50%, config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";
-        ConfigVariations::of(&tree_of(text))
+        let text = "swarm: { config: { batch: 1..64, pace: [5ms..9ms, 1s] } }";
+        ConfigVariations::of(&tree_of(text)).keeping(Some(Probability::from_percent(50)))
     }
 
     fn said(config: &Node) -> Vec<String> {

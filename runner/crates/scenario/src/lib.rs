@@ -2,7 +2,7 @@
 //!
 //! The stages are `source` (decode the file and apply `--set`), `yaml` (parse it into a tree with positions), `de`
 //! (deserialize the tree into the types in `schema`) and `compile` (resolve names and validate). The protocol name is
-//! read first, because it determines the type of `config`. `swarm_all` adds the defaults of `swarm: all` to the tree.
+//! read first, because it determines the type of `config`. `swarm_all` adds the defaults of `swarm: all`.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
@@ -54,7 +54,9 @@ use std::ops::Range;
 use serde::de::DeserializeOwned;
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
-use sim_core::engine::{ConfigId, ProtocolMetadata, ResultId, TaskId, TypedValueStore, ValueStore};
+use sim_core::engine::{
+    ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, TypedValueStore, ValueStore,
+};
 use sim_core::explore::StateSpaceBounds;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
@@ -150,6 +152,8 @@ pub struct CompiledScenario {
     pub unvaried: Vec<String>,
     /// Whether the seed orders the inputs that are waiting at the end of a pause.
     pub seeded_resume: bool,
+    /// The limit on the number of nodes that crashes may take down.
+    pub crash_limit: Option<CrashLimit>,
     pub(crate) kills_and_jumps: KillsAndJumps,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
     pub(crate) tactics: Option<SwarmRandomizer>,
@@ -540,9 +544,10 @@ where
         && (!kill.is_never()
             || jump.is_some()
             || compiled.seeded_resume && !compiled.outline.world.seeded_ties);
-    if has_extra_faults || *traffic != TrafficLimits::default() || has_extra_checks || waits {
+    let has_limits = compiled.crash_limit.is_some() || *traffic != TrafficLimits::default();
+    if has_extra_faults || has_limits || has_extra_checks || waits {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured`, `queue`, `resume`, or random kills and jumps";
+             `measured`, `queue`, `resume`, `down`, or random kills and jumps";
         return Err(
             source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
         );

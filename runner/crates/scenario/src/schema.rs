@@ -36,6 +36,7 @@ pub(super) struct ScenarioDocument {
     pub(super) clients: OptionalField<ClientsSpec>,
     pub(super) script: OptionalField<Vec<Spanned<ScriptedRequestSpec>>>,
     pub(super) faults: OptionalField<Vec<Spanned<FaultSpec>>>,
+    pub(super) down: OptionalField<CrashLimitSpec>,
     pub(super) schedule: OptionalField<Vec<Spanned<DecisionSpec>>>,
     pub(super) swarm: OptionalField<SwarmSpec>,
     pub(super) explore: OptionalField<ExplorationSpec>,
@@ -114,7 +115,7 @@ pub(super) struct LinkSpec {
 }
 
 /// The `disk` section of a scenario.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskSpec {
     pub(super) fsync: OptionalField<DelayDistribution>,
@@ -123,7 +124,7 @@ pub(super) struct DiskSpec {
 }
 
 /// The ranges from which each node's clock skew and drift are drawn.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClockSpec {
     pub(super) skew: OptionalField<InclusiveRange<Duration>>,
@@ -131,7 +132,7 @@ pub(super) struct ClockSpec {
 }
 
 /// The `clients` section, which describes the generated workload.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ClientsSpec {
     pub(super) count: OptionalField<u32>,
@@ -207,6 +208,14 @@ pub(super) struct TriggerSpec {
     pub(super) until: OptionalField<Duration>,
 }
 
+/// The `down` section, which limits how many nodes may be down or in one of `roles` at once.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CrashLimitSpec {
+    pub(super) at_most: OptionalField<String>,
+    pub(super) roles: OptionalField<OneOrMore<Spanned<String>>>,
+}
+
 /// An entry of `schedule`. Exactly one of the first five keys must be set, to identify a random decision. The remaining
 /// keys specify the outcome of that decision.
 #[derive(Deserialize)]
@@ -246,10 +255,10 @@ pub(super) enum ChoiceValue {
 pub(super) type NodeList = OneOrMore<Spanned<CommaSeparatedNames>>;
 
 /// The `swarm` section. It gives the ranges from which faults and settings are randomly drawn for each seed.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SwarmSpec {
-    /// The preset to inherit defaults from. The `swarm_all` module fills them in before this struct is parsed.
+    /// The preset to inherit defaults from. The `swarm_all` module fills them in.
     pub(super) extends: OptionalField<String>,
     /// The time that a node needs to start, during which `swarm: all` injects no random faults.
     pub(super) startup: OptionalField<Duration>,
@@ -268,7 +277,7 @@ pub(super) struct SwarmSpec {
 }
 
 /// The ranges from which each seed draws its network parameters (`swarm.network`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NetworkParameterRanges {
     pub(super) latency: OptionalField<InclusiveRange<Duration>>,
@@ -278,7 +287,7 @@ pub(super) struct NetworkParameterRanges {
 }
 
 /// The ranges from which each seed draws its disk parameters (`swarm.disk`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskParameterRanges {
     pub(super) fsync: OptionalField<InclusiveRange<Duration>>,
@@ -287,7 +296,7 @@ pub(super) struct DiskParameterRanges {
 }
 
 /// The ranges from which each seed draws its workload parameters (`swarm.clients`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct WorkloadParameterRanges {
     pub(super) think: OptionalField<InclusiveRange<Duration>>,
@@ -305,7 +314,7 @@ pub(super) struct MessagePrioritiesSpec {
 }
 
 /// The settings for random faults that are triggered by events in a run (`traps`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct TriggeredFaultsSpec {
     pub(super) at: OptionalField<OneOrMore<Spanned<String>>>,
@@ -335,7 +344,7 @@ pub(super) struct RandomFaultsSpec {
 }
 
 /// The settings for randomly injected disk slowdowns (`disk_slow`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct DiskSlowdownSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -345,7 +354,7 @@ pub(super) struct DiskSlowdownSpec {
 }
 
 /// The settings for randomly injected data loss (`disk_rots` and `disk_forgets`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomDataLossSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -353,7 +362,7 @@ pub(super) struct RandomDataLossSpec {
 }
 
 /// The settings for randomly injected Byzantine faults (`corrupt`).
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ByzantineFaultSpec {
     pub(super) at_most: OptionalField<String>,
@@ -362,7 +371,7 @@ pub(super) struct ByzantineFaultSpec {
 }
 
 /// The settings for randomly injected network partitions.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomPartitionSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -371,7 +380,7 @@ pub(super) struct RandomPartitionSpec {
 }
 
 /// The settings for randomly injected crashes.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomCrashSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -384,7 +393,7 @@ pub(super) struct RandomCrashSpec {
 }
 
 /// The settings for random jumps of wall clocks.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomJumpSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -393,7 +402,7 @@ pub(super) struct RandomJumpSpec {
 }
 
 /// The settings for random `clog` faults, which hold back all messages on a link for a while.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomLinkStallSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -402,7 +411,7 @@ pub(super) struct RandomLinkStallSpec {
 }
 
 /// The settings for a kind of random outage, such as pauses or temporary disk failures.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RandomOutageSpec {
     pub(super) every: OptionalField<InclusiveRange<Duration>>,
@@ -421,7 +430,7 @@ pub(super) struct ExplorationSpec {
 }
 
 /// The `run` section, which sets the length of a run and the seeds.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct RunSpec {
     #[serde(rename = "for")]
@@ -442,7 +451,7 @@ pub(super) struct LimitsSpec {
 }
 
 /// The `expect` section, which lists the properties and coverage points to check.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ExpectationsSpec {
     pub(super) always: OptionalField<OneOrMore<Spanned<String>>>,

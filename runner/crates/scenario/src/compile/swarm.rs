@@ -71,7 +71,7 @@ pub(super) fn swarm(
         excess: given(&spec.beyond_budget).unwrap_or(Probability::NEVER),
         chaos,
     };
-    if draws_nothing(spec, tree) {
+    if spec.extends.is_none() && draws_nothing(spec, tree) {
         let help = set("network", "{ loss: 0%..20% }");
         let help = help.or("add ranges under `node_count`, `disk`, `clock`, `clients` or `faults`");
         diagnostics.error(&at.span, "`swarm` does not specify anything to randomise", help);
@@ -176,7 +176,7 @@ fn listed<T>(all: &[(&str, T)]) -> String {
 }
 
 /// Looks up a name in a table, and reports an error if it is unknown.
-fn named<T: Copy>(
+pub(super) fn named<T: Copy>(
     diagnostics: &mut Diagnostics<'_>,
     name: &Spanned<String>,
     all: &[(&'static str, T)],

@@ -23,6 +23,12 @@ pub(crate) struct OneOrMore<T>(pub(crate) Vec<T>);
 #[derive(Clone, Debug)]
 pub(crate) struct MapEntries<T>(pub(crate) Vec<(Spanned<String>, Spanned<T>)>);
 
+impl<T> Default for MapEntries<T> {
+    fn default() -> Self {
+        Self(Vec::new())
+    }
+}
+
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Spanned<T> {
     fn deserialize<D: de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct SpannedVisitor<T>(PhantomData<T>);

@@ -3,7 +3,7 @@
 use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::fault::FaultCategory;
 use sim_core::protocol::Cluster;
-use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance};
+use sim_core::subject::{ConfigDiagnosticKind, FaultClass, FaultModel, PermanentCrashTolerance};
 
 use crate::NodeConfigs;
 use crate::compile::{MAX_NODES, section};
@@ -20,6 +20,8 @@ pub(super) struct ConfiguredModel {
     pub(super) sizes: Vec<u32>,
     /// The liveness properties whose time limit counts from the last request.
     pub(super) undone_by_requests: Vec<&'static str>,
+    /// Whether the smallest cluster has no node for one of the protocol's roles.
+    pub(super) lacks_role: bool,
     /// The model of each cluster. This is never empty.
     each: Vec<FaultModel>,
 }
@@ -75,7 +77,22 @@ impl ConfiguredModel {
                 .survives(PermanentCrashTolerance::None)
                 .without(&[FaultClass::DiskCorruption]);
         }
-        Self { faults, sizes, undone_by_requests: names.filter(is_undone).collect(), each }
+        if document.down.is_some() || !faults.down_roles.is_empty() {
+            // The limit cannot prevent the crash that follows a disk error, or the loss of a peer that a recovery needs.
+            faults =
+                faults.survives(PermanentCrashTolerance::None).without(&[FaultClass::DiskErrors]);
+        }
+        let lacks_role = drawn.first().zip(configs.first()).is_some_and(|(&size, configs)| {
+            let remarks = terms.review(&configs.cluster(size));
+            remarks.iter().any(|it| matches!(it.finding, ConfigDiagnosticKind::MissingRole { .. }))
+        });
+        Self {
+            faults,
+            sizes,
+            lacks_role,
+            undone_by_requests: names.filter(is_undone).collect(),
+            each,
+        }
     }
 
     /// Whether every cluster guarantees the property.

@@ -5,12 +5,12 @@ use sim_core::engine::PropertyKind;
 use sim_core::subject::{FaultClass, Renames};
 use sim_core::time::Duration;
 use sim_text::suggest;
-use sim_yaml::{Node, Value, map, scalar};
 
-use super::timing::Timing;
-use super::{ALL, Inputs, at, map_of, percent, words};
+use super::section::{Section, key};
+use super::timing::{MAX_LASTING_LOSS, Timing, excessive_round_trip, written_loss};
+use super::{ALL, Inputs, percent};
 use crate::compile::{given, section};
-use crate::schema::{PercentOrWeight, ScenarioDocument};
+use crate::schema::{ExpectationsSpec, PercentOrWeight, ScenarioDocument};
 
 /// The properties that are checked without being named in the scenario.
 #[derive(Default)]
@@ -40,7 +40,7 @@ pub(super) fn written_limits(
 }
 
 impl DefaultProperties {
-    pub(super) fn new(inputs: &Inputs<'_>) -> Self {
+    pub(super) fn new(inputs: &Inputs<'_>, target: &mut Section<'_, ExpectationsSpec>) -> Self {
         let Inputs { document, facts, model, .. } = inputs;
         let expect = section(&document.expect);
         let lists = [expect.map(|it| &it.always), expect.map(|it| &it.violated)];
@@ -57,7 +57,7 @@ impl DefaultProperties {
                 || written_limits(document).any(|(written, _)| written == name)
         };
         let (mut invariants, mut liveness) = (Vec::new(), Vec::new());
-        liveness.extend(inputs.has_clients().then_some(builtin::REPLY));
+        liveness.extend(inputs.has_clients.then_some(builtin::REPLY));
         for property in facts.properties.iter().filter(|_| !model.faults.needs_workload) {
             match property.tense {
                 PropertyKind::Eventually => liveness.push(property.name),
@@ -72,9 +72,13 @@ impl DefaultProperties {
             let is_opt_in = |name: &&str| !model.guarantees(name) && !is_early(name);
             defaults.opted_in = invariants.iter().copied().filter(is_opt_in).collect();
         }
-        let keeps_invariants = !inputs.removes(&["expect", "always"]);
+        let keeps_invariants = !target.removes(key!(always));
         invariants.retain(|name| keeps_invariants && !is_named(name));
-        liveness.retain(|name| !inputs.removes(&["expect", "eventually", name]) && !is_named(name));
+        // An unknown name stays among the limits, so that it is reported.
+        let mut limits = target.section(key!(eventually));
+        let known = facts.properties.iter().map(|it| it.name).chain([builtin::REPLY]);
+        let removed: Vec<&str> = known.filter(|name| limits.take_removal(name)).collect();
+        liveness.retain(|name| !removed.contains(name) && !is_named(name));
 
         if is_explicit {
             invariants.retain(|name| !has_all || is_early(name));
@@ -97,8 +101,33 @@ impl DefaultProperties {
         }
         liveness.retain(|name| model.guarantees(name));
         defaults.liveness = liveness;
+        defaults.fit_to_cluster(inputs);
         defaults.fit_to_workload(inputs);
         defaults
+    }
+
+    /// Leaves out the liveness properties if a correct protocol need not make progress in the scenario's cluster.
+    fn fit_to_cluster(&mut self, Inputs { document, model, .. }: &Inputs<'_>) {
+        if model.lacks_role {
+            self.leave_out(|_| true, "the cluster is too small to make progress");
+        }
+        // A protocol that assumes reliable links keeps its properties, so that the run shows what the loss breaks.
+        if written_loss(document) > MAX_LASTING_LOSS
+            && model.faults.tolerates(FaultClass::MessageLoss)
+        {
+            let reason = format!(
+                "`network.loss` exceeds {MAX_LASTING_LOSS} and, unlike `swarm.network.loss`, never ends"
+            );
+            self.leave_out(|_| true, &reason);
+        }
+        if let Some(round_trip) = excessive_round_trip(document, &model.faults) {
+            let reason = format!(
+                "a round trip can take {round_trip} with this network and disk, but the protocol's \
+                 timeouts under `config` allow {}",
+                model.faults.shortest_timeout
+            );
+            self.leave_out(|_| true, &reason);
+        }
     }
 
     /// Leaves out the liveness properties that a correct protocol may violate under the scenario's workload.
@@ -144,45 +173,28 @@ impl DefaultProperties {
         }
     }
 
-    /// Returns the defaults for `expect`, which [`complete`](Self::complete) must follow up.
-    pub(super) fn expect(&self, timing: &Timing) -> Node {
-        let limit = |&name: &&'static str| match name {
-            builtin::REPLY => (name, timing.reply),
-            _ if self.undone_by_requests.contains(&name) => (name, timing.quiet),
-            _ => (name, timing.settled),
-        };
-        let limits = self.liveness.iter().map(limit);
-        map_of([
-            ("always", (!self.always.is_empty()).then(|| words(&self.always))),
-            ("eventually", Some(map(limits.map(|(name, time)| (name, scalar(time.to_string())))))),
-        ])
-    }
-
-    /// Extends a written `always: all` with the defaults, and drops the limits that the scenario removes with `~`.
-    pub(super) fn complete(&self, expect: &mut Node, inputs: &Inputs<'_>) {
-        let written = at(inputs.written, &["expect", "always"]).filter(|_| !self.is_explicit);
-        if let Some(written) = written.filter(|it| it.text().is_some() || !it.items().is_empty()) {
-            let mut entries = match written.items() {
-                [] => vec![written.clone()],
-                entries => entries.to_vec(),
-            };
-            entries.retain(|entry| entry.text().is_none_or(|name| !self.opted_in.contains(&name)));
-            entries.extend(self.always.iter().map(scalar));
-            expect.set("always", Some(Node { value: Value::List(entries), ..written.clone() }));
+    /// Adds the properties to `expect`.
+    pub(super) fn fill(&self, expect: &mut Section<'_, ExpectationsSpec>, timing: &Timing) {
+        let added = expect.list(self.always.iter().cloned());
+        if let Some(written) = expect.value(key!(always)) {
+            // `all` covers these, because they are not excluded.
+            written
+                .0
+                .retain(|it| it.value.as_deref().is_none_or(|it| !self.opted_in.contains(&it)));
+            written.0.extend(added.0);
+        } else {
+            expect.fill_if(!self.always.is_empty(), key!(always), added);
         }
-        if let Some(Node { value: Value::Map(limits), .. }) = expect.get_mut("eventually") {
-            // An unknown name stays, so that it is reported.
-            let is_known = |name: &str| {
-                name == builtin::REPLY || inputs.facts.properties.iter().any(|it| it.name == name)
+        for &name in &self.liveness {
+            let limit = match name {
+                builtin::REPLY => timing.reply,
+                _ if self.undone_by_requests.contains(&name) => timing.quiet,
+                _ => timing.settled,
             };
-            limits.retain(|(name, limit)| {
-                limit.value != Value::Null
-                    || limit.span.is_empty()
-                    || !name.text().is_some_and(is_known)
-            });
-            if limits.is_empty() {
-                expect.set("eventually", None);
-            }
+            expect.section(key!(eventually)).push(name, limit);
+        }
+        if expect.value(key!(eventually)).is_some_and(|limits| limits.0.is_empty()) {
+            expect.clear(key!(eventually));
         }
     }
 }

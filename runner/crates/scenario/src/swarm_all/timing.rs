@@ -6,9 +6,9 @@
 //!                                ^ reply                 ^ clients_stop    ^ settled
 //! ```
 
-use sim_core::chance::DelayDistribution;
+use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::check::builtin;
-use sim_core::subject::FaultModel;
+use sim_core::subject::{FaultModel, PermanentCrashTolerance};
 use sim_core::time::Duration;
 
 use super::percent;
@@ -18,6 +18,10 @@ use crate::schema::ScenarioDocument;
 
 /// The largest number of waiting clients for which a fault model's time limits are meant.
 const USUAL_CLIENTS: u32 = 5;
+
+/// The highest loss in the calm phase for which the default limits allow. Under more, a correct protocol would often miss
+/// a deadline or lose a stable leader.
+pub(super) const MAX_LASTING_LOSS: Probability = Probability::from_percent(5);
 
 /// The default durations of a scenario. Deadlines count from the start of the calm phase.
 pub(super) struct Timing {
@@ -39,7 +43,8 @@ impl Timing {
     /// Returns the length of the chaos phase, which does not depend on the properties.
     pub(super) fn chaos(document: &ScenarioDocument, model: &FaultModel) -> Duration {
         let written = section(&document.run).and_then(|run| given(&run.chaos));
-        written.unwrap_or_else(|| percent(unit(document, model), 10_000))
+        let longest = model.longest_chaos.max(percent(model.latency, 10_000));
+        written.unwrap_or_else(|| percent(unit(document, model), 10_000).min(longest))
     }
 
     pub(super) fn new(
@@ -52,12 +57,21 @@ impl Timing {
         // In a closed loop, a request may queue behind those of all other clients.
         let waiting = clients.filter(|it| it.rate.is_none()).and_then(|it| given(&it.count));
         let load = u64::from(waiting.unwrap_or(1).div_ceil(USUAL_CLIENTS).max(1));
-        let stretch = unit.as_nanos() / percent(model.latency, 1).as_nanos().max(1);
-        let stretched = |time| percent(time, stretch.saturating_mul(load));
+        let stretch = ratio(unit, model.latency);
+        // A request needs more attempts on a lossy network.
+        let loss = written_loss(document).min(MAX_LASTING_LOSS);
+        let attempts = u64::from(loss.ppm().div_ceil(Probability::from_percent(2).ppm()).max(1));
+        let stretched = |time| percent(time, stretch.saturating_mul(load * attempts));
         let timeout = stretched(model.timeout_or_default());
 
         let written_calm = section(&document.run).and_then(|run| given(&run.calm));
-        let usual = percent(stretched(model.recovery_or_default()), 400);
+        let patience = clients.and_then(|it| given(&it.timeout)).unwrap_or(timeout);
+        let mut recovery = stretched(model.recovery_or_default());
+        if model.deaths == PermanentCrashTolerance::Minority && patience > timeout {
+            // A client may wait for a whole timeout at each dead node before it finds a live one.
+            recovery = percent(recovery, ratio(patience, timeout));
+        }
+        let usual = percent(recovery, 400);
         // A short calm phase must not shorten the default limits, or it would make a correct protocol fail.
         let whole = match written_calm {
             Some(calm) if properties.liveness.is_empty() => calm,
@@ -68,7 +82,6 @@ impl Timing {
         let written_reply = written_reply.map(|(_, limit)| limit);
         let reply = written_reply.unwrap_or_else(|| percent(whole, 25));
 
-        let patience = clients.and_then(|it| given(&it.timeout)).unwrap_or(timeout);
         let mut clients_stop = percent(whole, 35);
         if written_reply.is_some() || properties.liveness.contains(&builtin::REPLY) {
             // A client that gives up before the limit only shows a violation with a request that it sends after it.
@@ -101,14 +114,60 @@ impl Timing {
     }
 }
 
+/// Returns `time` as a percentage of `base`.
+fn ratio(time: Duration, base: Duration) -> u64 {
+    time.as_nanos() / percent(base, 1).as_nanos().max(1)
+}
+
+/// Returns `network.loss`, which also applies in the calm phase.
+pub(super) fn written_loss(document: &ScenarioDocument) -> Probability {
+    section(&document.network).and_then(|it| given(&it.loss)).unwrap_or(Probability::NEVER)
+}
+
 fn unit(document: &ScenarioDocument, model: &FaultModel) -> Duration {
     let ranges = section(&document.swarm).and_then(|swarm| section(&swarm.network));
     let drawn = ranges.and_then(|ranges| given(&ranges.latency)).map(|range| range.to);
     // The model's latency occurs only during faults, whereas a written one also slows down the recovery.
-    let lasting = written_latencies(document).map(|latency| percent(slow_case(latency), 400));
+    let mut latency = lasting_latency(document, model);
+    if section(&document.network).and_then(|it| given(&it.reorder)).is_some_and(|it| !it.is_never())
+    {
+        // A reordered message takes ten times as long.
+        latency = percent(latency, 1_000);
+    }
+    let network = std::iter::once(percent(latency, 400));
+    // The model's limits allow for syncs that take a fifth of its latency.
+    let disk = written_fsync(document).map(|fsync| percent(fsync, 500));
+    // More time does not help a cluster whose round trips keep timing out.
+    let lasting = network.chain(disk).map(|it| it.min(percent(model.shortest_timeout, 400)));
     let retry = section(&document.clients).and_then(|clients| given(&clients.retry));
     let timers = [Some(percent(model.slowest_timer, 10)), retry.map(|retry| percent(retry, 50))];
     lasting.chain(drawn).chain(timers.into_iter().flatten()).fold(model.latency, Duration::max)
+}
+
+/// Returns the time of a round trip with a sync at each end, if the scenario makes it too slow for the protocol's timeouts.
+pub(super) fn excessive_round_trip(
+    document: &ScenarioDocument,
+    model: &FaultModel,
+) -> Option<Duration> {
+    let latency = lasting_latency(document, model);
+    let one_way = latency.saturating_add(written_fsync(document).unwrap_or(Duration::ZERO));
+    Some(percent(one_way, 200)).filter(|round_trip| *round_trip > model.shortest_timeout)
+}
+
+/// Returns how long a message may take in the calm phase, unless it is reordered.
+fn lasting_latency(document: &ScenarioDocument, model: &FaultModel) -> Duration {
+    let travel = written_latencies(document).map(slow_case).max();
+    let processing = section(&document.network).and_then(|network| given(&network.processing));
+    // A message may queue behind one from every other node and client, which makes about ten.
+    let queueing = processing.map_or(Duration::ZERO, |each| percent(slow_case(each), 1_000));
+    travel.unwrap_or_else(|| percent(model.latency, 10)).saturating_add(queueing)
+}
+
+/// Returns the slowest sync under `disk` and `swarm.disk`, both of which last for the whole run.
+fn written_fsync(document: &ScenarioDocument) -> Option<Duration> {
+    let drawn = section(&document.swarm).and_then(|swarm| given(&section(&swarm.disk)?.fsync));
+    let fixed = section(&document.disk).and_then(|disk| given(&disk.fsync));
+    fixed.map(slow_case).max(drawn.map(|range| range.to))
 }
 
 /// Returns the latencies under `network`, including those of single links and of regions.
