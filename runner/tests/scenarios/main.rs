@@ -25,6 +25,7 @@ mod subscriptions;
 mod swarm_all;
 mod swarm_defaults;
 mod swarm_faults;
+mod swarm_limits;
 mod transcripts;
 
 use std::fs;

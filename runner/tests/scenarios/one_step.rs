@@ -149,8 +149,13 @@ impl Case<'_> {
         }
         let checked = names("properties", "name");
         let mut guaranteed =
-            known.map(|it| it.0).filter(|it| !fault_model.unguaranteed.contains(it));
-        match guaranteed.find(|name| !checked.contains(name)) {
+            known.clone().map(|it| it.0).filter(|it| !fault_model.unguaranteed.contains(it));
+        // The preset foresees some stalls, and then leaves out the liveness properties.
+        let may_stall = |name| {
+            self.allowed.contains(&Exception::Stalls)
+                && known.clone().any(|it| it == (name, PropertyKind::Eventually))
+        };
+        match guaranteed.find(|name| !checked.contains(name) && !may_stall(*name)) {
             Some(name) if !self.allowed.contains(&Exception::Weaker) => {
                 Err(format!("drops `{name}`"))
             }

@@ -83,6 +83,8 @@ fn the_verdict_names_what_is_left_out_or_replaced() {
         ("raft", "clients.mix={ put: 9, remove: 1 }", "stable_leader"),
         ("raft", "clients.until=5s", "reply"),
         ("raft", "clients.timeout=100ms", "clients.timeout"),
+        ("raft", "network.loss=20%", "never ends"),
+        ("raft", "network.processing=30ms", "a round trip"),
         ("raft", "run.calm=1s", "20s is used"),
         ("cache", "config.level=eventual", "linearizable"),
     ] {
@@ -102,8 +104,11 @@ fn clients_outlast_the_reply_limit() {
 
 #[test]
 fn times_grow_with_timers_and_latency() {
-    for given in ["config.election_timeout=3s..6s", "network.latency=80ms..150ms"] {
-        let ScenarioSettings { expect, world, .. } = raft(&[given]);
+    let patient = "config.election_timeout=500ms..1s";
+    for given in
+        ["config.election_timeout=3s..6s", "network.latency=80ms..150ms", "disk.fsync=120ms"]
+    {
+        let ScenarioSettings { expect, world, .. } = raft(&[patient, given]);
         assert_eq!(expect.within("reply"), Some(Duration::from_secs(30)), "{given}");
         assert_eq!(world.chaos, Time::ZERO + Duration::from_secs(60), "{given}");
     }
@@ -135,6 +140,7 @@ fn correct_protocols_pass_with_unusual_settings() {
         ("quorum_store", &["nodes=4", "config={ read: 1, write: 4 }"]),
         ("circuit_breaker", &["config={ failures: 5, rest: 60s }"]),
         ("query_tasks", &["config.retry=query"]),
+        ("byzantine_generals", &["nodes=4"]),
         ("dynamo", alone),
         ("gossip", alone),
     ] {

@@ -69,8 +69,13 @@ impl Subject for ByzantineGeneralsSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.settles_within(config.traitors.saturating_add(2), config.round)
+        // With m = 2, four generals would tolerate no traitor at all.
+        let model = Self::FAULT_MODEL;
+        let model = if cluster.len() > 4 { model } else { model.configured(&[("traitors", "1")]) };
+        cluster.configs().iter().fold(model, |model, config| {
+            model
+                .waits_for(config.round)
+                .settles_within(config.traitors.saturating_add(2), config.round)
         })
     }
 }

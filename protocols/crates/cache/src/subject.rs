@@ -49,7 +49,7 @@ impl Subject for CacheSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the database, and the others are caches");
+        review.stalls_below(2, "the first node is the database, and the others are caches");
         let caches = review.cluster().size() - 1;
         if caches > 0 {
             let reason = "each replica needs a node of its own, and the first node is the database";

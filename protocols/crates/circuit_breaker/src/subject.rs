@@ -49,7 +49,7 @@ impl Subject for CircuitBreakerSubject {
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the service, and the others call it");
+        review.stalls_below(2, "the first node is the service, and the others call it");
         review.at_least(
             "attempts",
             |config| config.attempts,

@@ -49,7 +49,7 @@ impl Subject for HashRingSubject {
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node manages the ring and stores no data");
+        review.stalls_below(2, "the first node manages the ring and stores no data");
         review.first_node_decides("places", |config| config.places);
         let reason = "that node manages the ring and stores no data";
         review.remark(KEEPER, subject::ConfigDiagnosticKind::Ignored { key: "member" }, reason);

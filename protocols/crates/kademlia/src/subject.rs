@@ -56,6 +56,7 @@ impl Subject for KademliaSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
+                .times_out_after(config.patience)
                 .waits_for(config.patience)
                 .waits_for(config.join.longest())
                 .settles_within(6, config.republish)

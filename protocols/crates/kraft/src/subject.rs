@@ -76,6 +76,7 @@ impl Subject for KraftSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
+                .times_out_after(config.election_timeout.shortest().min(config.session_timeout))
                 .waits_for(config.election_timeout.longest())
                 .waits_for(config.session_timeout)
                 .waits_for(config.replica_lag)

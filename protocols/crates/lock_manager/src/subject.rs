@@ -49,13 +49,13 @@ impl Subject for LockManagerSubject {
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(3, "a worker needs a lock manager and a store");
+        review.stalls_below(3, "a worker needs a lock manager and a store");
         review.shared("lease", |config| config.lease);
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.lease).waits_for(config.retry)
+            model.times_out_after(config.lease).waits_for(config.lease).waits_for(config.retry)
         })
     }
 }

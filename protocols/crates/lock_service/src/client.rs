@@ -148,8 +148,10 @@ impl LockClient {
     /// Directs future requests to node `to`. The number wraps around so that it always refers to a lock manager, and
     /// never to the store (node 0).
     fn select_manager(&mut self, nodes: u32, to: u32) {
-        let managers = nodes.max(2) - 1;
-        self.target = NodeId(1 + (to + managers - 1) % managers);
+        self.target = match nodes - 1 {
+            0 => STORE,
+            managers => NodeId(1 + (to + managers - 1) % managers),
+        };
     }
 
     fn next_id(&mut self, cx: &ClientContext<LockServiceNode, Self>) -> RequestId {

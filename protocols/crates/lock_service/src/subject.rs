@@ -1,5 +1,6 @@
 //! Declares the operations, properties and fault model that `lock_service` scenarios can use.
 
+use sim_core::subject::ConfigDiagnosticKind;
 use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
@@ -48,12 +49,23 @@ impl Subject for LockServiceSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.election_timeout.longest()).waits_for(config.lease)
+            model
+                .times_out_after(config.election_timeout.shortest())
+                .waits_for(config.election_timeout.longest())
+                .waits_for(config.lease)
         })
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the store, and the others manage locks");
+        if review.cluster().size() < 2 {
+            let operations = &["update", "acquire", "release"];
+            let reason = "the first node is the store, and the others manage locks";
+            review.remark(
+                NodeId(0),
+                ConfigDiagnosticKind::MissingRole { least: 2, operations },
+                reason,
+            );
+        }
     }
 }
 

@@ -48,7 +48,9 @@ impl Subject for MultiPaxosSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.election_timeout.longest())
+            model
+                .times_out_after(config.election_timeout.shortest())
+                .waits_for(config.election_timeout.longest())
         })
     }
 }

@@ -61,6 +61,7 @@ impl Subject for PaxosSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             let model = model
+                .times_out_after(config.patience.shortest())
                 .waits_for(config.patience.longest())
                 .waits_for(config.back_off.longest())
                 .settles_within(5, config.ask.longest());

@@ -48,10 +48,11 @@ impl Subject for PercolatorSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster
-            .configs()
-            .iter()
-            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.patience))
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            // A slow transaction is only aborted if another one meets its locks, so some can outlast `patience`.
+            let timeout = Duration::from_nanos(config.patience.as_nanos().saturating_mul(4));
+            model.times_out_after(timeout).waits_for(config.patience)
+        })
     }
 }
 

@@ -46,14 +46,16 @@ impl Subject for PrimaryBackupSubject {
         let has_backup = cluster.len() > 2;
         let model =
             Self::FAULT_MODEL.does_not_guarantee(if has_backup { &[] } else { &["in_step"] });
-        cluster
-            .configs()
-            .iter()
-            .fold(model, |model, config| model.waits_for(config.patience).waits_for(config.retry))
+        cluster.configs().iter().fold(model, |model, config| {
+            model
+                .times_out_after(config.patience)
+                .waits_for(config.patience)
+                .waits_for(config.retry)
+        })
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the view service, and the others are servers");
+        review.stalls_below(2, "the first node is the view service, and the others are servers");
     }
 }
 

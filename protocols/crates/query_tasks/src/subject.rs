@@ -46,7 +46,7 @@ impl Subject for QueryTasksSubject {
 
     /// Returns the number of nodes needed to make progress: the coordinator, the exchange node and one worker.
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(3, "a worker needs a coordinator and an exchange");
+        review.stalls_below(3, "a worker needs a coordinator and an exchange");
     }
 
     fn quorum(_: &Cluster<Config>) -> usize {
@@ -55,7 +55,9 @@ impl Subject for QueryTasksSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            let model = model.waits_for(config.patience);
+            // A task needs several round trips, and queues behind the other tasks at the exchange.
+            let timeout = Duration::from_nanos(config.patience.as_nanos() / 4);
+            let model = model.times_out_after(timeout).waits_for(config.patience);
             match config.retry {
                 RetryPolicy::Task => model,
                 // The coordinator has no failure detector, so every new execution assigns a task to the dead worker again.

@@ -69,7 +69,12 @@ impl Subject for QuorumStoreSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+        // A write stays with one node, so a client may time out at each dead node before it finds a live one.
+        let dead = u64::from(cluster.size().saturating_sub(1) / 2).max(2);
+        let timeout = Self::FAULT_MODEL.timeout_or_default().as_nanos();
+        let model =
+            Self::FAULT_MODEL.recovers_within(Duration::from_nanos(dead * timeout + timeout / 2));
+        cluster.configs().iter().fold(model, |model, config| {
             let model = model.settles_within(20, config.anti_entropy);
             match (config.level, config.read.and(config.write)) {
                 (ConsistencyLevel::Weak, _) => model.does_not_guarantee(&["linearizable"]),

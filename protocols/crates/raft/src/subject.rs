@@ -78,7 +78,9 @@ impl Subject for RaftSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            let model = model.waits_for(config.election_timeout.longest());
+            let model = model
+                .times_out_after(config.election_timeout.shortest())
+                .waits_for(config.election_timeout.longest());
             if config.standing == InitialRole::Voter {
                 return model;
             }

@@ -89,10 +89,9 @@ impl Subject for RegionsSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster
-            .configs()
-            .iter()
-            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.lease))
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.times_out_after(config.lease).waits_for(config.lease)
+        })
     }
 }
 

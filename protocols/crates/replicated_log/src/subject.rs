@@ -62,6 +62,7 @@ impl Subject for ReplicatedLogSubject {
         let model = if cluster.len() > 2 { model } else { model.varies(&model.settings[1..]) };
         cluster.configs().iter().fold(model, |model, config| {
             model
+                .times_out_after(config.session_timeout.min(config.replica_lag))
                 .waits_for(config.session_timeout)
                 .waits_for(config.replica_lag)
                 .waits_for(config.fetch_wait)
@@ -69,7 +70,7 @@ impl Subject for ReplicatedLogSubject {
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the controller, and the others are brokers");
+        review.stalls_below(2, "the first node is the controller, and the others are brokers");
     }
 }
 

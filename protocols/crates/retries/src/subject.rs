@@ -46,7 +46,7 @@ impl Subject for RetriesSubject {
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(2, "the first node is the service, and the others call it");
+        review.stalls_below(2, "the first node is the service, and the others call it");
     }
 }
 

@@ -54,8 +54,15 @@ impl Subject for TableCommitsSubject {
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
 
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            // The faults must end well within half of the retention period.
+            model.faults_end_within(Duration::from_nanos(config.retention.as_nanos() / 3))
+        })
+    }
+
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
-        review.needs_nodes(3, "a query engine needs a catalogue and a store");
+        review.stalls_below(3, "a query engine needs a catalogue and a store");
     }
 }
 

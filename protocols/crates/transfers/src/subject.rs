@@ -50,10 +50,9 @@ impl Subject for TransfersSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster
-            .configs()
-            .iter()
-            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.election_timeout))
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            model.times_out_after(config.election_timeout).waits_for(config.election_timeout)
+        })
     }
 }
 

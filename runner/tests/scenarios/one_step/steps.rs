@@ -81,25 +81,27 @@ fn common_keys(facts: &ProtocolMetadata) -> Vec<String> {
     let mut steps = vec![
         format!("network.latency={}", time(1)),
         format!("network.latency={}..{}", time(20), time(40)),
+        format!("network.latency={}..{}", time(200), time(400)),
         format!("run.chaos={}", time(2_000)),
         format!("run.chaos={}", time(20_000)),
         format!("run.calm={}", time(1_000)),
         format!("run.calm={}", scaled(model.recovery_or_default(), 800)),
     ];
-    let harmless = [
+    let fixed = [
         "network.loss=0%",
         "network.duplicate=0%",
         "network.reorder=0%",
         "network.ordered=true",
         "disk.fsync=0s",
         "disk.fsync=15ms",
+        "disk.fsync=300ms",
         "disk.lose_unsynced=100%",
         "disk.torn_write=0%",
         "clock.skew=0s",
         "clock.drift=0ppm",
         "expect.always=all",
     ];
-    steps.extend(harmless.map(String::from));
+    steps.extend(fixed.map(String::from));
     let faults = [
         (FaultClass::MessageLoss, "network.loss=1%"),
         (FaultClass::Duplication, "network.duplicate=10%"),

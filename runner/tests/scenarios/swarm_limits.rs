@@ -1,0 +1,147 @@
+//! Tests `swarm: all` at the limits of a fault model: slow environments, small clusters and recovering nodes.
+
+use sim_core::fault::FaultCategory;
+use sim_runner::Catalogue;
+use sim_runner::scenario::ScenarioSource;
+use sim_runner::summary::{SweepSummary, SweepVerdict};
+
+use crate::fingerprints::run;
+use crate::swarm_all::{count, error, source, sweep, written};
+
+mod diskless {
+    use sim_core::subject::{FaultModel, Roles};
+    use sim_workloads::prelude::*;
+
+    const MODEL: FaultModel =
+        FaultModel::CRASH_RECOVERY.cluster_sizes(&[3, 4]).counts_as_down(&["recovering"]);
+
+    /// A node that needs half a second after each start to recover.
+    #[derive(Debug, Default, Subject)]
+    #[subject(name = "diskless", invariants = [MajorityIsReady], messages = Message)]
+    #[subject(roles = Role, fault_model = MODEL)]
+    pub(super) struct Diskless {
+        is_ready: bool,
+    }
+
+    #[derive(Clone, Hash, Debug, Named)]
+    pub(super) enum Message {
+        Ready,
+    }
+
+    #[derive(Clone, Copy, Roles)]
+    enum Role {
+        Ready,
+        Recovering,
+    }
+
+    impl Protocol for Diskless {
+        type Config = ();
+        type Message = Message;
+        type Timer = ();
+        type Request = Never;
+        type Reply = Never;
+        type Record = Never;
+
+        fn new(_: NodeId, _: &Cluster<()>) -> Self {
+            Self::default()
+        }
+
+        fn on_start(&mut self, cx: &mut Context<Self>) {
+            cx.set_timer((), Duration::from_millis(500));
+        }
+
+        fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
+            self.is_ready = true;
+            cx.broadcast(Message::Ready);
+            self.on_start(cx);
+        }
+
+        fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: Message) {}
+
+        fn role(&self) -> &'static str {
+            if self.is_ready { Role::Ready.name() } else { Role::Recovering.name() }
+        }
+    }
+
+    /// `majority_is_ready`: only a minority of the nodes is recovering from a restart.
+    #[derive(Clone, Default, Hash, Described)]
+    struct MajorityIsReady {
+        /// Whether each node that has ever been ready still is.
+        nodes: BTreeMap<NodeId, bool>,
+    }
+
+    impl Invariant<Diskless> for MajorityIsReady {
+        fn observe(&mut self, step: &Step<'_, Diskless>) -> Result<(), String> {
+            let is_ready = step.state.is_some_and(|node| node.is_ready);
+            if is_ready || self.nodes.contains_key(&step.node) {
+                self.nodes.insert(step.node, is_ready);
+            }
+            match self.nodes.values().filter(|is_ready| !**is_ready).count() {
+                0 | 1 => Ok(()),
+                lost => Err(format!("{lost} nodes are recovering")),
+            }
+        }
+    }
+}
+
+#[test]
+fn a_recovering_node_counts_as_down() {
+    let catalogue = Catalogue::empty().with::<diskless::Diskless>();
+    let prepare =
+        |source: &ScenarioSource| catalogue.prepare(source).unwrap_or_else(|it| panic!("{it}"));
+    let sweep =
+        |source: &ScenarioSource, seeds| -> SweepSummary { run(&*prepare(source), seeds, 1, true) };
+    let crashes = |summary: SweepSummary| {
+        assert!(!summary.has_failed(), "{:?}", summary.failures);
+        summary.totals.faults[FaultCategory::Crash as usize]
+    };
+    let limited = source("diskless", &[]);
+    assert!(crashes(sweep(&limited, 0..200)) > 200);
+    for weaker in ["down.at_most=any", "down.roles=[]"] {
+        assert!(sweep(&source("diskless", &[weaker]), 0..200).has_failed(), "{weaker}");
+    }
+    for seed in 0..10 {
+        let alone = ScenarioSource::new(
+            "one.yaml",
+            prepare(&limited).as_scenario(&limited.text, seed, None),
+        );
+        assert_eq!(
+            crashes(sweep(&alone, seed..seed + 1)),
+            crashes(sweep(&limited, seed..seed + 1))
+        );
+    }
+    assert!(error(&source("raft", &["down.roles=leeder"])).contains("`leader`"));
+}
+
+#[test]
+fn liveness_is_checked_only_if_a_round_trip_beats_the_timeouts() {
+    for slow in ["network.latency=200ms..400ms", "disk.fsync=300ms"] {
+        let summary = sweep(&source("raft", &[slow]), 1);
+        assert!(!summary.has_failed(), "{slow}");
+        assert!(summary.warnings().concat().contains("a round trip can take"), "{slow}");
+        let patient = source("raft", &[slow, "config.election_timeout=2s..4s"]);
+        assert_eq!(count(&written(&patient, 1), "stable_leader"), 1, "{slow}");
+    }
+}
+
+#[test]
+fn a_cluster_that_lacks_a_role_runs_with_a_warning() {
+    let summary = sweep(&source("cache", &["nodes=1", "swarm.node_count=[1]"]), 9);
+    assert!(!summary.has_failed() && summary.verdict() != SweepVerdict::Held);
+    assert!(summary.warnings().concat().contains("needs at least 2 nodes to make progress"));
+
+    let text = "protocol: lock_service\nnodes: 1\nscript: [{ at: 1ms, through: A, do: acquire x }]\n\
+        run: { for: 1s }\nexpect: { always: all }\n";
+    assert!(!sweep(&ScenarioSource::new("alone.yaml", text), 1).has_failed());
+}
+
+#[test]
+fn runs_outlast_slow_rounds() {
+    let summary = sweep(&source("byzantine_generals", &["config.round=1s"]), 9);
+    assert_eq!(summary.verdict(), SweepVerdict::Held);
+}
+
+#[test]
+fn faults_do_not_outgrow_an_assumption_of_the_protocol() {
+    assert!(!sweep(&source("table_commits", &["disk.fsync=300ms"]), 33).has_failed());
+}
