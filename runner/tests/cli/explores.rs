@@ -29,9 +29,9 @@ fn a_search_without_a_violation_reports_its_states() {
     assert_eq!(without_timing(&alone.out), without_timing(&output.out));
     assert!(!sandbox.at("results").exists());
     // An exhaustive search can prove that no run reaches this coverage point.
-    let never = ["--set", "expect.sometimes=[old_term_counted]"];
+    let never = ["--set", "expect.sometimes=[old_term_entry_on_majority]"];
     let output = sandbox.sim(&[&EXPLORE[..], &never].concat()).assert_code(1);
-    assert_eq!(output.last_line(), "NEVER: no run reaches old_term_counted");
+    assert_eq!(output.last_line(), "NEVER: no run reaches old_term_entry_on_majority");
 }
 
 #[test]

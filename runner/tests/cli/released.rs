@@ -29,6 +29,9 @@ fn assert_replays(program: &Path, release: &str, failure: &str) {
     replay.args(["replay", failure, "--color=never"]).current_dir(folder);
     let output = CommandOutput::run(&mut replay).assert_code(1).words();
     let property = saved["property"].as_str().expect("a saved failure names its property");
+    let catalogue = sim_runner::Catalogue::standard();
+    let protocol = catalogue.entries().find(|it| saved["scenario"]["protocol"] == it.name());
+    let property = protocol.map_or(property, |it| it.renames().property(property));
     assert!(output.contains(&format!("VIOLATED: {property}")), "{failure}: {output}");
     // If the violation is only detected at the end of the run, the output has no event number to compare. Exit code 1
     // still shows that all events matched the saved ones.

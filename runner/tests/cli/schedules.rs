@@ -120,7 +120,7 @@ expect: { always: [one_leader_per_term] }
     sandbox.write("swarm.yaml", swarm);
     let output =
         sandbox.sim(&["replay", "swarm.yaml", "--seed", "0", "--as-scenario"]).assert_code(0);
-    assert!(output.out.contains("regardless: true"), "A may be down already: {}", output.out);
+    assert!(output.out.contains("allow_overlap: true"), "A may be down already: {}", output.out);
     sandbox.write("alone.yaml", &output.out);
     let fingerprint = |path| {
         let output = sandbox.sim(&["run", path, "--quiet", "--format", "json"]).assert_code(0);

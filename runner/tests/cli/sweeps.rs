@@ -59,7 +59,7 @@ fn answers_can_be_demanded_while_faults_last() {
     let sandbox = Sandbox::new();
     let run = ["run", "raft/answered_throughout", "--seeds", "5"];
     let output = sandbox.sim(&run).assert_code(0);
-    assert!(output.out.contains("answered_within            held in 5 runs"), "{}", output.out);
+    assert!(output.words().contains("answered_within held in 5 runs"), "{}", output.out);
     let flaw = [&run[..], &["--set", "config.flaw=deaf_leader_stays"]].concat();
     let output = sandbox.sim(&flaw).assert_code(1);
     assert_eq!(output.last_line(), "FAILED: answered_within was violated in 5 of 5 runs");

@@ -66,7 +66,7 @@ fn every_draw_of_a_swarm_can_be_written() {
         "mid_step: true",
         "skew: -",
         "drift: +",
-        "regardless: true",
+        "allow_overlap: true",
         "name: G",
         "ppm",
     ] {

@@ -1,6 +1,12 @@
 //! Lets a protocol rename a property, flaw, coverage point or setting without breaking its users.
 
 /// What a name refers to.
+///
+/// ```
+/// use sim_core::subject::{NameKind, Rename};
+///
+/// assert_eq!(Rename::setting("patience", "timeout").kind, NameKind::Setting);
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum NameKind {
@@ -15,6 +21,13 @@ pub enum NameKind {
 }
 
 /// A name, and the former name that it replaces.
+///
+/// ```
+/// use sim_core::subject::Rename;
+///
+/// let rename = Rename::point("came_back", "restarted");
+/// assert_eq!((rename.former, rename.current), ("came_back", "restarted"));
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Rename {

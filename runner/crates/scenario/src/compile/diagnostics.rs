@@ -88,6 +88,21 @@ impl<'a> Diagnostics<'a> {
         starts.into_iter().any(|span| bytes.contains(&span.start))
     }
 
+    /// Returns the name of a key as the user wrote it before the value at `value`, or else its current name.
+    pub(super) fn written_key<'k>(
+        &self,
+        renames: Renames,
+        identifier: &'k str,
+        value: &Range<usize>,
+    ) -> &'k str {
+        let before = self.text.get(..value.start).unwrap_or_default();
+        let mut words = before.rsplit(|c: char| !c.is_alphanumeric() && c != '_');
+        if words.find(|word| !word.is_empty()) == Some(identifier) {
+            return identifier;
+        }
+        renames.setting(identifier)
+    }
+
     /// Records that a part of the scenario is missing.
     pub(super) fn missing(&mut self, what: &str, suggestion: impl Into<SuggestedFix>) {
         self.problems.push(ScenarioDiagnostic::new(what).help(suggestion));

@@ -205,8 +205,9 @@ fn only_kind<'k>(
             first.kind.noun_phrase(),
             kind.noun_phrase()
         );
-        let help = format!("start a separate entry: `- {}: …`", kind.name());
-        diagnostics.error(span, what, remove(kind.name()).or(help));
+        let key = diagnostics.written_key(KEYS, kind.key, span);
+        let help = format!("start a separate entry: `- {key}: …`");
+        diagnostics.error(span, what, remove(key).or(help));
     }
     Some(first)
 }
@@ -215,7 +216,7 @@ fn only_kind<'k>(
 fn check_extra_keys(diagnostics: &mut Diagnostics<'_>, kind: &FaultTypeDefinition, written: &Node) {
     let mut reject = |key: &str, why: &str| {
         if let Some(span) = span_of(written, key) {
-            let key = KEYS.setting(key);
+            let key = diagnostics.written_key(KEYS, key, &span);
             diagnostics.error(
                 &span,
                 format!("{} does not accept the key `{key}`", kind.noun_phrase()),

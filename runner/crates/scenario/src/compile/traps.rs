@@ -19,6 +19,7 @@ use crate::fault_spec::{FaultClause, FaultSpec};
 use crate::schema::{
     FaultOptions, OptionalField, RandomFaultsSpec, TriggerSpec, TriggeredFaultsSpec,
 };
+use crate::spelling::KEYS;
 use crate::suggestion::{SuggestedFix, did_you_mean, limit, remove, set, write};
 use crate::vocabulary::ProtocolVocabulary;
 
@@ -31,9 +32,10 @@ pub(super) fn trap(
     end: Time,
 ) -> Option<TriggeredFault> {
     if let Some(span) = span(&keys.regardless) {
-        let help = remove("allow_overlap")
-            .because("a fault with `when` is always allowed to overlap other faults");
-        diagnostics.warn(&span, "`allow_overlap` has no effect together with `when`", help);
+        let key = diagnostics.written_key(KEYS, "regardless", &span);
+        let help =
+            remove(key).because("a fault with `when` is always allowed to overlap other faults");
+        diagnostics.warn(&span, format!("`{key}` has no effect together with `when`"), help);
     }
     let (kind, at) = (named.kind, keys.when.as_ref()?);
     let when = at.value.as_ref()?;

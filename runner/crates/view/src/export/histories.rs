@@ -5,6 +5,7 @@
 //! would lead a checker to the wrong verdict. The `history` format is also useful as plain data, so exporting to it
 //! always succeeds.
 
+use sim_core::subject::Renames;
 use sim_histories::{Model, NO_CHECK};
 
 use super::read_back::{self, VerdictComparison};
@@ -27,6 +28,7 @@ pub(super) struct HistoryExporter<'a> {
     outcome: RunOutcome,
     /// The properties that the scenario checks.
     properties: Vec<&'static str>,
+    renames: Renames,
     /// The models that the user has defined.
     models: &'a [Model],
 }
@@ -52,6 +54,7 @@ impl<'a> HistoryExporter<'a> {
             is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.protocol()),
             outcome,
             properties: [expectations.always, expectations.violated].concat(),
+            renames: scenario.renames(),
             models,
         })
     }
@@ -110,7 +113,7 @@ impl<'a> HistoryExporter<'a> {
         let comparison = match nothing_to_check {
             Some(why) => VerdictComparison::Unusable { why },
             None if read_back::has_user_model(&text, self.models) => return Ok(text),
-            None => read_back::compare(&text, &self.outcome, &self.properties),
+            None => read_back::compare(&text, &self.outcome, &self.properties, self.renames),
         };
         let check = match comparison {
             VerdictComparison::Same { check } => check,
