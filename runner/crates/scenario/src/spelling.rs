@@ -78,7 +78,10 @@ pub fn with_current_names(text: &str, protocol: Renames) -> String {
     }
     let mut text = text.to_owned();
     for ((start, end), name) in translator.edits.into_iter().rev() {
-        text.replace_range(start..end, &name);
+        // An alias follows its anchor.
+        if !text[start..].starts_with('*') {
+            text.replace_range(start..end, &name);
+        }
     }
     text
 }
