@@ -18,6 +18,14 @@ faults:
   - { partition: "B,D | C", at: 2600ms, until: 3900ms }
 run: { for: 8s, seeds: 0..1_000 }
 expect:
-  always: all
+  # Not `acknowledged_writes_durable`, which would stop a flawed run at the ring change, before a client sees the loss.
+  always:
+    - no_stale_quorum_reads
+    - refused_has_no_effect
+    - versions_never_regress
+    - no_lost_updates
+    - one_version_per_write
+    - ring_agreement
+    - virtual_nodes_match_weight
   eventually: { reply: 2s, replicated: 4s }
   sometimes: [moved]

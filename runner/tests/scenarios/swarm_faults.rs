@@ -46,10 +46,12 @@ fn some_runs_are_partitioned_from_the_start_unless_partitions_are_configured() {
 fn a_ring_change_that_leaves_a_write_behind_is_found_without_a_read() {
     let path = crate::root().join("scenarios/dynamo/bootstrap_from_majority.yaml");
     let fails = |flaw| {
-        let overrides = [flaw, "expect={ always: [acknowledged_is_held] }"];
+        let overrides = [flaw, "expect={ always: [acknowledged_writes_durable] }"];
         run(&*prepare(&path, &overrides), 0..3, 1, true).failures
     };
-    assert!(format!("{:?}", fails("config.flaw=fetches_from_one")).contains("took effect"));
+    assert!(
+        format!("{:?}", fails("config.flaw=bootstraps_from_one_replica")).contains("took effect")
+    );
     assert!(fails("config.flaw=~").is_empty());
 }
 

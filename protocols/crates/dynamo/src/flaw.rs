@@ -80,7 +80,7 @@ pub enum Flaw {
     /// A new ring takes effect immediately, so new replicas reply before they have received their
     /// keys.
     #[breaks(up_to_date, acknowledged_is_held)]
-    #[flaw(trigger = "moved", scenario = "dynamo/joins_and_leaves")]
+    #[flaw(trigger = "moved", scenario = "dynamo/one_source")]
     SwitchesAtOnce,
     /// Replicas serve coordinators that use an old ring, whose quorums may not overlap those of the
     /// new ring.
