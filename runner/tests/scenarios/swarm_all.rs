@@ -81,13 +81,13 @@ fn every_seed_can_be_written_as_a_scenario_with_the_same_run() {
 #[test]
 fn only_the_faults_of_the_model_are_drawn() {
     let texts = written(&source("ben_or", &[]), 100);
-    for part in ["partition:", "cut:", "drop:", "disk_rots:", "corrupt:"] {
+    for part in ["partition:", "cut:", "drop:", "disk_corruption:", "byzantine:"] {
         assert_eq!(count(&texts, part), 0, "{part}");
     }
     let crashes = crashes(&texts);
     assert!(!crashes.is_empty() && crashes.iter().all(|it| !it.contains("until")), "{crashes:?}");
-    assert!(count(&written(&source("bracha", &[]), 20), "corrupt:") > 0);
-    assert!(count(&written(&source("raft", &[]), 20), "disk_rots:") > 0);
+    assert!(count(&written(&source("bracha", &[]), 20), "byzantine:") > 0);
+    assert!(count(&written(&source("raft", &[]), 20), "disk_corruption:") > 0);
 }
 
 #[test]
