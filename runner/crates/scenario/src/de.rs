@@ -267,7 +267,7 @@ impl<'de> de::Deserializer<'de> for NodeDeserializer<'de, '_> {
         visitor: V,
     ) -> Result<V::Value, ReadError> {
         match name {
-            SPANNED => visitor.visit_seq(SpannedAccess { reader: self, step: 0 }),
+            SPANNED => visitor.visit_map(SpannedAccess::new(self)),
             ONE_OR_MORE if !matches!(self.node.value, Value::List(_) | Value::Null) => {
                 let items =
                     YamlSeqAccess { items: std::slice::from_ref(self.node).iter(), parent: self };
@@ -511,27 +511,37 @@ impl<'de> VariantAccess<'de> for NodeDeserializer<'de, '_> {
     }
 }
 
-/// Yields the fields of a [`Spanned`]: the start and end of its span, then the value if it is valid.
+/// Yields the fields of a [`Spanned`]: the start and end of its span as keys, then the value. If the value is invalid,
+/// the error is recorded here, and the caller discards it.
 struct SpannedAccess<'de, 's> {
     reader: NodeDeserializer<'de, 's>,
-    step: usize,
+    ends: std::array::IntoIter<usize, 2>,
 }
 
-impl<'de> SeqAccess<'de> for SpannedAccess<'de, '_> {
+impl<'de, 's> SpannedAccess<'de, 's> {
+    fn new(reader: NodeDeserializer<'de, 's>) -> Self {
+        Self { reader, ends: [reader.node.span.start, reader.node.span.end].into_iter() }
+    }
+}
+
+impl<'de> MapAccess<'de> for SpannedAccess<'de, '_> {
     type Error = ReadError;
 
-    fn next_element_seed<T: DeserializeSeed<'de>>(
+    fn next_key_seed<K: DeserializeSeed<'de>>(
         &mut self,
-        seed: T,
-    ) -> Result<Option<T::Value>, ReadError> {
-        self.step += 1;
-        let span = &self.reader.node.span;
-        let read = match [span.start, span.end].get(self.step - 1) {
-            Some(place) => seed.deserialize(place.into_deserializer()),
-            None if self.reader.is_cut => return Ok(None),
-            None => seed.deserialize(self.reader),
-        };
-        Ok(read.map_err(|error| self.reader.record(error)).ok())
+        seed: K,
+    ) -> Result<Option<K::Value>, ReadError> {
+        self.ends.next().map(|end| seed.deserialize(end.into_deserializer())).transpose()
+    }
+
+    fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, ReadError> {
+        if !self.reader.is_cut {
+            match seed.deserialize(self.reader) {
+                Ok(value) => return Ok(value),
+                Err(error) => self.reader.record(error),
+            }
+        }
+        Err(de::Error::custom("the value is invalid"))
     }
 }
 

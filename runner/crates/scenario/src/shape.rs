@@ -212,7 +212,7 @@ impl<'de> de::Deserializer<'de> for ProbingDeserializer<'_> {
         visitor: V,
     ) -> Result<V::Value, ProbeError> {
         match name {
-            SPANNED => visitor.visit_seq(ProbingSpannedAccess { offer: Some(self), step: 0 }),
+            SPANNED => visitor.visit_map(ProbingSpannedAccess(Some(self))),
             ONE_OR_MORE => visitor.visit_seq(ProbingSeqAccess {
                 shape: self.shape,
                 kinds: self.kinds,
@@ -351,24 +351,24 @@ impl<'de> MapAccess<'de> for ProbingMapAccess<'_> {
     }
 }
 
-/// Supplies the fields of a `Spanned`: the start and end of its span, then the value.
-struct ProbingSpannedAccess<'s> {
-    offer: Option<ProbingDeserializer<'s>>,
-    step: usize,
-}
+/// Supplies the value of a `Spanned`, without a span.
+struct ProbingSpannedAccess<'s>(Option<ProbingDeserializer<'s>>);
 
-impl<'de> SeqAccess<'de> for ProbingSpannedAccess<'_> {
+impl<'de> MapAccess<'de> for ProbingSpannedAccess<'_> {
     type Error = ProbeError;
 
-    fn next_element_seed<T: DeserializeSeed<'de>>(
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        _: K,
+    ) -> Result<Option<K::Value>, ProbeError> {
+        Ok(None)
+    }
+
+    fn next_value_seed<T: DeserializeSeed<'de>>(
         &mut self,
         seed: T,
-    ) -> Result<Option<T::Value>, ProbeError> {
-        self.step += 1;
-        match self.offer.take_if(|_| self.step > 2) {
-            Some(offer) => Ok(seed.deserialize(offer).ok()),
-            None => seed.deserialize(0_usize.into_deserializer()).map(Some),
-        }
+    ) -> Result<T::Value, ProbeError> {
+        seed.deserialize(self.0.take().ok_or(ProbeError::Other)?)
     }
 }
 

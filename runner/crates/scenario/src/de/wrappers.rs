@@ -40,10 +40,12 @@ impl<'de, T: Deserialize<'de>> Deserialize<'de> for Spanned<T> {
                 f.write_str("a value")
             }
 
-            fn visit_seq<A: SeqAccess<'de>>(self, mut parts: A) -> Result<Spanned<T>, A::Error> {
-                let start = parts.next_element()?.unwrap_or_default();
-                let end = parts.next_element()?.unwrap_or_default();
-                Ok(Spanned { span: start..end, value: parts.next_element()? })
+            // The two ends of the span arrive as keys. If they came by the same method as the value, each type of the
+            // schema would also be compiled for the deserializer that supplies them.
+            fn visit_map<A: MapAccess<'de>>(self, mut parts: A) -> Result<Spanned<T>, A::Error> {
+                let start = parts.next_key()?.unwrap_or_default();
+                let end = parts.next_key()?.unwrap_or_default();
+                Ok(Spanned { span: start..end, value: parts.next_value().ok() })
             }
         }
 
