@@ -125,6 +125,13 @@ fn liveness_is_checked_only_if_a_round_trip_beats_the_timeouts() {
 }
 
 #[test]
+fn a_round_trip_must_beat_the_timeouts_that_the_preset_varies() {
+    let overrides = ["disk.fsync=300ms", "config.lease=1s"];
+    let checks_liveness = |given| count(&written(&source("regions", given), 1), "eventually:") > 0;
+    assert!(checks_liveness(&overrides[..]) && !checks_liveness(&overrides[..1]));
+}
+
+#[test]
 fn a_cluster_that_lacks_a_role_runs_with_a_warning() {
     let summary = sweep(&source("cache", &["nodes=1", "swarm.node_count=[1]"]), 9);
     assert!(!summary.has_failed() && summary.verdict() != SweepVerdict::Held);

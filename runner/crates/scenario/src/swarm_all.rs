@@ -73,21 +73,26 @@ pub(crate) struct Preset {
 
 impl Preset {
     /// Adds the defaults to `document`, and the protocol's variations to `tree`, from which it was read with these
-    /// `problems`. `tree` is the result of [`configured`] for `written`, and `configs` holds the configs in it.
+    /// `problems`. `tree` is the result of [`configured`] for `written`, and `configs` parses the configs in a tree.
     pub(crate) fn apply(
         (written, tree): (&Node, &mut Node),
         (document, problems): (&mut ScenarioDocument, &mut Vec<ScenarioDiagnostic>),
-        (facts, terms): (&ProtocolMetadata, &dyn ValueStore),
-        configs: &[NodeConfigs<ConfigId>],
+        (facts, terms): (&ProtocolMetadata, &mut dyn ValueStore),
+        configs: impl Fn(&Node, &mut dyn ValueStore) -> Vec<NodeConfigs<ConfigId>>,
     ) -> Result<Self, Vec<ScenarioDiagnostic>> {
         let span = &requested(written).expect("the scenario has a preset").span;
         let original = &de::read(tree, &mut Vec::new()).expect("the tree has been read before");
         let remaining = RefCell::new(std::mem::take(problems));
         let root = &mut Section::new(document, written, span, &remaining);
+        let mut model = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        let pinned_settings = settings::vary(tree, written, &model.faults, facts.renames, span);
+        // A model's time limits allow for its own variations, but a written network or disk may be too slow for them.
+        let varied = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
+        model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
         let inputs = Inputs {
             document: original,
             facts,
-            model: ConfiguredModel::new(original, configs, facts, terms),
+            model,
             has_clients: !root.removes(key!(clients)) && has_clients(original, facts),
         };
         inputs.require_workload(span)?;
@@ -97,7 +102,7 @@ impl Preset {
 
         inputs.fill_environment(root, &timing);
         let mut pinned = DefaultRanges::fill(&mut root.section(key!(swarm)), &inputs, &timing);
-        pinned.extend(settings::vary(tree, written, model, facts.renames, span));
+        pinned.extend(pinned_settings);
         let expect = &mut root.section(key!(expect));
         properties.fill(expect, &timing);
         let closes_the_loop = !properties.is_explicit
