@@ -29,7 +29,11 @@ fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
     let catalogue = Catalogue::standard();
     for entry in catalogue.entries() {
         for flaw in entry.flaws() {
-            assert_same_results(&catalogue, &format!("{}/flaws/{}", entry.name(), flaw.name), &[]);
+            assert_same_results(
+                &catalogue,
+                &format!("{}/flaws/{}", entry.name(), entry.renames().flaw(flaw.name)),
+                &[],
+            );
         }
     }
 }
@@ -44,7 +48,11 @@ fn each_invariant_of_raft_gives_the_same_results_on_its_own() {
     for invariant in partition.expect("the scenario is valid").expectations().always {
         let only = [format!("expect={{ always: [{invariant}] }}")];
         for flaw in raft.flaws() {
-            assert_same_results(&catalogue, &format!("raft/flaws/{}", flaw.name), &only);
+            assert_same_results(
+                &catalogue,
+                &format!("raft/flaws/{}", raft.renames().flaw(flaw.name)),
+                &only,
+            );
         }
     }
 }
