@@ -16,7 +16,7 @@ use sim_runner::scenario::ScenarioSource;
 use crate::root;
 
 /// The minimum percentage of held-out flaws whose faulty step must appear in the short explanation. `docs/figures.md`
-/// has the measured value.
+/// describes the method.
 const MIN_PERCENT: usize = 80;
 /// Fewer flaws do not give a meaningful percentage.
 const MIN_FLAWS: usize = 100;
