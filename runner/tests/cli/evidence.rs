@@ -116,3 +116,21 @@ fn a_healthy_cluster_is_always_available_under_any_load() {
         run(&Sandbox::new(), &["--set=matrix={ clients.rate: [2/s, 50/s] }"]).assert_code(0);
     assert_eq!(output.out.matches("100.0%").count(), 2, "{}", output.out);
 }
+
+#[test]
+fn a_deadline_longer_than_the_run_does_not_excuse_pending_requests() {
+    let flags = ["--seeds=1", "--set=clients.timeout=9s", "--set=expect.answered_within=8s"];
+    let outage = "--set=faults=[{ crash: 'A,B,C', at: 2s }]";
+    run(&Sandbox::new(), &[&flags[..], &[outage]].concat()).assert_code(3);
+    run(&Sandbox::new(), &[&flags[..], &["--set=clients.until=3s"]].concat()).assert_code(0);
+}
+
+#[test]
+fn a_damaged_event_in_a_text_history_is_not_skipped() {
+    let sandbox = Sandbox::new();
+    let events = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 ";
+    for (last, code) in [(":ok :read 1", 0), (":OK :read 2", 2), (":o", 2)] {
+        sandbox.write("history.txt", &format!("{events}{last}").replace(' ', "\t"));
+        sandbox.sim(&["check", "history.txt"]).assert_code(code);
+    }
+}

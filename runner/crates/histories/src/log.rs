@@ -22,7 +22,17 @@ pub(super) fn read(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, His
     let mut form = SyntaxTree::default();
     while let Some(line) = stream.next_line()? {
         let number = stream.line_of(line.start);
-        let Some(fields) = operation(&stream.text()[line.clone()]) else { continue };
+        let Some(fields) = operation(&stream.text()[line.clone()]) else {
+            if is_damaged_event(&stream.text()[line.clone()]) {
+                let help = "an event has a process, one of :invoke, :ok, :fail and :info, a function and a value";
+                return Err(stream.error(ParseError::at(
+                    line,
+                    "this event is incomplete or has an unknown type",
+                    help,
+                )));
+            }
+            continue;
+        };
         let event = event(&mut builder, &mut form, &fields, number);
         if let Err((what, help)) = event.and_then(|event| builder.add(event)) {
             return Err(stream.error(ParseError::at(line, what, help)));
@@ -65,6 +75,14 @@ fn operation(line: &[u8]) -> Option<LogLine<'_>> {
         return Some(LogLine { process, kind, function, value, is_old });
     }
     None
+}
+
+/// Whether a line that is not an event nevertheless begins like one in `history.txt`. Skipping it could hide a violation.
+fn is_damaged_event(line: &[u8]) -> bool {
+    let mut words = line.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty());
+    line.first().is_some_and(u8::is_ascii_digit)
+        && words.next().is_some_and(|process| process.iter().all(u8::is_ascii_digit))
+        && words.next().is_some_and(|kind| kind.starts_with(b":"))
 }
 
 fn event(

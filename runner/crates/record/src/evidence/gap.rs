@@ -66,6 +66,11 @@ pub enum EvidenceGap {
         /// The most frequent error of these requests.
         error: Option<String>,
     },
+    /// In most runs, the system stopped answering during a fault that never ends, or after its disks were damaged.
+    StoppedUnderFault {
+        /// The number of runs that ended in this way.
+        runs: u64,
+    },
     /// The system stopped answering in time, because requests arrived faster than it could serve them.
     Overloaded,
     /// No request was answered after the last fault of any run, but none had to be.
@@ -88,6 +93,7 @@ impl EvidenceGap {
             Self::OnlyReads
             | Self::OnlyWrites
             | Self::FewAnswers { .. }
+            | Self::StoppedUnderFault { .. }
             | Self::Overloaded
             | Self::RecoveryNotTested
             | Self::NotCollected => false,
@@ -105,6 +111,7 @@ impl EvidenceGap {
             Self::FewAnswers { .. } => "few_answers",
             Self::StoppedAnswering { .. } => "stopped_answering",
             Self::KindStopped { .. } => "kind_stopped",
+            Self::StoppedUnderFault { .. } => "stopped_under_fault",
             Self::Overloaded => "overloaded",
             Self::RecoveryNotTested => "recovery_not_tested",
             Self::NotCollected => "not_collected",
@@ -121,6 +128,7 @@ impl EvidenceGap {
             | Self::StoppedAnswering { error, .. } => error.as_deref(),
             Self::OnlyReads
             | Self::OnlyWrites
+            | Self::StoppedUnderFault { .. }
             | Self::Overloaded
             | Self::RecoveryNotTested
             | Self::NotCollected => None,
@@ -151,6 +159,11 @@ impl fmt::Display for EvidenceGap {
             Self::KindStopped { kind, runs, .. } => {
                 write!(f, "`{kind}` requests stopped succeeding in {}", many(*runs, "run"))
             }
+            Self::StoppedUnderFault { runs } => write!(
+                f,
+                "the system stopped answering in {}, which a lasting fault may explain",
+                many(*runs, "run")
+            ),
             Self::Overloaded => {
                 f.write_str("the system was overloaded, and stopped answering in time")
             }

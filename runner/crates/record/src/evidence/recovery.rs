@@ -86,6 +86,9 @@ pub(super) struct RecoveryEvidence {
     /// For each kind of request, the runs of each group in which it stopped succeeding while others did not.
     #[serde(default)]
     stopped_kinds: BTreeMap<String, [u64; GROUPS.len()]>,
+    /// The runs that answered after their last fault and then stopped, which that fault may explain.
+    #[serde(default)]
+    excused_outages: u64,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -113,7 +116,13 @@ impl RecoveryEvidence {
             && !had(FaultCategory::DiskForgets);
         let silent_from = calm_from(run).max(last_answer);
         let is_silent = last_unanswered >= silent_from.saturating_add(rule.silence);
-        let stall = (must_answer && is_silent).then(|| errors_of_stall(run, silent_from)).flatten();
+        let outage = is_silent.then(|| errors_of_stall(run, silent_from)).flatten();
+        let outage = outage.or_else(|| {
+            are_clients_blocked(run, silent_from.saturating_add(rule.silence))
+                .then(ErrorCounts::default)
+        });
+        let excused_outages = u64::from(outage.is_some() && !must_answer && last_answer > calm);
+        let stall = outage.filter(|_| must_answer);
         let counts = RunGroup {
             answering: u64::from(stall.is_none() && last_answer > calm),
             stalled: u64::from(stall.is_some()),
@@ -125,6 +134,7 @@ impl RecoveryEvidence {
         let in_groups = GROUPS.map(|fault| u64::from(fault.is_none_or(had)));
         Self {
             stopped_kinds: stopped.map(|kind| (String::from(*kind), in_groups)).collect(),
+            excused_outages,
             has_faults,
             has_answer_after_faults: has_faults && last_answer > calm,
             groups: GROUPS
@@ -142,6 +152,7 @@ impl RecoveryEvidence {
             group.stalled += later.stalled;
             group.first_stalled_seed = group.first_stalled_seed.or(later.first_stalled_seed);
         }
+        self.excused_outages += later.excused_outages;
         self.errors.merge(&later.errors);
         for (kind, later) in &later.stopped_kinds {
             let known = self.stopped_kinds.entry(kind.clone()).or_default();
@@ -171,7 +182,10 @@ impl RecoveryEvidence {
         });
         let is_untested = self.has_faults && !self.has_answer_after_faults;
         let untested = is_untested.then_some(EvidenceGap::RecoveryNotTested);
-        stalls.chain(stopped).chain(untested).min_by_key(|gap| !gap.prevents_pass())
+        let runs = self.excused_outages;
+        let excused = (runs > self.groups[0].answering / 2)
+            .then_some(EvidenceGap::StoppedUnderFault { runs });
+        stalls.chain(stopped).chain(excused).chain(untested).min_by_key(|gap| !gap.prevents_pass())
     }
 }
 
@@ -187,4 +201,24 @@ fn errors_of_stall(run: &dyn Simulator, from: Time) -> Option<ErrorCounts> {
         }
     });
     (has_failed && unanswered >= MIN_UNANSWERED).then_some(errors)
+}
+
+/// Whether every client was waiting at `time`, for a request that no fault can have lost and that later timed out.
+///
+/// Clients with a long timeout send too few requests to a system that hangs for [`errors_of_stall`] to notice.
+fn are_clients_blocked(run: &dyn Simulator, time: Time) -> bool {
+    let (world, calm) = (run.world(), calm_from(run));
+    if time > world.clients.until.min(run.now())
+        || run.has_lasting_fault()
+        || run.counters().lost > 0
+    {
+        return false;
+    }
+    let mut blocked = 0;
+    run.operations(&mut |operation| {
+        let was_waiting = (calm..=time).contains(&operation.invoked.time)
+            && operation.ended.is_some_and(|ended| ended.time > time);
+        blocked += u32::from(operation.kind.is_some() && was_waiting && !operation.is_answered());
+    });
+    blocked >= world.clients.count.max(1)
 }

@@ -17,10 +17,11 @@ pub(super) fn check(
 ) -> PropertyResult {
     let late = |text| Evidence::new(FailureKind::LateReply, text);
     let end = simulation.now();
-    let (mut overdue, mut has_checked) = (None, false);
+    let (mut overdue, mut has_checked, mut is_stuck) = (None, false, false);
     simulation.operations(&mut |operation| {
         has_checked =
             has_checked || operation.ended.is_some() && !runs.expects_result_of(operation.id);
+        is_stuck |= operation.ended.is_none() && operation.arrived.as_nanos() < end.as_nanos() / 2;
         if overdue.is_none() {
             overdue = deadline_violation(operation, within, end)
                 .filter(|_| !runs.expects_result_of(operation.id))
@@ -37,6 +38,12 @@ pub(super) fn check(
     });
     match overdue {
         Some(evidence) => evidence.into(),
+        None if is_stuck && within >= end.since(Time::ZERO) => PropertyResult::not_checked(
+            ReasonKind::Precondition,
+            format!(
+                "a request was pending for most of a run that is too short to exceed {within}; extend the run"
+            ),
+        ),
         None if has_checked => PropertyResult::Held,
         None => PropertyResult::not_checked(ReasonKind::NothingToCheck, "no request completed"),
     }
