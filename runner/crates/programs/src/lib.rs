@@ -126,6 +126,10 @@ impl Subject for MaelstromSubject {
                 let reason = "only a WASI module needs a runtime";
                 review.remark(node, ConfigDiagnosticKind::Ignored { key: "runtime" }, reason);
             }
+            if cluster.config(node).program.is_none() {
+                let reason = "without `program`, the reference solution runs";
+                review.remark(node, ConfigDiagnosticKind::Ignored { key: "args" }, reason);
+            }
         }
     }
 

@@ -75,7 +75,6 @@ pub(super) fn merge(
         merge_shards(scenario, &sweep, files.values())?;
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
-        results::withdraw_pass(&args.out, &source.name);
         let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
         why.extend(describe_violations(&sweep, &summary, &invocation));
         let code = VerdictKind::Inconclusive.exit_code();
@@ -108,7 +107,11 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(SweepParameters, BTreeMap<u64, P
         let found = shards::find(folder);
         for path in found.with_context(|| format!("cannot read {}", folder.display()))? {
             let (header, _) = shards::open(&path)?;
-            let (sweep, first) = sweep.get_or_insert_with(|| (header.sweep.clone(), path.clone()));
+            let (sweep, first) = sweep.get_or_insert_with(|| {
+                // From here on, any error would leave the result of an earlier merge in place.
+                results::withdraw_pass(&args.out, &header.sweep.scenario.name);
+                (header.sweep.clone(), path.clone())
+            });
             if let Some(why) = sweep.difference(&header.sweep, args.any_build) {
                 let (one, other) = (first.display(), path.display());
                 bail!("{one} and {other} are shards of different sweeps; {why}");
