@@ -152,3 +152,17 @@ fn runs_outlast_slow_rounds() {
 fn faults_do_not_outgrow_an_assumption_of_the_protocol() {
     assert!(!sweep(&source("table_commits", &["disk.fsync=300ms"]), 33).has_failed());
 }
+
+#[test]
+fn values_that_defeat_the_swarm_are_named() {
+    let warnings = |given| sweep(&source("primary_backup", &[given]), 1).warnings().concat();
+    for (given, named) in [
+        ("script=[{ at: 1s, through: B, do: put x 1 }]", "`script`"),
+        ("clients.from=11s", "`clients.from`"),
+        ("clients.think=10s", "`clients.think`"),
+        ("faults=[{ crash: A, at: 1s }]", "`until`"),
+    ] {
+        assert!(warnings(given).contains(named), "{given}");
+    }
+    assert_eq!(warnings("faults=[{ crash: A, at: 1s }, { restart: A, at: 2s }]"), "");
+}

@@ -8,6 +8,7 @@
 mod adjustments;
 mod faults;
 mod model;
+mod pitfalls;
 mod properties;
 mod ranges;
 mod section;
@@ -116,6 +117,7 @@ impl Preset {
         ];
         pinned.extend(notes.into_iter().filter(|it| it.0).map(|it| it.1.to_owned()));
         let mut warnings = properties.warnings;
+        warnings.extend(pitfalls::warnings(&inputs, &timing, !properties.liveness.is_empty()));
         warnings.extend(fill_run(&mut root.section(key!(run)), &timing));
         *problems = remaining.into_inner();
 
