@@ -12,7 +12,8 @@ sabotage_store() { # a build of store.c
     expect_sim 3 'requests stopped succeeding' "${sweep[@]}" 'config.args=[read_only_after_restart]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[hangs_after_restart]'
     expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]'
-    expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]' --set clients.timeout=9s --for 14s
+    expect_sim 3 'stopped answering' "${sweep[@]}" 'config.args=[stops_halfway]' \
+        --set 'faults=[]' --set clients.timeout=9s --for 14s
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[forgets]'
 }
 
