@@ -166,3 +166,9 @@ fn values_that_defeat_the_swarm_are_named() {
     }
     assert_eq!(warnings("faults=[{ crash: A, at: 1s }, { restart: A, at: 2s }]"), "");
 }
+
+#[test]
+fn a_short_sweep_has_requests_after_its_faults() {
+    assert_eq!(sweep(&source("saga", &[]), 20).verdict(), SweepVerdict::Held);
+    assert_eq!(sweep(&source("lock_manager", &[]), 20).verdict(), SweepVerdict::Held);
+}
