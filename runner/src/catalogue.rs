@@ -6,11 +6,14 @@ use sim_core::engine::Engine;
 use sim_runner_lib::scenario::{ScenarioErrors, ScenarioSource};
 use sim_runner_lib::{self as library, Specification};
 
+#[doc(hidden)]
+pub use sim_runner_lib::catalogue::{
+    Asked, Begun, Cut, Entry, Notes, Prepared, Retraced, Runnable, SpeltOut, Worker,
+};
 #[doc(inline)]
 pub use sim_runner_lib::catalogue::{
-    Asked, Begun, CatalogueEntry, Cut, Entry, ExplicitChoices, GeneratedOperation, InterruptedStep,
-    Notes, Prepared, PreparedScenario, ReplayResult, Retraced, Runnable, RunnableSubject,
-    SimulationWorker, SpeltOut, StepStart, Worker, WorkerOptions,
+    CatalogueEntry, ExplicitChoices, GeneratedOperation, InterruptedStep, PreparedScenario,
+    ReplayResult, RunnableSubject, SimulationWorker, StepStart, WorkerOptions,
 };
 
 /// The protocols that can be run by name, and any custom models for `sim check`.

@@ -18,18 +18,27 @@ mod simulator;
 mod tracer;
 mod value_store;
 
+#[doc(hidden)]
+pub use self::facts::{Facts, PropertyFacts, QuantityFacts, Unit};
 pub use self::facts::{
-    Facts, MetricMetadata, MetricUnit, PropertyFacts, PropertyKind, PropertyMetadata,
-    ProtocolMetadata, QuantityFacts, Unit,
+    MetricMetadata, MetricUnit, PropertyKind, PropertyMetadata, ProtocolMetadata,
 };
 pub use self::plan::{
-    ConfigId, Load, OnTask, Plan, RequiredProperty, ResultId, RunPlan, ScriptLineCallback,
-    TaskCallback, TaskId, TaskSource,
+    ConfigId, RequiredProperty, ResultId, RunPlan, ScriptLineCallback, TaskCallback, TaskId,
+    TaskSource,
 };
-pub use self::simulator::{MetricValue, Operation, OperationView, Simulator};
-pub use self::tracer::{StateReconstructor, TracedNodes, tracer};
+#[doc(hidden)]
+pub use self::plan::{Load, OnTask, Plan};
+#[doc(hidden)]
+pub use self::simulator::Operation;
+pub use self::simulator::{MetricValue, OperationView, Simulator};
+#[doc(hidden)]
+pub use self::tracer::TracedNodes;
+pub use self::tracer::{StateReconstructor, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
-pub use crate::observe::tracer::{TraceCodec, Tracer};
+pub use crate::observe::tracer::TraceCodec;
+#[doc(hidden)]
+pub use crate::observe::tracer::Tracer;
 pub use crate::run::sim::CrashLimit;
 
 use std::marker::PhantomData;
@@ -41,19 +50,19 @@ use crate::contract::protocol::Protocol;
 use crate::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 
 /// The former name of [`MetricValue`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use MetricValue as Amount;
 /// The former name of [`PropertyKind`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use PropertyKind as Tense;
 /// The former name of [`RequiredProperty`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use RequiredProperty as Demand;
 /// The former name of [`TypedValueStore`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use TypedValueStore as TermsOf;
 /// The former name of [`ValueStore`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ValueStore as Terms;
 
 /// A [`Subject`] (a protocol under test) that can be configured from a scenario file and run on multiple threads.
@@ -74,6 +83,7 @@ pub trait RunnableSubject:
 }
 
 /// The former name of [`RunnableSubject`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunnableSubject as Runnable;
 
 impl<S> RunnableSubject for S

@@ -53,7 +53,9 @@ use std::fmt;
 use std::hash::Hash;
 use std::ops::ControlFlow;
 
-pub use self::budget::{Budget, StateSpaceBounds};
+#[doc(hidden)]
+pub use self::budget::Budget;
+pub use self::budget::StateSpaceBounds;
 pub use self::counterexample::Counterexample;
 pub use self::links::LinkOrder;
 use self::search::Search;
@@ -65,16 +67,16 @@ use crate::contract::protocol::{Cluster, Protocol};
 use crate::values::id::NodeId;
 
 /// The former name of [`SearchResult`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use SearchResult as Found;
 /// The former name of [`SingleThreadedPool`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use SingleThreadedPool as Alone;
 /// The former name of [`StopReason`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use StopReason as Ending;
 /// The former name of [`WorkerPool`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use WorkerPool as Crew;
 
 /// A protocol that can be searched exhaustively. This is implemented automatically for any protocol whose state can be
@@ -118,6 +120,7 @@ pub struct ExplorationModel<P: Protocol, C: Client<P>> {
 }
 
 /// The former name of [`ExplorationModel`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ExplorationModel as Model;
 
 impl<P: Protocol, C: Client<P>> ExplorationModel<P, C> {
@@ -285,6 +288,7 @@ pub struct SearchLimits {
 }
 
 /// The former name of [`SearchLimits`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SearchLimits as Limits;
 
 impl Default for SearchLimits {
@@ -316,6 +320,7 @@ pub struct SearchProgress {
 }
 
 /// The former name of [`SearchProgress`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SearchProgress as Progress;
 
 /// The result of a search.
@@ -399,6 +404,7 @@ pub enum ExplorationError {
 }
 
 /// The former name of [`ExplorationError`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ExplorationError as Unexplorable;
 
 impl fmt::Display for ExplorationError {
@@ -445,6 +451,7 @@ pub trait WorkerPool {
 }
 
 /// The former name of [`WorkerPool`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::WorkerPool as Workers;
 
 /// Runs all work sequentially on the calling thread.

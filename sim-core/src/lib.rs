@@ -131,9 +131,17 @@ pub use run::{counters, scheduler, sim};
 pub use values::{chance, hash, id, report, rng, time, units};
 
 pub use context::Context;
-pub use id::{MachineId, NodeId, RequestId, Seat};
+#[doc(hidden)]
+pub use id::Seat;
+pub use id::{MachineId, NodeId, RequestId};
 pub use protocol::{Cluster, Protocol};
-pub use run::node::{ProcessStatus, Status};
-pub use sim::{Setup, Simulation, SimulationSetup};
+pub use run::node::ProcessStatus;
+#[doc(hidden)]
+pub use run::node::Status;
+#[doc(hidden)]
+pub use sim::Setup;
+pub use sim::{Simulation, SimulationSetup};
 pub use time::{Duration, Time};
-pub use values::fate::{DeliveryOutcome, Fate};
+pub use values::fate::DeliveryOutcome;
+#[doc(hidden)]
+pub use values::fate::Fate;

@@ -125,12 +125,16 @@ pub use sim_derive::Subject;
 
 pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
 pub use self::highlights::StateSummaryWriter;
-pub use self::operations::{ArgumentLimits, NodeByName, OperationTable, Operations, Scope};
-pub use self::quantity::{
-    Gauge, Law, MeasurementFn, MetricDefinition, Quantity, RunOf, TheoreticalValue,
-};
+pub use self::operations::{ArgumentLimits, NodeByName, OperationTable};
+#[doc(hidden)]
+pub use self::operations::{Operations, Scope};
+#[doc(hidden)]
+pub use self::quantity::{Gauge, Law, Quantity};
+pub use self::quantity::{MeasurementFn, MetricDefinition, RunOf, TheoreticalValue};
 pub use self::renames::{NameKind, Rename, Renames};
-pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics, Finding};
+#[doc(hidden)]
+pub use self::review::Finding;
+pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::Client;
 use crate::contract::protocol::{Cluster, Protocol};
@@ -143,10 +147,10 @@ use crate::run::scheduler::DelayPredicate;
 use crate::values::id::{NodeId, RequestId};
 
 /// The former name of [`InvocationOf`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use InvocationOf as AskedOf;
 /// The former name of [`ResultOf`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ResultOf as ToldOf;
 
 /// The node configuration type of the [`Subject`] `S`.
@@ -170,11 +174,13 @@ pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>
 pub type LivenessCheckerOf<S> = Box<dyn LivenessChecker<<S as Subject>::Protocol>>;
 
 /// The former name of [`LivenessCheckerOf`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LivenessCheckerOf as GoalOf;
 /// A boxed checker for the client histories of the protocol `S`.
 pub type HistoryCheckerOf<S> = Box<dyn HistoryChecker<InvocationOf<S>, ResultOf<S>>>;
 
 /// The former name of [`HistoryCheckerOf`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::HistoryCheckerOf as JudgeOf;
 
 /// The system under test: a protocol, plus everything about it that a scenario can refer to. This trait can usually be
@@ -506,6 +512,7 @@ pub enum CheckerFactory<S: Subject + ?Sized> {
 }
 
 /// The former name of [`CheckerFactory`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CheckerFactory as Check;
 
 /// A coverage point, which marks a place in the protocol's code. A scenario can list the point under `sometimes` to
@@ -531,6 +538,7 @@ pub struct CoveragePoint {
 }
 
 /// The former name of [`CoveragePoint`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CoveragePoint as Point;
 
 /// A named way for a Byzantine node to forge the protocol's messages.
@@ -557,6 +565,7 @@ pub struct MessageForgery<S: Subject + ?Sized> {
 }
 
 /// The former name of [`MessageForgery`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MessageForgery as Forgery;
 
 /// An adversarial scheduler: see [`scheduler`](crate::scheduler).
@@ -582,6 +591,7 @@ pub struct AdversarialScheduler<S: Subject + ?Sized> {
 }
 
 /// The former name of [`AdversarialScheduler`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::AdversarialScheduler as Scheduler;
 
 /// A known bug that a config can switch on.

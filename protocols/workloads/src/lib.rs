@@ -89,11 +89,13 @@ impl<S: Subject<Client: Client<S::Protocol, Asked = Q, Told = R>>, Q, R> Workloa
 pub mod prelude {
     pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-    pub use sim_core::check::{Goal, Invariant, LivenessChecker, Step};
+    #[doc(hidden)]
+    pub use sim_core::check::Goal;
+    pub use sim_core::check::{Invariant, LivenessChecker, Step};
     pub use sim_core::id::{ClientId, NodeSet};
-    pub use sim_core::protocol::{
-        DiskDone, Kind, MessageKindId, Never, Recovered, RecoveredRecords, SyncOutcome, Tag,
-    };
+    #[doc(hidden)]
+    pub use sim_core::protocol::{DiskDone, Kind, Recovered};
+    pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
     pub use sim_core::subject::{
         Described, FaultClass, FaultModel, Flaws, Named, PermanentCrashTolerance, Points, Property,
         Roles, Subject,

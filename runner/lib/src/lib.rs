@@ -46,40 +46,52 @@ pub use self::{commands::assertion::assert_passes, program::main};
 
 /// Compiles a YAML scenario file into a runnable form, or reports all the errors in the file.
 pub mod scenario {
+    #[doc(hidden)]
     pub use sim_scenario::{
-        Ask, ConfigVariations, Configs, CoverageThreshold, Decision, Expect, ExpectedProperties,
-        ExplorationLimits, Explore, Knobs, NodeConfigs, Outline, Scenario, ScenarioErrors,
-        ScenarioSettings, ScenarioSource, ScheduleItem, ScriptedClientRequest, SeedRange, Seeds,
-        Source, load, protocol_of,
+        Ask, Configs, Decision, Expect, Explore, Knobs, Outline, Seeds, Source,
     };
     #[doc(hidden)]
     pub use sim_scenario::{BuiltInScenarios, corrected, messages};
+    pub use sim_scenario::{
+        ConfigVariations, CoverageThreshold, ExpectedProperties, ExplorationLimits, NodeConfigs,
+        Scenario, ScenarioErrors, ScenarioSettings, ScenarioSource, ScheduleItem,
+        ScriptedClientRequest, SeedRange, load, protocol_of,
+    };
 
     /// The former name of [`CoverageThreshold`], kept for backward compatibility.
+    #[doc(hidden)]
     pub use CoverageThreshold as Least;
 }
 
 /// The protocols that can be run by name.
 pub mod catalogue {
-    pub use sim_core::engine::{Runnable, RunnableSubject};
+    #[doc(hidden)]
+    pub use sim_core::engine::Runnable;
+    pub use sim_core::engine::RunnableSubject;
 
+    #[doc(hidden)]
+    pub use sim_record::explicit_choices::{Asked, Begun, Cut, SpeltOut};
     pub use sim_record::explicit_choices::{
-        Asked, Begun, Cut, ExplicitChoices, GeneratedOperation, InterruptedStep, SpeltOut,
-        StepStart,
+        ExplicitChoices, GeneratedOperation, InterruptedStep, StepStart,
     };
-    pub use sim_record::recording::{ReplayResult, Retraced};
-    pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry, Entry};
-    pub use sim_record::run::prepared::{
-        Notes, Prepared, PreparedScenario, SimulationWorker, Worker, WorkerOptions,
-    };
+    pub use sim_record::recording::ReplayResult;
+    #[doc(hidden)]
+    pub use sim_record::recording::Retraced;
+    #[doc(hidden)]
+    pub use sim_record::run::catalogue::Entry;
+    pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
+    #[doc(hidden)]
+    pub use sim_record::run::prepared::{Notes, Prepared, Worker};
+    pub use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 }
 
 /// The recorded decisions and events of a saved failure.
 pub mod kept {
     pub use sim_record::recording::{
-        CompactEventLog, Decisions, Departure, Event, EventLogEntry, RecordedDecisions, Recording,
-        ReplayDivergence, Trail,
+        CompactEventLog, EventLogEntry, RecordedDecisions, Recording, ReplayDivergence,
     };
+    #[doc(hidden)]
+    pub use sim_record::recording::{Decisions, Departure, Event, Trail};
 }
 
 /// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.
@@ -92,23 +104,31 @@ pub mod proving {
 
 /// Options for the text trace that `sim replay` prints.
 pub mod story {
-    pub use sim_record::text_trace_options::{StateFilter, StoryOptions, TextTraceOptions, WORDS};
+    #[doc(hidden)]
+    pub use sim_record::text_trace_options::StoryOptions;
+    pub use sim_record::text_trace_options::{StateFilter, TextTraceOptions, WORDS};
 
     /// The former name of [`StateFilter`], kept for backward compatibility.
+    #[doc(hidden)]
     pub use StateFilter as States;
 }
 
 /// The combined results of running a scenario on many seeds.
 pub mod summary {
-    pub use sim_record::coverage::{HitCounts, Reached};
+    pub use sim_record::coverage::HitCounts;
+    #[doc(hidden)]
+    pub use sim_record::coverage::Reached;
     pub use sim_record::released::SweepVerdict;
     pub use sim_record::summary::{
-        Expectations, FailingSeeds, Failure, FailureGroup, Failures, Summary, SweepSummary,
-        Undecided, UndecidedSeeds, Way,
+        Expectations, FailingSeeds, Failure, FailureGroup, SweepSummary, UndecidedSeeds,
     };
+    #[doc(hidden)]
+    pub use sim_record::summary::{Failures, Summary, Undecided, Way};
 }
 
 /// The names that a protocol makes available to scenarios and reports.
 pub mod vocabulary {
-    pub use sim_scenario::vocabulary::{ProtocolVocabulary, Vocabulary};
+    pub use sim_scenario::vocabulary::ProtocolVocabulary;
+    #[doc(hidden)]
+    pub use sim_scenario::vocabulary::Vocabulary;
 }

@@ -46,12 +46,16 @@ use self::budget::WorkBudget;
 use self::choices::WriterAssignment;
 pub use self::cycle::Anomaly;
 use self::graph::DependencyGraph;
-pub use self::graph::{Dependency, DependencyKind, Kind};
-pub use self::list_append::{ListAppend, ListAppendChecker, OperationConverter, ReadingOf};
+#[doc(hidden)]
+pub use self::graph::Kind;
+pub use self::graph::{Dependency, DependencyKind};
+#[doc(hidden)]
+pub use self::list_append::{ListAppend, ReadingOf};
+pub use self::list_append::{ListAppendChecker, OperationConverter};
 use self::reads::{AMBIGUOUS, AccessLog, VersionHistory};
 
 /// The former name of [`RequiredOrder`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use RequiredOrder as Keeps;
 
 /// A consistency model or isolation level. The variants are ordered roughly from weakest to strongest.
@@ -103,6 +107,7 @@ pub enum ConsistencyModel {
 }
 
 /// The former name of [`ConsistencyModel`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ConsistencyModel as Level;
 
 /// An ordering constraint that the transactions must satisfy in addition to the [`ConsistencyModel`].
@@ -157,6 +162,7 @@ pub enum CommitStatus {
 }
 
 /// The former name of [`CommitStatus`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CommitStatus as Fate;
 
 /// A read or write within a transaction.
@@ -228,6 +234,7 @@ pub struct TransactionHistory {
 }
 
 /// The former name of [`TransactionHistory`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TransactionHistory as Transactions;
 
 /// The session, outcome and timing of a transaction. Its reads and writes are stored separately.

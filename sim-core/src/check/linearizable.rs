@@ -51,9 +51,10 @@ use std::hash::Hash;
 
 use self::counterexample::{Conflict, explain};
 pub use self::counterexample::{
-    ConflictingState, Counterexample, Entry, FormattedOperation, LinearizedOperation, Misfit,
-    Placed,
+    ConflictingState, Counterexample, FormattedOperation, LinearizedOperation,
 };
+#[doc(hidden)]
+pub use self::counterexample::{Entry, Misfit, Placed};
 use self::partition::EventsByKey;
 use self::plan::{InclusionRequirement, SearchPlan};
 pub use self::register::RegisterAccess;

@@ -28,8 +28,10 @@ impl From<PropertyResult> for HistoryVerdict {
 pub mod isolation {
     use std::fmt;
 
+    pub use crate::check::consistency::OperationConverter;
+    #[doc(hidden)]
+    pub use crate::check::consistency::ReadingOf;
     use crate::check::consistency::{self, ListAppendChecker, RequiredOrder};
-    pub use crate::check::consistency::{OperationConverter, ReadingOf};
     use crate::check::{HistoryChecker, HistoryVerdict};
     use crate::observe::history::History;
     use crate::values::report::PropertyResult;
@@ -48,6 +50,7 @@ pub mod isolation {
     }
 
     /// The former name of [`IsolationLevel`], kept for backward compatibility.
+    #[doc(hidden)]
     pub use self::IsolationLevel as Level;
 
     /// Checks histories of transactions. This is a wrapper around [`ListAppendChecker`].
@@ -55,6 +58,7 @@ pub mod isolation {
     pub struct IsolationChecker<O, R>(ListAppendChecker<O, R>);
 
     /// The former name of [`IsolationChecker`], kept for backward compatibility.
+    #[doc(hidden)]
     pub use self::IsolationChecker as Isolation;
 
     impl<O, R> IsolationChecker<O, R> {

@@ -144,6 +144,7 @@ pub trait DecisionHook {
 }
 
 /// The former name of [`DecisionHook`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DecisionHook as Decider;
 
 /// The sender, receiver and kind of a message, request or reply on the network.
@@ -186,6 +187,7 @@ pub struct PacketHeader {
 }
 
 /// The former name of [`PacketHeader`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PacketHeader as Sent;
 
 /// Distinguishes messages between nodes from client requests and replies.
@@ -213,6 +215,7 @@ pub enum PacketKind {
 }
 
 /// The former name of [`PacketKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PacketKind as Parcel;
 
 /// A step whose handler has returned, but whose effects have not been applied yet.
@@ -255,6 +258,7 @@ pub struct PendingStep<'a> {
 }
 
 /// The former name of [`PendingStep`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PendingStep as StepBegun;
 
 /// The kind of event that caused a step, without its payload.
@@ -356,6 +360,7 @@ pub struct SurvivingWrites {
 }
 
 /// The former name of [`SurvivingWrites`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SurvivingWrites as Left;
 
 impl SurvivingWrites {

@@ -82,6 +82,7 @@ pub enum FileOperation {
 }
 
 /// The former name of [`FileOperation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::FileOperation as Call;
 
 /// The files that a process recovers after a restart, keyed by name. Holes in sparse files are filled with zeros. To
@@ -102,6 +103,7 @@ pub struct RecoveredFiles {
 }
 
 /// The former name of [`RecoveredFiles`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RecoveredFiles as Files;
 
 impl RecoveredFiles {

@@ -96,7 +96,9 @@ pub use self::channel::{Receiver, Sender, channel};
 pub use self::node::Node;
 pub use self::race::{Either, race};
 use self::shared::SharedState;
-pub use self::syncs::{DiskFailed, SyncError};
+#[doc(hidden)]
+pub use self::syncs::DiskFailed;
+pub use self::syncs::SyncError;
 use self::tasks::Executor;
 pub use self::tasks::Task;
 pub use self::thread::{give_threads, on_own_thread};

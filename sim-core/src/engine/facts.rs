@@ -70,6 +70,7 @@ pub struct ProtocolMetadata {
 }
 
 /// The former name of [`ProtocolMetadata`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ProtocolMetadata as Facts;
 
 /// Metadata about one of a protocol's properties.
@@ -93,6 +94,7 @@ pub struct PropertyMetadata {
 }
 
 /// The former name of [`PropertyMetadata`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PropertyMetadata as PropertyFacts;
 
 /// The kind of a property, which determines when it is checked.
@@ -139,6 +141,7 @@ pub struct MetricMetadata {
 }
 
 /// The former name of [`MetricMetadata`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MetricMetadata as QuantityFacts;
 
 /// The unit of a quantity.
@@ -161,6 +164,7 @@ pub enum MetricUnit {
 }
 
 /// The former name of [`MetricUnit`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MetricUnit as Unit;
 
 impl ProtocolMetadata {

@@ -108,6 +108,7 @@ pub struct RunPlan {
 }
 
 /// The former name of [`RunPlan`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunPlan as Plan;
 
 /// Where the workload clients get their tasks from.
@@ -132,6 +133,7 @@ pub enum TaskSource {
 }
 
 /// The former name of [`TaskSource`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TaskSource as Load;
 
 /// A callback that is invoked when a client is given a task. It receives the ID that will be assigned to the request,
@@ -153,6 +155,7 @@ pub use self::TaskSource as Load;
 pub type TaskCallback = Rc<dyn Fn(RequestId, &dyn Debug)>;
 
 /// The former name of [`TaskCallback`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TaskCallback as OnTask;
 
 /// A callback that receives each randomly generated task, formatted as a line of a scenario's script. The line can be

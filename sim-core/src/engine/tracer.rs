@@ -96,6 +96,7 @@ pub trait StateReconstructor<P: Protocol>: Default + 'static {
 }
 
 /// The former name of [`StateReconstructor`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StateReconstructor as TracedNodes;
 
 /// Creates a checker for the event logs of other implementations of `S`. Use this as the value of [`Subject::TRACER`].

@@ -17,10 +17,10 @@ use crate::values::id::{NodeId, NodeSet, Peers};
 use crate::values::time::Duration;
 
 /// The former name of [`ByzantineAttack`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ByzantineAttack as Lie;
 /// The former name of [`ByzantineBehaviour`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ByzantineBehaviour as How;
 
 /// Makes a node Byzantine by rewriting the effects of its otherwise correct process.
@@ -70,6 +70,7 @@ pub type ForgeFn<P> =
     fn(&mut Context<P>, &<P as Protocol>::Message) -> Option<<P as Protocol>::Message>;
 
 /// The former name of [`ForgeFn`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ForgeFn as Forge;
 
 /// Describes how a Byzantine node misbehaves and which nodes it targets.

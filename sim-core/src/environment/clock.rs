@@ -185,6 +185,7 @@ pub struct ClockDeviation {
 }
 
 /// The former name of [`ClockDeviation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ClockDeviation as ClockError;
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ mod disk_fault;
 pub use self::disk_fault::DiskFault;
 
 /// The former name of [`DiskFault`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use DiskFault as Ailment;
 
 /// A fault that is scheduled to start at a fixed time.
@@ -347,6 +347,7 @@ pub enum FaultTargets<'a> {
 }
 
 /// The former name of [`FaultTargets`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::FaultTargets as Targets;
 
 /// Whether the affected processes stop or resume running when a fault starts. The opposite happens when the fault ends.
@@ -365,6 +366,7 @@ pub enum AvailabilityChange {
 }
 
 /// The former name of [`AvailabilityChange`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::AvailabilityChange as Outage;
 
 /// The categories under which faults are counted.
@@ -430,6 +432,7 @@ pub enum FaultCategory {
 }
 
 /// The former name of [`FaultCategory`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::FaultCategory as Family;
 
 impl FaultCategory {

@@ -18,10 +18,10 @@ use crate::values::small_map::SmallMap;
 use crate::values::time::Duration;
 
 /// The former name of [`ScheduledDecision`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ScheduledDecision as Chosen;
 /// The former name of [`ScheduledDelivery`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ScheduledDelivery as ChosenFate;
 
 /// An override for one random decision. Occurrences are counted from 1, over the whole run.
@@ -185,6 +185,7 @@ pub enum StepKind {
 }
 
 /// The former name of [`StepKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StepKind as StepName;
 
 /// A set of decision overrides, and a record of which have been applied.
@@ -224,6 +225,7 @@ pub struct DecisionSchedule {
 }
 
 /// The former name of [`DecisionSchedule`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DecisionSchedule as Schedule;
 
 /// The overrides for one kind of event, and a count of how often it has occurred.

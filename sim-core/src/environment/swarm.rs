@@ -14,12 +14,24 @@ mod shapes;
 mod traps;
 
 pub use self::byzantine::ByzantineSettings;
-pub use self::clogs::{Clogs, LinkStallSettings};
-pub use self::disks::{DataLossSettings, DiskFaultSettings, Disks};
-pub use self::outages::{AffectedNodeLimit, AtMost, OutageSettings, OutageTarget, Outages};
-pub use self::priorities::{MessagePrioritySettings, Priorities};
-pub use self::shapes::{PartitionSettings, PartitionShape, Partitions, Shape};
-pub use self::traps::{Traps, TriggeredFaultSettings};
+#[doc(hidden)]
+pub use self::clogs::Clogs;
+pub use self::clogs::LinkStallSettings;
+#[doc(hidden)]
+pub use self::disks::Disks;
+pub use self::disks::{DataLossSettings, DiskFaultSettings};
+pub use self::outages::{AffectedNodeLimit, OutageSettings, OutageTarget};
+#[doc(hidden)]
+pub use self::outages::{AtMost, Outages};
+pub use self::priorities::MessagePrioritySettings;
+#[doc(hidden)]
+pub use self::priorities::Priorities;
+pub use self::shapes::{PartitionSettings, PartitionShape};
+#[doc(hidden)]
+pub use self::shapes::{Partitions, Shape};
+#[doc(hidden)]
+pub use self::traps::Traps;
+pub use self::traps::TriggeredFaultSettings;
 use crate::environment::fault::{Fault, FaultCategory, FaultKind};
 use crate::environment::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
 use crate::values::chance::{DelayDistribution, Probability};
@@ -29,13 +41,13 @@ use crate::values::rng::{KeyedRng, RngKey, RootRngKeys};
 use crate::values::time::{Duration, Time};
 
 /// The former name of [`ByzantineSettings`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ByzantineSettings as Liars;
 /// The former name of [`DataLossSettings`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use DataLossSettings as Decay;
 /// The former name of [`OutageTarget`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use OutageTarget as Aim;
 
 /// A range from which one value is drawn for each run. Both ends are included.
@@ -139,6 +151,7 @@ pub struct SwarmSettings {
 }
 
 /// The former name of [`SwarmSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SwarmSettings as Swarm;
 
 /// A feature that is switched on or off independently in each run. Do not reorder the variants: a feature's

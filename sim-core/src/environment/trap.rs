@@ -69,6 +69,7 @@ pub struct TriggeredFault {
 }
 
 /// The former name of [`TriggeredFault`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TriggeredFault as Trap;
 
 impl TriggeredFault {
@@ -159,6 +160,7 @@ pub enum TriggeredAction {
 }
 
 /// The former name of [`TriggeredAction`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TriggeredAction as Blow;
 
 impl TriggeredAction {
@@ -196,6 +198,7 @@ pub enum MessageTampering {
 }
 
 /// The former name of [`MessageTampering`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MessageTampering as Tampering;
 
 /// A placeholder for the node that triggered the trap.

@@ -8,12 +8,18 @@ use crate::values::rng::RootRngKeys;
 use crate::values::time::Time;
 
 // Each settings type is defined next to the component that it configures.
-pub use crate::contract::client::{ClientSettings, Pace, RequestPacing};
-pub use crate::environment::clock::{ClockDeviation, ClockError, ClockSettings};
+#[doc(hidden)]
+pub use crate::contract::client::Pace;
+pub use crate::contract::client::{ClientSettings, RequestPacing};
+#[doc(hidden)]
+pub use crate::environment::clock::ClockError;
+pub use crate::environment::clock::{ClockDeviation, ClockSettings};
 pub use crate::environment::disk::DiskSettings;
 pub use crate::environment::network::{
-    LinkSettings, NetworkSettings, RegionTopology, Regions, Traffic, TrafficLimits,
+    LinkSettings, NetworkSettings, RegionTopology, TrafficLimits,
 };
+#[doc(hidden)]
+pub use crate::environment::network::{Regions, Traffic};
 pub use crate::values::id::Endpoint;
 
 /// The environment of a run: everything except the protocol and the seed. When faults are generated at random (swarm
@@ -70,6 +76,7 @@ pub struct EnvironmentSettings {
 }
 
 /// The former name of [`EnvironmentSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::EnvironmentSettings as World;
 
 impl EnvironmentSettings {
@@ -237,6 +244,7 @@ pub struct RunLimits {
 }
 
 /// The former name of [`RunLimits`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunLimits as Limits;
 
 impl Default for RunLimits {

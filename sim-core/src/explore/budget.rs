@@ -23,6 +23,7 @@ pub struct StateSpaceBounds {
 }
 
 /// The former name of [`StateSpaceBounds`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StateSpaceBounds as Budget;
 
 /// A mask of the top bit of each byte. The remaining budget is packed into a `u64` with one byte per counter, and these

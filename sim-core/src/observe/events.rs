@@ -21,15 +21,19 @@ use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
-pub use crate::observe::trace::{NonDeliveryReason, Undelivered};
+pub use crate::observe::trace::NonDeliveryReason;
+#[doc(hidden)]
+pub use crate::observe::trace::Undelivered;
 pub use observer::Observer;
-pub use untyped::{ObserverAdapter, Untyped};
-pub use values::{
-    ErasedRecords, ErasedState, Message, Payload, Process, ProcessView, Records, State,
-};
+pub use untyped::ObserverAdapter;
+#[doc(hidden)]
+pub use untyped::Untyped;
+pub use values::{ErasedRecords, ErasedState, Message, Payload, ProcessView};
+#[doc(hidden)]
+pub use values::{Process, Records, State};
 
 /// The former name of [`Observer`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use Observer as Follower;
 
 /// An event in a run.

@@ -4,7 +4,9 @@ mod data_flow;
 mod reading;
 
 pub use data_flow::DataFlow;
-pub use reading::{Access, GenericOperation, Reading, Value};
+#[doc(hidden)]
+pub use reading::Reading;
+pub use reading::{Access, GenericOperation, Value};
 
 pub use crate::values::outcome::Outcome;
 
@@ -31,6 +33,7 @@ pub struct HistoryTimestamp {
 }
 
 /// The former name of [`HistoryTimestamp`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::HistoryTimestamp as Moment;
 
 /// An entry in a history: a client operation with its start and end times and its outcome.

@@ -19,7 +19,7 @@ use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
 use crate::values::time::Time;
 
 /// The former name of [`TraceEvent`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use TraceEvent as Happening;
 
 /// Observes the events in a run, with access to the protocol's concrete message and state types.
@@ -140,6 +140,7 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
 }
 
 /// The former name of [`TraceObserver`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TraceObserver as Trace;
 
 /// Lets the caller keep a reference to the trace and inspect it after the run.
@@ -366,6 +367,7 @@ pub enum HandlerInput<'a, P: Protocol> {
 }
 
 /// The former name of [`HandlerInput`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::HandlerInput as Cause;
 
 /// The reason why a message was not delivered.
@@ -399,4 +401,5 @@ pub enum NonDeliveryReason {
 }
 
 /// The former name of [`NonDeliveryReason`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::NonDeliveryReason as Undelivered;

@@ -44,4 +44,5 @@ pub trait TraceCodec {
 }
 
 /// The former name of [`TraceCodec`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TraceCodec as Tracer;

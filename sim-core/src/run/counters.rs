@@ -59,6 +59,7 @@ pub struct RunCounters {
 }
 
 /// The former name of [`RunCounters`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunCounters as Counters;
 
 impl RunCounters {

@@ -13,6 +13,7 @@ use crate::values::id::NodeId;
 pub type DelayPredicate<P> = fn(&DueMessage<'_, P>) -> bool;
 
 /// The former name of [`DelayPredicate`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DelayPredicate as PutsOff;
 
 /// A message that is about to be delivered. This type also lets the scheduler inspect the state of every node (rule 9
@@ -50,6 +51,7 @@ pub struct DueMessage<'a, P: Protocol> {
 }
 
 /// The former name of [`DueMessage`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DueMessage as Due;
 
 impl<'a, P: Protocol> DueMessage<'a, P> {

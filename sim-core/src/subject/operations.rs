@@ -45,6 +45,7 @@ pub struct OperationTable<Task, Asked, Told> {
 }
 
 /// The former name of [`OperationTable`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::OperationTable as Operations;
 
 impl<Task, Asked, Told> OperationTable<Task, Asked, Told> {
@@ -88,4 +89,5 @@ pub struct ArgumentLimits {
 }
 
 /// The former name of [`ArgumentLimits`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ArgumentLimits as Scope;

@@ -40,6 +40,7 @@ pub struct MetricDefinition<S: Subject + ?Sized> {
 }
 
 /// The former name of [`MetricDefinition`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MetricDefinition as Quantity;
 
 /// A function that measures a quantity in a finished run.
@@ -68,6 +69,7 @@ pub enum MeasurementFn<S: Subject + ?Sized> {
 }
 
 /// The former name of [`MeasurementFn`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MeasurementFn as Gauge;
 
 /// The value that theory predicts for a coverage point or quantity. The measured value should converge to it as more
@@ -99,4 +101,5 @@ pub struct TheoreticalValue<S: Subject + ?Sized> {
 }
 
 /// The former name of [`TheoreticalValue`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TheoreticalValue as Law;

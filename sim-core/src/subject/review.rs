@@ -140,6 +140,7 @@ pub enum ConfigDiagnosticKind {
 }
 
 /// The former name of [`ConfigDiagnosticKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ConfigDiagnosticKind as Finding;
 
 impl<'a, C> ConfigDiagnostics<'a, C> {

@@ -23,6 +23,7 @@ use crate::values::time::Duration;
 pub struct Probability(u32);
 
 /// The former name of [`Probability`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::Probability as Chance;
 
 impl Probability {
@@ -124,6 +125,7 @@ pub enum DelayDistribution {
 }
 
 /// The former name of [`DelayDistribution`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DelayDistribution as Delay;
 
 impl DelayDistribution {

@@ -34,4 +34,5 @@ pub enum DeliveryOutcome {
 }
 
 /// The former name of [`DeliveryOutcome`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DeliveryOutcome as Fate;

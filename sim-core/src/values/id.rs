@@ -71,6 +71,7 @@ impl fmt::Display for NodeId {
 pub struct MachineId(pub u32);
 
 /// The former name of [`MachineId`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MachineId as Seat;
 
 impl MachineId {

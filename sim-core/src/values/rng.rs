@@ -27,6 +27,7 @@ use crate::values::time::Duration;
 pub struct RngKey(u64);
 
 /// The former name of [`RngKey`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RngKey as Key;
 
 impl RngKey {
@@ -85,6 +86,7 @@ pub struct KeyedRng {
 }
 
 /// The former name of [`KeyedRng`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::KeyedRng as Draw;
 
 impl KeyedRng {
@@ -200,6 +202,7 @@ pub struct RootRngKeys {
 }
 
 /// The former name of [`RootRngKeys`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RootRngKeys as Keys;
 
 impl RootRngKeys {

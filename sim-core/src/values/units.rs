@@ -33,6 +33,7 @@ pub struct ParseQuantityError {
 }
 
 /// The former name of [`ParseQuantityError`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ParseQuantityError as UnitError;
 
 impl ParseQuantityError {
@@ -104,6 +105,7 @@ pub struct InclusiveRange<T> {
 }
 
 /// The former name of [`InclusiveRange`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::InclusiveRange as Between;
 
 /// The magnitude of a clock drift, in parts per million.
@@ -118,6 +120,7 @@ pub use self::InclusiveRange as Between;
 pub struct PartsPerMillion(pub u32);
 
 /// The former name of [`PartsPerMillion`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PartsPerMillion as Ppm;
 
 impl fmt::Display for PartsPerMillion {
@@ -138,6 +141,7 @@ impl fmt::Display for PartsPerMillion {
 pub struct ClockJump(pub i64);
 
 /// The former name of [`ClockJump`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ClockJump as Shift;
 
 /// The rate at which a clock drifts, in parts per million. It is written as `+50ppm` for a fast clock or `-50ppm` for a
@@ -153,6 +157,7 @@ pub use self::ClockJump as Shift;
 pub struct ClockDrift(pub i32);
 
 /// The former name of [`ClockDrift`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ClockDrift as Drift;
 
 impl FromStr for Rate {

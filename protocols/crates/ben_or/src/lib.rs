@@ -57,7 +57,9 @@ use self::detector::FailureDetector;
 use self::rounds::PhaseMessages;
 
 pub use self::checks::{Agreement, NoConflictingVotes, Termination, Validity};
-pub use self::released::{BenOr, BinaryConsensus, Decides, Escape, Flaw, OneVote, Value};
+pub use self::released::Flaw;
+#[doc(hidden)]
+pub use self::released::{BenOr, BinaryConsensus, Decides, Escape, OneVote, Value};
 pub use self::subject::BenOrSubject;
 pub use self::wire::{BinaryValue, Message, Phase, Request};
 

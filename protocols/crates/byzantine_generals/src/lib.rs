@@ -60,8 +60,10 @@ use sim_core::signed::Signed;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{LieutenantAgreement, LoyalCommanderValidity, Termination};
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    ByzantineGenerals, Decided, Flaw, LoyalCommanderObeyed, Messages, Order, SameOrder,
+    ByzantineGenerals, Decided, LoyalCommanderObeyed, Messages, Order, SameOrder,
 };
 pub use self::subject::ByzantineGeneralsSubject;
 pub use self::wire::{BattleOrder, Message, Request, Timer};

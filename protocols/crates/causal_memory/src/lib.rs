@@ -87,6 +87,7 @@ pub use self::checks::{
 };
 pub use self::config::Config;
 pub use self::flaw::Flaw;
+#[doc(hidden)]
 pub use self::released::{
     AnsweredIsKept, CausalMemory, CausallyConsistent, CausesFirst, HandedOver, NothingUnseenIsLost,
     OneWritePerDot, Past, Resolve, SeenIsReplaced, Told, WrittenOnce,

@@ -83,8 +83,10 @@ pub use self::checks::{
     WriteDurability,
 };
 pub use self::config::Config;
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    AnsweredIsKept, Branch, CausalKv, Flaw, HasSeen, NothingUnseenIsLost, OneValuePerDot,
+    AnsweredIsKept, Branch, CausalKv, HasSeen, NothingUnseenIsLost, OneValuePerDot,
     OverwrittenStaysAway, ShowsWhatWasSeen, SideBySide, Told, Write, WrittenOnce,
 };
 pub use self::session::{CausalContext, OperationResult};

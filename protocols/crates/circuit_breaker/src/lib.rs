@@ -64,9 +64,11 @@ pub use self::checks::{
     EventualRecovery, ExponentialBackoffCheck, FailureThresholdCheck, NoCallsDuringCoolDown,
     NoCloseWithoutProbe, NoDuplicatePayments, ReplyMatchesOutcome,
 };
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    Attempt, BacksOff, Breaker, Circuit, ClosesWhenAnswered, Flaw, LeftAlone, OpensForAReason,
-    Outcome, OutcomeIsTrue, PaidOnce, Pay, Payments, Recovers, Service, Shielded,
+    Attempt, BacksOff, Breaker, Circuit, ClosesWhenAnswered, LeftAlone, OpensForAReason, Outcome,
+    OutcomeIsTrue, PaidOnce, Pay, Payments, Recovers, Service, Shielded,
 };
 pub use self::service::PaymentService;
 pub use self::subject::CircuitBreakerSubject;

@@ -88,6 +88,7 @@ pub use self::checks::{
 pub use self::flaw::Flaw;
 pub use self::hybrid::HybridTimestamp;
 pub use self::lamport::LamportTimestamp;
+#[doc(hidden)]
 pub use self::released::{
     Clocks, FinalStamps, Hybrid, HybridIsLatestReading, HybridNearWall, HybridOrder, Input,
     Lamport, LamportOrder, LogicalClocks, Stamp, Vector, VectorOrder,

@@ -49,6 +49,7 @@ pub use self::checks::{
     MinimalKeyMovement,
 };
 pub use self::flaw::Flaw;
+#[doc(hidden)]
 pub use self::released::{
     ChangesAreKept, ChangesOnce, ConsistentHashing, CountsTheAffected, Keeper, MovesLittle,
     ReplicasDiffer,

@@ -87,6 +87,7 @@ pub use self::config::{Config, DataType, ReplicationMode};
 pub use self::counter::{Counter, CounterEntry};
 pub use self::flaw::Flaw;
 pub use self::register::{Register, RegisterWrite, Timestamp};
+#[doc(hidden)]
 pub use self::released::{
     AdditionsWin, CountedOnce, CountsWhatItKnows, NothingIsForgotten, OneUpdatePerDot,
     ReplicatedData, SameState, SameUpdatesSameState, Spread, Stamp, State, Tally, Write,
@@ -96,7 +97,9 @@ pub use self::set::OrSet;
 pub use self::state::CrdtState;
 pub use self::subject::CrdtSubject;
 pub use self::wire::{Command, Message, Record, Reply, Timer, Update};
-pub use sim_protocol_parts::dots::{Dot, DotSet, Dots};
+#[doc(hidden)]
+pub use sim_protocol_parts::dots::Dots;
+pub use sim_protocol_parts::dots::{Dot, DotSet};
 
 sim_protocol_parts::engine!(CrdtSubject);
 

@@ -81,6 +81,7 @@ pub use self::checks::{
 pub use self::config::{Config, GossipStrategy, StoppingRule};
 pub use self::copies::LocalCopy;
 pub use self::flaw::Flaw;
+#[doc(hidden)]
 pub use self::released::{
     AnsweredIsKept, Copies, Copy, Gossip, GossipMap, GossipsWithOthers, Item, RumoursEnd,
     SameCopies, Spread, Stop, Stored, VersionsNeverRegress, WrittenOnce,

@@ -75,8 +75,10 @@ pub use self::checks::{
 pub use self::config::Config;
 pub use self::documents::DocumentCopy;
 pub use self::lookup::{Lookup, LookupCandidate, LookupPurpose, QueryState};
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    BucketsInOrder, ClosestAreAsked, Copy, DistributedHashTable, Flaw, Found, Heard, Id, Kademlia,
+    BucketsInOrder, ClosestAreAsked, Copy, DistributedHashTable, Found, Heard, Id, Kademlia,
     LiveAreKept, Number, Progress, Purpose, Replicated, Seen, StoredAtClosest, Table,
 };
 pub use self::subject::KademliaSubject;

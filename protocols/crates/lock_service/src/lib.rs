@@ -67,6 +67,7 @@ pub use self::client::{LockClient, Operation};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::manager::LockManagerReplica;
+#[doc(hidden)]
 pub use self::released::{
     ByTheRules, Change, Counted, Holder, LockService, Manager, NewestToken, OneHolder, OneTable,
     ReplicatedLocks, Table, Token, TokensGrow, Unlocked, WaitsItsTime, Wanted,

@@ -64,6 +64,7 @@ pub use self::client::{ClientSession, Operation, OperationResult};
 pub use self::config::Config;
 pub use self::flaw::Flaw;
 pub use self::primary::Primary;
+#[doc(hidden)]
 pub use self::released::{
     Collected, MultiVersionStore, Mvcc, OpenSnapshotsAreKept, Session, SnapshotReads, Told,
     Versions,

@@ -23,6 +23,7 @@ pub struct AttackModel {
 }
 
 /// The former name of [`AttackModel`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::AttackModel as Race;
 
 impl AttackModel {

@@ -80,8 +80,10 @@ pub use self::checks::{
     NoUnconfirmedShipments, PaymentFinality,
 };
 pub use self::config::{Config, MiningStrategy, TieBreakRule};
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    Coin, FairShare, FirstSeenKept, Flaw, Header, MostWork, Nakamoto, OneChain, ProofOfWork,
+    Coin, FairShare, FirstSeenKept, Header, MostWork, Nakamoto, OneChain, ProofOfWork,
     ShippedGoodsStayPaid, ShipsWhenConfirmed, SpentOnce, Strategy, Ties, Tree,
 };
 pub use self::subject::NakamotoSubject;

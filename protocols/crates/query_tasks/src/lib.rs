@@ -61,8 +61,10 @@ pub use self::checks::NoMissingOutputs;
 pub use self::config::{Config, RetryPolicy};
 pub use self::coordinator::Coordinator;
 pub use self::exchange::ExchangeNode;
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    Attempt, Exchange, Flaw, OutputsExist, QueryTasks, Retry, Rows, Run, Sum, Total,
+    Attempt, Exchange, OutputsExist, QueryTasks, Retry, Rows, Run, Sum, Total,
 };
 pub use self::subject::QueryTasksSubject;
 pub use self::wire::{

@@ -80,9 +80,10 @@ pub use self::checks::{
     MonotonicVersions, NoStaleReads, OneValuePerVersion, WriteQuorumDurability,
 };
 pub use self::config::{Config, ConsistencyLevel, QuorumSizes};
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    AnsweredIsHeld, AnswersNeverRegress, Flaw, Level, QuorumKv, Quorums, Stored,
-    VersionsNeverRegress,
+    AnsweredIsHeld, AnswersNeverRegress, Level, QuorumKv, Quorums, Stored, VersionsNeverRegress,
 };
 pub use self::subject::QuorumStoreSubject;
 pub use self::wire::{Message, Record, Timer, Version, VersionedValue};

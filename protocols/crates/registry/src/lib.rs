@@ -46,6 +46,7 @@ pub use self::checks::{
     EventualDiscovery, NoExpiredServices, NoMissedNotifications, RegistryDurability,
 };
 pub use self::flaw::Flaw;
+#[doc(hidden)]
 pub use self::released::{
     Change, Discovered, Discovery, Leased, List, Remembers, ServiceDiscovery, UpToDate,
 };

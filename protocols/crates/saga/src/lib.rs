@@ -66,9 +66,11 @@ pub use self::coordinator::Coordinator;
 pub use self::definitions::{
     NamedSagaNode, NamedSagaRecord, Reply, Request, SagaDefinitionName, SagaProtocol,
 };
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    AllOrNothing, AllSettled, DoneOnce, Entry, Flaw, Isolated, KindsOfTrips, LastFirst, Name, Node,
-    Saga, Sagas, Settled, Trip, Trips,
+    AllOrNothing, AllSettled, DoneOnce, Entry, Isolated, KindsOfTrips, LastFirst, Name, Node, Saga,
+    Sagas, Settled, Trip, Trips,
 };
 pub use self::service::Service;
 pub use self::subject::{NamedSagaSubject, SagaSubject};

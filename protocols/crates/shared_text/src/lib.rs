@@ -75,10 +75,12 @@ pub use self::checks::{
     StrongConvergence, TextIntegrity, UniqueEditIds,
 };
 pub use self::config::{Config, NodeConfig, PropagationMode, Settings};
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    AnsweredIsKept, Change, CollaborativeText, Configures, Editor, FewTombstones, Flaw,
-    KeepsItsPlace, Name, OneEditPerName, SameEditsSameText, SharedText, ShowsWhatWasTyped, Side,
-    Spread, WordsStayWhole, WrittenTogether,
+    AnsweredIsKept, Change, CollaborativeText, Configures, Editor, FewTombstones, KeepsItsPlace,
+    Name, OneEditPerName, SameEditsSameText, SharedText, ShowsWhatWasTyped, Side, Spread,
+    WordsStayWhole, WrittenTogether,
 };
 pub use self::subject::{LegacySharedTextSubject, SharedTextSubject};
 pub use self::text::{Letter, Text};

@@ -69,6 +69,7 @@ pub use self::checks::{
 };
 pub use self::config::{Config, TargetSelection};
 pub use self::flaw::Flaw;
+#[doc(hidden)]
 pub use self::released::{
     Accuracy, Completeness, Detector, HelpersAreAlive, Membership, News, OwnIncarnation, Status,
     Swim, Targets, TimeToRefute, View, ViewsNeverRegress, What,

@@ -59,6 +59,7 @@ use sim_protocol_parts::prelude::*;
 pub use self::checks::{BankModel, EventualSettlement, NoOverdrafts};
 pub use self::flaw::Flaw;
 pub use self::ledger::{Command, Ledger};
+#[doc(hidden)]
 pub use self::released::{Accounts, Bank, NeverOverdrawn, Prepared, Settled, Shard, Transfers};
 use self::shard::Replica;
 pub use self::subject::TransfersSubject;

@@ -60,8 +60,10 @@ pub use self::checks::{
 };
 pub use self::coordinator::Coordinator;
 pub use self::participant::Participant;
+pub use self::released::Flaw;
+#[doc(hidden)]
 pub use self::released::{
-    Atomic, AtomicCommit, Flaw, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
+    Atomic, AtomicCommit, NoLoneDecision, Resolved, TrueAnswers, TwoPhaseCommit, Unanimous,
     VotesLast,
 };
 pub use self::subject::TwoPhaseCommitSubject;

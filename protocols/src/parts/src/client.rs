@@ -54,6 +54,7 @@ pub struct StickyClient<C, S = ()> {
 }
 
 /// The former name of [`StickyClient`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StickyClient as StaysWithIt;
 
 #[derive(Clone, Hash, Debug)]
@@ -133,4 +134,5 @@ impl<C: ReadWriteRequest, S> StickyClient<C, S> {
 }
 
 /// The former name of [`ReadWriteRequest`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReadWriteRequest as MayBeRead;

@@ -133,6 +133,7 @@ impl fmt::Debug for DotSet {
 }
 
 /// The former name of [`DotSet`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DotSet as Dots;
 
 #[cfg(test)]

@@ -22,4 +22,5 @@ pub trait StateMachine: Default + Clone + Eq + Hash + fmt::Debug + 'static {
 }
 
 /// The former name of [`StateMachine`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StateMachine as Machine;

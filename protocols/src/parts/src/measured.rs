@@ -43,6 +43,7 @@ impl<T> DerefMut for UnhashedMetrics<T> {
 }
 
 /// The former name of [`UnhashedMetrics`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::UnhashedMetrics as Measured;
 
 #[cfg(test)]

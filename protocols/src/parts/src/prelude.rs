@@ -11,26 +11,36 @@ pub use std::rc::Rc;
 pub use derive_more::{self, Debug as CustomDebug, Display};
 pub use itertools::Itertools as _;
 pub use serde::Deserialize;
-pub use sim_core::chance::{Chance, Delay, DelayDistribution, Probability};
-pub use sim_core::check::{
-    Goal, HistoryChecker, HistoryVerdict, Invariant, Judge, Judgement, LivenessChecker, Step,
-};
-pub use sim_core::client::{OneReply, SingleReplyClient};
+#[doc(hidden)]
+pub use sim_core::chance::{Chance, Delay};
+pub use sim_core::chance::{DelayDistribution, Probability};
+#[doc(hidden)]
+pub use sim_core::check::{Goal, Judge, Judgement};
+pub use sim_core::check::{HistoryChecker, HistoryVerdict, Invariant, LivenessChecker, Step};
+#[doc(hidden)]
+pub use sim_core::client::OneReply;
+pub use sim_core::client::SingleReplyClient;
 pub use sim_core::context::{Context, Destination, Effect};
 pub use sim_core::explore::Exploration;
 pub use sim_core::hash::content;
 pub use sim_core::history::History;
-pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId, Seat};
-pub use sim_core::protocol::{
-    Cluster, Kind, MessageKindId, Never, Protocol, Recovered, RecoveredRecords,
-};
-pub use sim_core::rng::{Draw, KeyedRng};
+#[doc(hidden)]
+pub use sim_core::id::Seat;
+pub use sim_core::id::{ClientId, MachineId, NodeId, NodeSet, RequestId};
+pub use sim_core::protocol::{Cluster, MessageKindId, Never, Protocol, RecoveredRecords};
+#[doc(hidden)]
+pub use sim_core::protocol::{Kind, Recovered};
+#[doc(hidden)]
+pub use sim_core::rng::Draw;
+pub use sim_core::rng::KeyedRng;
 pub use sim_core::subject::{
-    self, ArgumentLimits, Check, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described,
-    ExploreOf, FaultClass, FaultModel, Flaws, Forgery, Gauge, Law, MeasurementFn, MessageForgery,
-    MetricDefinition, Named, OperationTable, Operations, OperationsOf, PermanentCrashTolerance,
-    Point, Property, Quantity, RunOf, Scope, Subject, TheoreticalValue,
+    self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described, ExploreOf,
+    FaultClass, FaultModel, Flaws, MeasurementFn, MessageForgery, MetricDefinition, Named,
+    OperationTable, OperationsOf, PermanentCrashTolerance, Property, RunOf, Subject,
+    TheoreticalValue,
 };
+#[doc(hidden)]
+pub use sim_core::subject::{Check, Forgery, Gauge, Law, Operations, Point, Quantity, Scope};
 pub use sim_core::time::{Duration, Time};
 
 pub use crate::kv::Key;

@@ -48,6 +48,7 @@ impl<K: Copy + Ord, W: Copy + Ord> ArrivalOrderTracker<K, W> {
 }
 
 /// The former name of [`ArrivalOrderTracker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ArrivalOrderTracker as InOrder;
 
 #[cfg(test)]

@@ -28,6 +28,7 @@ pub struct ReplyConsistency<R> {
 }
 
 /// The former name of [`ReplyConsistency`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReplyConsistency as ReplyFits;
 
 impl<R> Default for ReplyConsistency<R> {
@@ -76,6 +77,7 @@ impl<R: fmt::Debug> ReplyConsistency<R> {
 }
 
 /// The former name of [`ReplyValidator`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReplyValidator as Accountable;
 
 #[cfg(test)]

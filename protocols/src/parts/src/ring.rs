@@ -87,6 +87,7 @@ impl HashRing {
 }
 
 /// The former name of [`HashRing`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::HashRing as Places;
 
 #[cfg(test)]

@@ -26,6 +26,7 @@ pub struct ReplicatedStateMachine<M: StateMachine> {
 }
 
 /// The former name of [`ReplicatedStateMachine`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReplicatedStateMachine as State;
 
 impl<M: StateMachine> Default for ReplicatedStateMachine<M> {

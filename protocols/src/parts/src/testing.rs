@@ -31,6 +31,7 @@ pub struct TestNode<P> {
 }
 
 /// The former name of [`TestNode`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TestNode as Alone;
 
 impl<P: Protocol> TestNode<P> {
@@ -96,4 +97,5 @@ impl<P> DerefMut for TestNode<P> {
 }
 
 /// The former name of [`formatted_effects`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::formatted_effects as told;

@@ -44,4 +44,5 @@ impl<W> BlockedNodeTracker<W> {
 }
 
 /// The former name of [`BlockedNodeTracker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::BlockedNodeTracker as Waiting;

@@ -81,32 +81,36 @@ pub use self::exported::NO_CHECK;
 use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
-pub use self::specification::{ErasedSpecification, Specification, Specified, Value};
+#[doc(hidden)]
+pub use self::specification::Specified;
+pub use self::specification::{ErasedSpecification, Specification, Value};
 use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
 pub use self::unsupported::unreadable;
+#[doc(hidden)]
+pub use self::verdict::Explanation;
 pub use self::verdict::{
-    CheckRequest, Consistency, DependencyEdge, Explanation, FormattedOperation, ShouldContinue,
-    Verdict, ViolationExplanation,
+    CheckRequest, Consistency, DependencyEdge, FormattedOperation, ShouldContinue, Verdict,
+    ViolationExplanation,
 };
 
 /// The former name of [`CheckRequest`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use CheckRequest as Question;
 /// The former name of [`DependencyEdge`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use DependencyEdge as Edge;
 /// The former name of [`FormattedOperation`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use FormattedOperation as Shown;
 /// The former name of [`HistoryError`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use HistoryError as Wrong;
 /// The former name of [`RecordedHistory`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use RecordedHistory as Recorded;
 /// The former name of [`ShouldContinue`], kept for backward compatibility.
-#[doc(no_inline)]
+#[doc(hidden)]
 pub use ShouldContinue as GoesOn;
 
 /// A history file format.

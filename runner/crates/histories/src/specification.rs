@@ -75,6 +75,7 @@ pub struct ErasedSpecification {
 }
 
 /// The former name of [`ErasedSpecification`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ErasedSpecification as Specified;
 
 /// How a model's histories are checked.

@@ -236,6 +236,7 @@ pub struct ViolationExplanation {
 }
 
 /// The former name of [`ViolationExplanation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ViolationExplanation as Explanation;
 
 /// A dependency between two transactions, given as indexes into [`ViolationExplanation::operations`].

@@ -72,16 +72,22 @@ pub use self::program::Program;
 pub use self::service::ServiceKind;
 
 /// The former name of [`OperationResult`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::answer::OperationResult as Answer;
 /// The former name of [`WorkloadClient`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::client::WorkloadClient as Caller;
 /// The former name of [`CheckedStateFields`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::config::CheckedStateFields as Judged;
 /// The former name of [`Operation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::operation::Operation as Ask;
 /// The former name of [`ReadPhase`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::operation::ReadPhase as When;
 /// The former name of [`ServiceKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::service::ServiceKind as Service;
 
 /// The script that packs a Python program and its interpreter into one module.
@@ -92,6 +98,7 @@ pub const PACK_PY: &str = include_str!("../examples/python/pack.py");
 pub struct MaelstromSubject;
 
 /// The former name of [`MaelstromSubject`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MaelstromSubject as Maelstrom;
 
 impl Subject for MaelstromSubject {

@@ -21,6 +21,7 @@ pub struct HitCounts {
 }
 
 /// The former name of [`HitCounts`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::HitCounts as Reached;
 
 impl HitCounts {

@@ -37,6 +37,7 @@ pub enum OperationStatus {
 }
 
 /// The former name of [`OperationStatus`], kept for backward compatibility.
+#[doc(hidden)]
 pub use OperationStatus as How;
 
 impl OperationStatus {

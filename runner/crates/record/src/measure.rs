@@ -6,6 +6,7 @@ use sim_core::{Duration, Time};
 pub use sim_scenario::quantity::QuantityKind;
 
 /// The former name of [`QuantityKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use QuantityKind as Sort;
 
 /// A quantity that a scenario measures.
@@ -20,6 +21,7 @@ pub struct MeasuredQuantity {
 }
 
 /// The former name of [`MeasuredQuantity`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MeasuredQuantity as Measure;
 
 /// The value of a quantity that was measured in one run.
@@ -34,4 +36,5 @@ pub enum MeasuredValue {
 }
 
 /// The former name of [`MeasuredValue`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MeasuredValue as Reading;

@@ -41,6 +41,7 @@ pub struct RunOutcome {
 }
 
 /// The former name of [`RunOutcome`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunOutcome as Outcome;
 
 /// How a run ended.
@@ -73,6 +74,7 @@ pub struct OperationStats {
 }
 
 /// The former name of [`OperationStats`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::OperationStats as Operations;
 
 impl OperationStats {
@@ -93,4 +95,5 @@ pub struct AvailabilitySamples {
 }
 
 /// The former name of [`AvailabilitySamples`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::AvailabilitySamples as Served;

@@ -10,9 +10,13 @@ use sim_core::Time;
 use super::outcome::RunOutcome;
 
 pub(crate) use self::decision_log::DecisionLog;
-pub use self::decision_log::{Decisions, RecordedDecisions};
+#[doc(hidden)]
+pub use self::decision_log::Decisions;
+pub use self::decision_log::RecordedDecisions;
 pub(crate) use self::event_log::EventLogRecorder;
-pub use self::event_log::{CompactEventLog, Event, EventLogEntry, Trail};
+pub use self::event_log::{CompactEventLog, EventLogEntry};
+#[doc(hidden)]
+pub use self::event_log::{Event, Trail};
 
 /// The random decisions and the events of a run, stored so that a later build can replay it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -37,6 +41,7 @@ pub struct ReplayDivergence {
 }
 
 /// The former name of [`ReplayDivergence`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReplayDivergence as Departure;
 
 /// The result of replaying a recording.
@@ -55,6 +60,7 @@ pub struct ReplayResult {
 }
 
 /// The former name of [`ReplayResult`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReplayResult as Retraced;
 
 impl Recording {

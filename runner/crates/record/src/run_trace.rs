@@ -32,12 +32,18 @@ use sim_core::{Duration, RequestId, Time};
 use crate::outcome::RunOutcome;
 use sim_text::names::NodeNames;
 
-pub use chain::{CausalEventChain, Chain};
+pub use chain::CausalEventChain;
+#[doc(hidden)]
+pub use chain::Chain;
 #[doc(hidden)]
 pub use headline::WORLD;
 pub(crate) use recorder::TraceRecorder;
-pub use source_locations::{EffectSourceLocations, Lines};
-pub use state_changes::{Part, StateFieldChange};
+pub use source_locations::EffectSourceLocations;
+#[doc(hidden)]
+pub use source_locations::Lines;
+#[doc(hidden)]
+pub use state_changes::Part;
+pub use state_changes::StateFieldChange;
 
 /// The events, messages and client operations of one run, with their causal links.
 #[derive(Clone, Debug)]
@@ -64,6 +70,7 @@ pub struct RunTrace {
 }
 
 /// The former name of [`RunTrace`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunTrace as Chronicle;
 
 /// Selects which part of a run to record. Faults, crashes, restarts and the violation are recorded even if they fall
@@ -85,6 +92,7 @@ pub struct TraceCaptureOptions {
 }
 
 /// The former name of [`TraceCaptureOptions`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TraceCaptureOptions as Excerpt;
 
 impl Default for TraceCaptureOptions {
@@ -186,6 +194,7 @@ pub enum EventKind {
 }
 
 /// The former name of [`EventKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use EventKind as What;
 
 /// An action that a node or client performs while handling an event, such as sending a message or writing to disk.
@@ -286,6 +295,7 @@ pub enum DeliveryStatus {
 }
 
 /// The former name of [`DeliveryStatus`], kept for backward compatibility.
+#[doc(hidden)]
 pub use DeliveryStatus as End;
 
 /// A client operation and its result.

@@ -29,6 +29,7 @@ pub enum FailureGroupKey {
 }
 
 /// The former name of [`FailureGroupKey`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::FailureGroupKey as Signature;
 
 impl fmt::Display for FailureGroupKey {

@@ -36,6 +36,7 @@ pub struct TextTraceOptions {
 }
 
 /// The former name of [`TextTraceOptions`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TextTraceOptions as StoryOptions;
 
 /// Selects the nodes whose states appear in a trace.

@@ -24,6 +24,7 @@ pub struct RunVariation {
 }
 
 /// The former name of [`RunVariation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunVariation as Variation;
 
 impl RunVariation {
@@ -48,6 +49,7 @@ pub struct RandomDecision {
 }
 
 /// The former name of [`RandomDecision`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RandomDecision as Decision;
 
 /// Records the final outcome of each random decision in a run, including any override from the scenario's schedule.

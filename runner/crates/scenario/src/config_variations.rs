@@ -14,6 +14,7 @@ pub struct ConfigVariations {
 }
 
 /// The former name of [`ConfigVariations`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ConfigVariations as Knobs;
 
 /// One protocol setting, and the values that it can take.

@@ -73,7 +73,9 @@ pub use self::built_in::BuiltInScenarios;
 pub use self::compile::published_state::required_point;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};
 pub use self::config_usage::ConfigUsage;
-pub use self::config_variations::{ConfigVariations, Knobs};
+pub use self::config_variations::ConfigVariations;
+#[doc(hidden)]
+pub use self::config_variations::Knobs;
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub use self::counterexample::counterexample_scenario;
@@ -86,9 +88,13 @@ pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
 pub use self::renamed_files::path_under;
 pub use self::search_keys::ignored_by_search;
-pub use self::seeds::{SeedRange, Seeds};
+pub use self::seeds::SeedRange;
+#[doc(hidden)]
+pub use self::seeds::Seeds;
+pub use self::source::ScenarioSource;
+#[doc(hidden)]
+pub use self::source::Source;
 pub use self::source::files_below;
-pub use self::source::{ScenarioSource, Source};
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
 use self::swarm_all::Preset;
@@ -191,6 +197,7 @@ pub struct ScenarioSettings {
 }
 
 /// The former name of [`ScenarioSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ScenarioSettings as Outline;
 
 /// The limits of an exhaustive search over all runs.
@@ -203,6 +210,7 @@ pub struct ExplorationLimits {
 }
 
 /// The former name of [`ExplorationLimits`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ExplorationLimits as Explore;
 
 /// A scripted request from a workload client.
@@ -215,6 +223,7 @@ pub struct ScriptedClientRequest<T> {
 }
 
 /// The former name of [`ScriptedClientRequest`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ScriptedClientRequest as Ask;
 
 /// An entry in a scenario's `schedule`, with its source location. It specifies the outcome of one otherwise random
@@ -230,6 +239,7 @@ pub struct ScheduleItem {
 }
 
 /// The former name of [`ScheduleItem`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ScheduleItem as Decision;
 
 /// The protocol configs of a scenario: the cluster default, per-node overrides and upgrades.
@@ -241,6 +251,7 @@ pub struct NodeConfigs<C> {
 }
 
 /// The former name of [`NodeConfigs`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::NodeConfigs as Configs;
 
 /// The properties and coverage points that a scenario expects.
@@ -259,6 +270,7 @@ pub struct ExpectedProperties {
 }
 
 /// The former name of [`ExpectedProperties`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ExpectedProperties as Expect;
 
 /// How many runs of a sweep must reach a coverage point.

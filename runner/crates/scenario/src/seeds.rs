@@ -10,6 +10,7 @@ use serde::de::{Deserialize, Deserializer, Error};
 pub struct SeedRange(pub Range<u64>);
 
 /// The former name of [`SeedRange`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SeedRange as Seeds;
 
 /// A selection of seeds, as written in a scenario or on the command line.

@@ -17,6 +17,7 @@ pub struct RunDivergence {
 }
 
 /// The former name of [`RunDivergence`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RunDivergence as Parting;
 
 /// Runs the scenario twice with the given seed, and returns the first difference between the runs. Returns `None` if

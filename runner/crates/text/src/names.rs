@@ -42,6 +42,7 @@ pub struct NodeNames {
 }
 
 /// The former name of [`NodeNames`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::NodeNames as Names;
 
 impl NodeNames {

@@ -9,7 +9,11 @@ mod released;
 mod tree;
 mod write;
 
-pub use read::{Edit, Mistake, TextEdit, YamlSyntaxError, read};
-pub use released::{LegacySyntaxError, Problem, parse};
+#[doc(hidden)]
+pub use read::{Edit, Mistake};
+pub use read::{TextEdit, YamlSyntaxError, read};
+#[doc(hidden)]
+pub use released::Problem;
+pub use released::{LegacySyntaxError, parse};
 pub use tree::{Node, Value};
 pub use write::{document, in_brackets, list, map, scalar};

@@ -32,12 +32,14 @@ pub struct YamlSyntaxError {
 }
 
 /// The former name of [`YamlSyntaxError`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::YamlSyntaxError as Mistake;
 
 /// A byte range and its replacement text.
 pub type TextEdit = (Range<usize>, String);
 
 /// The former name of [`TextEdit`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TextEdit as Edit;
 
 impl YamlSyntaxError {

@@ -17,6 +17,7 @@ pub struct LegacySyntaxError {
 }
 
 /// The former name of [`LegacySyntaxError`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LegacySyntaxError as Problem;
 
 /// Parses one document, as [`read()`] does.

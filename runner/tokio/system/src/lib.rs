@@ -72,6 +72,7 @@ pub trait LibcCallHandler: Sync {
 }
 
 /// The former name of [`LibcCallHandler`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LibcCallHandler as System;
 
 /// A clock of the operating system.
@@ -84,6 +85,7 @@ pub enum ClockKind {
 }
 
 /// The former name of [`ClockKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ClockKind as Clock;
 
 static SYSTEM: OnceLock<&dyn LibcCallHandler> = OnceLock::new();

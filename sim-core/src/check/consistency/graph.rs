@@ -38,6 +38,7 @@ pub enum DependencyKind {
 }
 
 /// The former name of [`DependencyKind`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DependencyKind as Kind;
 
 /// A dependency of one transaction on another one.

@@ -16,6 +16,7 @@ use crate::values::report::{PropertyResult, ReasonKind};
 pub type OperationConverter<O, R> = fn(RequestId, &O, Option<&R>) -> Option<GenericOperation>;
 
 /// The former name of [`OperationConverter`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::OperationConverter as ReadingOf;
 
 /// Checks histories whose transactions read lists and append to them.
@@ -68,6 +69,7 @@ pub struct ListAppendChecker<O, R> {
 }
 
 /// The former name of [`ListAppendChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ListAppendChecker as ListAppend;
 
 impl<O, R> ListAppendChecker<O, R> {

@@ -85,6 +85,7 @@ pub struct FormattedOperation {
 }
 
 /// The former name of [`FormattedOperation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::FormattedOperation as Entry;
 
 /// An operation in a partial linearization, with the resulting state.
@@ -109,6 +110,7 @@ pub struct LinearizedOperation {
 }
 
 /// The former name of [`LinearizedOperation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LinearizedOperation as Placed;
 
 /// A state of the model in which an operation would not have returned its recorded result.
@@ -133,6 +135,7 @@ pub struct ConflictingState {
 }
 
 /// The former name of [`ConflictingState`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ConflictingState as Misfit;
 
 /// The first point at which the history of a key is known not to be linearizable.

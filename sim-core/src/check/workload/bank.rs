@@ -30,6 +30,7 @@ pub struct BankChecker {
 }
 
 /// The former name of [`BankChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::BankChecker as Bank;
 
 impl BankChecker {

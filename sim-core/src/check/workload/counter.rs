@@ -30,6 +30,7 @@ pub struct CounterChecker {
 }
 
 /// The former name of [`CounterChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CounterChecker as Counter;
 
 #[derive(Clone, Copy, Debug)]

@@ -20,6 +20,7 @@ pub struct EchoReplyChecker {
 }
 
 /// The former name of [`EchoReplyChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::EchoReplyChecker as Echoes;
 
 impl EchoReplyChecker {

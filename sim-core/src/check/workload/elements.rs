@@ -37,6 +37,7 @@ pub struct GrowOnlySetChecker {
 }
 
 /// The former name of [`GrowOnlySetChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::GrowOnlySetChecker as Elements;
 
 #[derive(Clone, Copy, Debug)]

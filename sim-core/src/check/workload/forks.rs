@@ -22,6 +22,7 @@ pub struct LongForkChecker {
 }
 
 /// The former name of [`LongForkChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LongForkChecker as Forks;
 
 impl LongForkChecker {

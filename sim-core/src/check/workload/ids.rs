@@ -17,6 +17,7 @@ use super::{Anomaly, Finding, Report};
 pub struct UniqueIdChecker(Vec<u32>);
 
 /// The former name of [`UniqueIdChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::UniqueIdChecker as Ids;
 
 impl UniqueIdChecker {

@@ -35,6 +35,7 @@ pub struct KafkaLogChecker {
 }
 
 /// The former name of [`KafkaLogChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::KafkaLogChecker as Log;
 
 /// A message that a producer sent or a consumer polled.

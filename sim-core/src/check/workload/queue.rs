@@ -33,6 +33,7 @@ pub struct QueueChecker {
 }
 
 /// The former name of [`QueueChecker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::QueueChecker as Queue;
 
 /// The enqueues and dequeues of one element.

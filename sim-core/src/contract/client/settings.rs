@@ -90,4 +90,5 @@ pub enum RequestPacing {
 }
 
 /// The former name of [`RequestPacing`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RequestPacing as Pace;

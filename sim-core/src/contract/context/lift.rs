@@ -166,4 +166,5 @@ pub trait EffectAdapter<Q: Protocol> {
 }
 
 /// The former name of [`EffectAdapter`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::EffectAdapter as Lift;

@@ -28,6 +28,7 @@ use crate::contract::protocol::{SyncOutcome, Tag};
 pub struct SyncError;
 
 /// The former name of [`SyncError`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SyncError as DiskFailed;
 
 impl std::fmt::Display for SyncError {

@@ -103,4 +103,5 @@ pub struct RegionTopology {
 }
 
 /// The former name of [`RegionTopology`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RegionTopology as Regions;

@@ -44,6 +44,7 @@ pub struct TrafficLimits {
 }
 
 /// The former name of [`TrafficLimits`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TrafficLimits as Traffic;
 
 impl Default for TrafficLimits {

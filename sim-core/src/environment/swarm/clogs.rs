@@ -42,6 +42,7 @@ pub struct LinkStallSettings {
 }
 
 /// The former name of [`LinkStallSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LinkStallSettings as Clogs;
 
 impl SwarmSettings {

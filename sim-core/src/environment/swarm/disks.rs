@@ -53,6 +53,7 @@ pub struct DiskFaultSettings {
 }
 
 /// The former name of [`DiskFaultSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::DiskFaultSettings as Disks;
 
 impl DiskFaultSettings {

@@ -50,6 +50,7 @@ pub struct OutageSettings {
 }
 
 /// The former name of [`OutageSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::OutageSettings as Outages;
 
 /// Selects which nodes an outage affects.
@@ -103,6 +104,7 @@ pub enum AffectedNodeLimit {
 }
 
 /// The former name of [`AffectedNodeLimit`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::AffectedNodeLimit as AtMost;
 
 impl AffectedNodeLimit {

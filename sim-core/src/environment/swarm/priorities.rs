@@ -41,6 +41,7 @@ pub struct MessagePrioritySettings {
 }
 
 /// The former name of [`MessagePrioritySettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::MessagePrioritySettings as Priorities;
 
 impl SwarmSettings {

@@ -38,6 +38,7 @@ pub struct PartitionSettings {
 }
 
 /// The former name of [`PartitionSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PartitionSettings as Partitions;
 
 /// How a partition divides the nodes.
@@ -69,6 +70,7 @@ pub enum PartitionShape {
 }
 
 /// The former name of [`PartitionShape`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PartitionShape as Shape;
 
 impl PartitionShape {

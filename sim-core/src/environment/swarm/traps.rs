@@ -43,6 +43,7 @@ pub struct TriggeredFaultSettings {
 }
 
 /// The former name of [`TriggeredFaultSettings`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::TriggeredFaultSettings as Traps;
 
 /// The probability that a trap fires when its trigger occurs is chosen from these percentages. If traps always fired,

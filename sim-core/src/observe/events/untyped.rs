@@ -78,6 +78,7 @@ fn untyped_message<P: Protocol>(message: &P::Message) -> Message<'_> {
 pub struct ObserverAdapter<F>(pub F);
 
 /// The former name of [`ObserverAdapter`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ObserverAdapter as Untyped;
 
 impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAdapter<F> {

@@ -61,6 +61,7 @@ pub struct ProcessView<'a> {
 }
 
 /// The former name of [`ProcessView`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ProcessView as Process;
 
 /// A type-erased process state. It can be printed, or downcast by code that knows the protocol.
@@ -77,6 +78,7 @@ pub use self::ProcessView as Process;
 pub trait ErasedState: Debug + Any {}
 
 /// The former name of [`ErasedState`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ErasedState as State;
 
 impl<T: Debug + Any> ErasedState for T {}
@@ -105,6 +107,7 @@ pub trait ErasedRecords {
 }
 
 /// The former name of [`ErasedRecords`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ErasedRecords as Records;
 
 impl<R: Debug> ErasedRecords for Vec<R> {

@@ -74,6 +74,7 @@ pub struct GenericOperation {
 }
 
 /// The former name of [`GenericOperation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::GenericOperation as Reading;
 
 /// A single read, write or append within a transaction.

@@ -45,6 +45,7 @@ pub struct SeedChange {
 }
 
 /// The former name of [`SeedChange`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SeedChange as Reseed;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {

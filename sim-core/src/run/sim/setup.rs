@@ -92,6 +92,7 @@ pub struct SimulationSetup<P: Protocol, C: Client<P>> {
 }
 
 /// The former name of [`SimulationSetup`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SimulationSetup as Setup;
 
 impl<P: Protocol, C: Client<P>> SimulationSetup<P, C> {

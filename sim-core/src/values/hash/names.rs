@@ -54,6 +54,7 @@ pub(crate) fn write_nodes<H: Hasher>(names: u64, state: &mut H) {
 pub struct NodePermutation(Vec<NodeId>);
 
 /// The former name of [`NodePermutation`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::NodePermutation as Names;
 
 impl NodePermutation {
@@ -165,6 +166,7 @@ impl Hasher for PermutingHasher<'_> {
 pub struct OrderInsensitive<C>(pub C);
 
 /// The former name of [`OrderInsensitive`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::OrderInsensitive as Unordered;
 
 impl<C> Hash for OrderInsensitive<C>

@@ -11,6 +11,7 @@ pub struct RequestsAwaitingReply {
 }
 
 /// The former name of [`RequestsAwaitingReply`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RequestsAwaitingReply as Awaited;
 
 impl RequestsAwaitingReply {

@@ -8,7 +8,9 @@ mod liveness;
 use crate::prelude::*;
 use crate::rows::grow_to;
 
-pub use self::awaited::{Awaited, RequestsAwaitingReply};
+#[doc(hidden)]
+pub use self::awaited::Awaited;
+pub use self::awaited::RequestsAwaitingReply;
 pub use self::liveness::{LogConvergence, StableLeader};
 
 /// A log replica's state, as needed by the shared liveness checks.
@@ -88,10 +90,13 @@ impl<T: Clone + Default> LastObservedValues<T> {
 }
 
 /// The former name of [`LogSummary`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LogSummary as Held;
 
 /// The former name of [`LastObservedValues`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LastObservedValues as Seen;
 
 /// The former name of [`LogConvergence`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::LogConvergence as SameLog;

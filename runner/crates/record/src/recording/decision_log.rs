@@ -31,6 +31,7 @@ use sim_text::names::{self, NodeNames};
 pub struct RecordedDecisions(BTreeMap<String, BTreeMap<String, String>>);
 
 /// The former name of [`RecordedDecisions`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::RecordedDecisions as Decisions;
 
 /// Records the random decisions of a run, or replays recorded ones.

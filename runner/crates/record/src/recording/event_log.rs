@@ -32,6 +32,7 @@ pub struct CompactEventLog {
 }
 
 /// The former name of [`CompactEventLog`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CompactEventLog as Trail;
 
 /// An entry in the event log.
@@ -45,6 +46,7 @@ pub struct EventLogEntry {
 }
 
 /// The former name of [`EventLogEntry`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::EventLogEntry as Event;
 
 impl CompactEventLog {

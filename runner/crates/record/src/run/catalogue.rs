@@ -198,6 +198,7 @@ pub trait CatalogueEntry: Send + Sync {
 }
 
 /// The former name of [`CatalogueEntry`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CatalogueEntry as Entry;
 
 /// A protocol's simulation engine, together with its metadata.

@@ -12,6 +12,7 @@ pub struct CausalEventChain {
 }
 
 /// The former name of [`CausalEventChain`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::CausalEventChain as Chain;
 
 /// The maximum number of events in a chain. A longer chain is cut down to its most recent events, which are the most

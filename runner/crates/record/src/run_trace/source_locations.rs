@@ -17,6 +17,7 @@ pub type SourceLocation = &'static Location<'static>;
 pub struct EffectSourceLocations(BTreeMap<(EventId, usize), SourceLocation>);
 
 /// The former name of [`EffectSourceLocations`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::EffectSourceLocations as Lines;
 
 impl EffectSourceLocations {

@@ -15,6 +15,7 @@ pub struct StateFieldChange {
 }
 
 /// The former name of [`StateFieldChange`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::StateFieldChange as Part;
 
 /// Remembers the last state of one process, in order to report which fields each step changes.
