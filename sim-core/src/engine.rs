@@ -13,6 +13,7 @@
 
 mod drawn;
 mod facts;
+mod missing_methods;
 mod plan;
 mod simulator;
 mod tracer;

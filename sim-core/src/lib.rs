@@ -1,5 +1,8 @@
 //! The engine of a deterministic discrete-event simulator for distributed protocols.
 //!
+//! **To test a crate, start with `sim_runner::Test`.** Its package, `sim-runner-lib`, is the only dependency that you
+//! need, and its prelude has the usual items of this crate.
+//!
 //! A run is a pure function of the build, the environment and the seed. A [`Protocol`] is a pure state machine. The
 //! [`Simulation`] owns time, randomness, the network, disks, clocks, crashes, Byzantine nodes and clients, and calls
 //! the protocol's handlers.

@@ -10,6 +10,7 @@ mod quantity;
 mod renames;
 mod review;
 
+use std::any::Any;
 use std::hash::Hash;
 
 /// ```
@@ -137,7 +138,7 @@ pub use self::review::Finding;
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
 use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::Client;
-use crate::contract::protocol::{Cluster, Protocol};
+use crate::contract::protocol::{Cluster, MessageKindId, Protocol};
 use crate::environment::adversary::ForgeFn;
 use crate::explore::{Exploration, ExplorationModel};
 use crate::observe::history::DataFlow;
@@ -167,6 +168,8 @@ pub type OperationsOf<S> = OperationTable<TaskOf<S>, InvocationOf<S>, ResultOf<S
 /// A function that prepares an exhaustive search of the protocol `S`.
 pub type ExploreOf<S> =
     fn(ExplorationModel<<S as Subject>::Protocol, <S as Subject>::Client>) -> Exploration;
+
+type KindFn = fn(&dyn Any) -> Option<MessageKindId>;
 
 /// A boxed invariant checker for the protocol `S`.
 pub type InvariantOf<S> = Box<dyn ExplorableInvariant<<S as Subject>::Protocol>>;
@@ -214,6 +217,12 @@ pub trait Subject: 'static {
     const TIMERS: &'static [&'static str] = &[];
     /// The possible values of [`Protocol::role`].
     const ROLES: &'static [&'static str] = &["node"];
+    /// Set by the derive: returns the kind of a message, if its type is the one that supplied `MESSAGES`.
+    #[doc(hidden)]
+    const DERIVED_KIND: Option<KindFn> = None;
+    /// Set by the derive: whether an enum supplied `ROLES`.
+    #[doc(hidden)]
+    const HAS_DERIVED_ROLES: bool = false;
     /// The operations that clients can request.
     const OPERATIONS: OperationsOf<Self> = OperationTable::NONE;
     /// The coverage points that the protocol passes to [`Context::reached`](crate::Context::reached).

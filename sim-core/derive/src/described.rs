@@ -17,7 +17,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let (of, arguments, bounds) = generics.split_for_impl();
     Ok(quote! {
         #[automatically_derived]
-        impl #of ::sim_core::subject::Described for #ident #arguments #bounds {
+        impl #of sim_core::subject::Described for #ident #arguments #bounds {
             const NAME: &'static str = #name;
             const ABOUT: &'static str = #about;
         }

@@ -30,7 +30,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
         #[automatically_derived]
         impl #ident {
             /// Lists each flaw with its description, the properties it violates and a scenario that exposes it.
-            #vis const TABLE: &'static [::sim_core::subject::Flaw] = &[#(#rows),*];
+            #vis const TABLE: &'static [sim_core::subject::Flaw] = &[#(#rows),*];
 
             /// Returns the flaw's name in scenarios.
             #[must_use]
@@ -93,7 +93,7 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
         None => quote!(::core::option::Option::None),
     };
     let row = quote! {
-        ::sim_core::subject::Flaw {
+        sim_core::subject::Flaw {
             name: #name,
             about: #about,
             breaks: #breaks,

@@ -1,5 +1,8 @@
 //! Derive macros that expose a protocol's message kinds, timers, properties and flaws to scenarios. They are
 //! re-exported, with examples, by `sim_core::subject`.
+//!
+//! The generated paths start with `sim_core` and not `::sim_core`, so that a prelude can supply that name to a crate
+//! that has no such dependency.
 
 #![forbid(unsafe_code)]
 
@@ -81,6 +84,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `workload` | A module of `sim_workloads`, which supplies the clients' operations. | no operations |
 /// | `guarantees` | A list of that module's properties, such as `[linearizable]`. Required with `workload`. | |
 /// | `operations` | Your own `OperationTable`, instead of a workload. | |
+/// | `always`, `eventually` | Lists of functions of `&RunningNodes<Self>`, each a property of that name. | none |
 /// | `invariants`, `liveness` | Lists of types that implement `Described` and `Invariant` or `LivenessChecker`. | none |
 /// | `properties` | A list of further `Property` values. | none |
 /// | `messages`, `timers` | An enum that derives `Named`. For `messages`, also implement `Protocol::kind`. | unnamed |
@@ -89,6 +93,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `flaws` | An enum that derives `Flaws`. | none |
 /// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
 /// | `fault_model_for` | A function that returns the `FaultModel` of a configured `&Cluster`. | returns `fault_model` |
+/// | `protocol` | The type that implements `Protocol`, such as `Process<Self>` for an async node. | `Self` |
 /// | `client` | A type that implements `Client`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |
 #[proc_macro_derive(Subject, attributes(subject))]

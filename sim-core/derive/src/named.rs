@@ -29,8 +29,8 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
 
             /// Returns the index of this variant in [`NAMES`](Self::NAMES).
             #[must_use]
-            #vis const fn kind(&self) -> ::sim_core::protocol::MessageKindId {
-                ::sim_core::protocol::MessageKindId(#kind)
+            #vis const fn kind(&self) -> sim_core::protocol::MessageKindId {
+                sim_core::protocol::MessageKindId(#kind)
             }
 
             /// Returns the name of this variant.

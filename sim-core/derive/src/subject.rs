@@ -10,9 +10,9 @@ use syn::{DeriveInput, Error, Ident, LitStr, Path, Result, Token, Type, brackete
 
 use crate::attributes::{first_paragraph, of_name, snake_case};
 
-const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `invariants`, `liveness`, \
-    `properties`, `messages`, `timers`, `roles`, `points`, `sites`, `flaws`, `fault_model`, \
-    `fault_model_for`, `client` or `explore`";
+const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `always`, `eventually`, \
+    `invariants`, `liveness`, `properties`, `messages`, `timers`, `roles`, `points`, `sites`, \
+    `flaws`, `fault_model`, `fault_model_for`, `protocol`, `client` or `explore`";
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
@@ -21,23 +21,24 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
         attribute.parse_nested_meta(|key| keys.read(&key))?;
     }
     keys.resolve_workload()?;
-    let Options { name, client, properties, constants, .. } = keys;
+    let Options { name, protocol, client, properties, constants, .. } = keys;
+    let protocol = protocol.map_or_else(|| quote!(Self), |it| it.to_token_stream());
     let name = name.unwrap_or_else(|| snake_case(&ident.to_string()));
     let promise = first_paragraph(attrs).unwrap_or_default();
     let client = client.map_or_else(
-        || quote!(::sim_core::client::SingleReplyClient<Self>),
+        || quote!(sim_core::client::SingleReplyClient<#protocol>),
         |it| it.to_token_stream(),
     );
     let (of, arguments, bounds) = generics.split_for_impl();
     Ok(quote! {
         #[automatically_derived]
-        impl #of ::sim_core::subject::Subject for #ident #arguments #bounds {
-            type Protocol = Self;
+        impl #of sim_core::subject::Subject for #ident #arguments #bounds {
+            type Protocol = #protocol;
             type Client = #client;
 
             const NAME: &'static str = #name;
             const PROMISE: &'static str = #promise;
-            const PROPERTIES: &'static [::sim_core::subject::Property<Self>] = &[#(#properties),*];
+            const PROPERTIES: &'static [sim_core::subject::Property<Self>] = &[#(#properties),*];
             #(#constants)*
         }
     })
@@ -48,6 +49,7 @@ pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
 struct Options {
     seen: BTreeSet<String>,
     name: Option<String>,
+    protocol: Option<Type>,
     client: Option<Type>,
     workload: Option<Path>,
     guarantees: Vec<Ident>,
@@ -63,7 +65,7 @@ impl Options {
         if !self.seen.insert(word.clone()) {
             return Err(key.error(format!("`{word}` is given twice")));
         }
-        let subject = quote!(::sim_core::subject);
+        let (subject, explore) = (quote!(sim_core::subject), quote!(sim_core::explore));
         let table = |constant, item, from| {
             let declared: Type = key.value()?.parse()?;
             Ok::<_, Error>(quote!(const #constant: &'static [#item] = <#declared>::#from;))
@@ -72,10 +74,15 @@ impl Options {
         let rows = |constant, row| table(constant, quote!(#subject::#row), quote!(TABLE));
         match &*word {
             "name" => self.name = Some(key.value()?.parse::<LitStr>()?.value()),
+            "protocol" => self.protocol = Some(key.value()?.parse()?),
             "client" => self.client = Some(key.value()?.parse()?),
             "workload" => self.workload = Some(key.value()?.parse()?),
             "guarantees" => self.guarantees = list(key, Ident::parse)?,
             "properties" => self.properties.extend(list(key, expression)?),
+            "always" | "eventually" => {
+                let functions = list(key, Path::parse)?;
+                self.properties.extend(functions.iter().map(|it| cluster_property(ident, it)));
+            }
             "invariants" => {
                 let property = |checker| quote!(#subject::Property::invariant::<#checker>());
                 self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
@@ -84,9 +91,12 @@ impl Options {
                 let property = |checker| quote!(#subject::Property::goal::<#checker>());
                 self.properties.extend(list(key, Type::parse)?.into_iter().map(property));
             }
-            "messages" => self.constants.push(names(quote!(MESSAGES))?),
+            "messages" => self.constants.push(messages(&key.value()?.parse()?)),
             "timers" => self.constants.push(names(quote!(TIMERS))?),
-            "roles" => self.constants.push(names(quote!(ROLES))?),
+            "roles" => {
+                self.constants.push(names(quote!(ROLES))?);
+                self.constants.push(quote! { const HAS_DERIVED_ROLES: bool = true; });
+            }
             "points" => self.constants.push(rows(quote!(POINTS), quote!(CoveragePoint))?),
             "sites" => self.constants.push(rows(quote!(SITES), quote!(CoveragePoint))?),
             "flaws" => self.constants.push(rows(quote!(FLAWS), quote!(Flaw))?),
@@ -99,7 +109,7 @@ impl Options {
                 let function = expression(key.value()?)?;
                 self.constants.push(quote! {
                     fn fault_model_for(
-                        cluster: &::sim_core::Cluster<#subject::ConfigOf<Self>>,
+                        cluster: &sim_core::Cluster<#subject::ConfigOf<Self>>,
                     ) -> #subject::FaultModel {
                         (#function)(cluster)
                     }
@@ -108,7 +118,7 @@ impl Options {
             // Use the span of `explore`, so that a compiler error about a missing derive points at that option.
             "explore" => self.constants.push(quote_spanned! {ident.span()=>
                 const EXPLORE: ::core::option::Option<#subject::ExploreOf<Self>> =
-                    ::core::option::Option::Some(::sim_core::explore::Exploration::of);
+                    ::core::option::Option::Some(#explore::Exploration::of);
             }),
             _ => return Err(key.error(format!("unknown key `{word}`; expected {KEYS}"))),
         }
@@ -139,8 +149,37 @@ impl Options {
     }
 }
 
+/// Declares a property that is named after `function`. `key` is `always` or `eventually`.
+fn cluster_property(key: &Ident, function: &Path) -> TokenStream {
+    let name = function.segments.last().map(|it| it.ident.to_string()).unwrap_or_default();
+    let (factory, when) = match key == "always" {
+        true => (quote!(Invariant), "after every step"),
+        false => (quote!(Goal), "once faults and requests end"),
+    };
+    let about = format!("the running nodes satisfy this function {when}");
+    quote! {
+        sim_core::subject::Property {
+            name: #name,
+            about: #about,
+            check: sim_core::subject::CheckerFactory::#factory(|_| {
+                sim_core::check::RunningNodes::#key(#function)
+            }),
+        }
+    }
+}
+
+fn messages(declared: &Type) -> TokenStream {
+    let option = quote!(::core::option::Option);
+    quote! {
+        const MESSAGES: &'static [&'static str] = <#declared>::NAMES;
+        const DERIVED_KIND: #option<
+            fn(&dyn ::core::any::Any) -> #option<sim_core::protocol::MessageKindId>,
+        > = #option::Some(|message| message.downcast_ref::<#declared>().map(|it| it.kind()));
+    }
+}
+
 fn operations(value: &TokenStream) -> TokenStream {
-    quote!(const OPERATIONS: ::sim_core::subject::OperationsOf<Self> = #value;)
+    quote!(const OPERATIONS: sim_core::subject::OperationsOf<Self> = #value;)
 }
 
 /// Parses the list in `key = [a, b]`.
@@ -177,15 +216,15 @@ mod tests {
                     sites = S, flaws = F, client = C<X, Y>, name = \"mine\"";
         let code = derived(keys).expect("valid keys");
         for part in [
-            "&[kv::linearizable(),::sim_core::subject::Property::invariant::<A>(),",
+            "&[kv::linearizable(),sim_core::subject::Property::invariant::<A>(),",
             "goal::<B>(),f(1,2)]",
             "=kv::OPERATIONS;",
             "MESSAGES:&'static[&'staticstr]=<M>::NAMES;",
             "TIMERS:&'static[&'staticstr]=<T>::NAMES;",
             "ROLES:&'static[&'staticstr]=<R>::NAMES;",
-            "POINTS:&'static[::sim_core::subject::CoveragePoint]=<P>::TABLE;",
-            "SITES:&'static[::sim_core::subject::CoveragePoint]=<S>::TABLE;",
-            "FLAWS:&'static[::sim_core::subject::Flaw]=<F>::TABLE;",
+            "POINTS:&'static[sim_core::subject::CoveragePoint]=<P>::TABLE;",
+            "SITES:&'static[sim_core::subject::CoveragePoint]=<S>::TABLE;",
+            "FLAWS:&'static[sim_core::subject::Flaw]=<F>::TABLE;",
             "Client=C<X,Y>;",
             "NAME:&'staticstr=\"mine\";",
         ] {

@@ -12,14 +12,14 @@ pub(super) fn points(input: &DeriveInput) -> Result<TokenStream> {
         let about = first_paragraph(&variant.attrs)
             .ok_or_else(|| Error::new_spanned(&variant.ident, missing))?;
         let name = name_of(variant);
-        Ok(quote!(::sim_core::subject::CoveragePoint { name: #name, about: #about }))
+        Ok(quote!(sim_core::subject::CoveragePoint { name: #name, about: #about }))
     };
     let variants = variants(input, "coverage points")?;
     let rows = variants.iter().copied().map(row).collect::<Result<Vec<_>>>()?;
     let vis = &input.vis;
     let table = quote! {
         /// The name and description of each point.
-        #vis const TABLE: &'static [::sim_core::subject::CoveragePoint] = &[#(#rows),*];
+        #vis const TABLE: &'static [sim_core::subject::CoveragePoint] = &[#(#rows),*];
     };
     Ok(with_names(input, &variants, &table))
 }

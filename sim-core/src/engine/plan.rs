@@ -103,6 +103,8 @@ pub struct RunPlan {
     /// Whether the seed orders the inputs that are waiting at the end of a pause. See
     /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
     pub seeded_resume: bool,
+    /// Whether the seed also decides the order of hash maps. See [`Simulator::hash_seed`](super::Simulator::hash_seed).
+    pub seeds_hash_maps: bool,
     /// A limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
 }
@@ -207,6 +209,7 @@ impl RunPlan {
             decider: None,
             reseeds: Vec::new(),
             seeded_resume: false,
+            seeds_hash_maps: false,
             crash_limit: None,
         }
     }

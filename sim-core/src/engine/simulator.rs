@@ -5,9 +5,10 @@ use std::fmt::Debug;
 use std::rc::Rc;
 
 use super::drawn::RequestGeneratorArgs;
+use super::missing_methods::MissingMethods;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
-use crate::check::{CheckLimits, HistoryVerdict, Violation};
+use crate::check::{CheckLimits, HistoryVerdict, Violation, builtin};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::environment::world::EnvironmentSettings;
@@ -46,6 +47,11 @@ pub trait Simulator {
     /// Whether the protocol is a service. See [`Protocol::IS_SERVICE`].
     fn is_service(&self) -> bool {
         false
+    }
+    /// If the run's plan [asks for it](RunPlan::seeds_hash_maps), returns the seed for the keys of hash maps. The caller
+    /// must apply it, because the keys belong to the thread.
+    fn hash_seed(&self) -> Option<u64> {
+        None
     }
     /// Starts a new run, discarding the previous one.
     fn begin(&mut self, plan: RunPlan);
@@ -214,11 +220,18 @@ pub(super) struct TypedSimulator<'a, S: Subject> {
     kinds: Rc<RefCell<Vec<usize>>>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
+    hash_seed: Option<u64>,
 }
 
 impl<'a, S: Subject> TypedSimulator<'a, S> {
     pub(super) fn new(terms: &'a TypedValueStore<S>) -> Self {
-        Self { terms, kinds: Rc::default(), simulation: None, checkers: Vec::new() }
+        Self {
+            terms,
+            kinds: Rc::default(),
+            simulation: None,
+            checkers: Vec::new(),
+            hash_seed: None,
+        }
     }
 
     fn simulation(&self) -> &Simulation<S::Protocol, S::Client> {
@@ -255,6 +268,9 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
                 }
                 _ => {}
             }
+        }
+        if const { S::DERIVED_KIND.is_some() || S::HAS_DERIVED_ROLES } {
+            setup.invariants.push((builtin::NO_PANIC, Box::new(MissingMethods::<S>::new())));
         }
         setup.reply_within = plan.reply_within.filter(|_| !safety_only);
         setup.decider = plan.decider;
@@ -310,7 +326,12 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         S::Protocol::IS_SERVICE
     }
 
+    fn hash_seed(&self) -> Option<u64> {
+        self.hash_seed
+    }
+
     fn begin(&mut self, mut plan: RunPlan) {
+        self.hash_seed = plan.seeds_hash_maps.then_some(plan.seed);
         let seeded_resume = plan.seeded_resume;
         let crash_limit = plan.crash_limit.take();
         let traffic = std::mem::take(&mut plan.traffic);

@@ -90,6 +90,11 @@ pub trait ValueStore {
         let _ = (property, cluster);
         false
     }
+    /// Whether an invariant is [a condition on all running nodes](crate::check::Invariant::cluster_condition).
+    fn is_cluster_invariant(&self, property: &str, cluster: &Cluster<ConfigId>) -> bool {
+        let _ = (property, cluster);
+        false
+    }
     /// The number of Byzantine nodes that the protocol tolerates: see [`Subject::liars`].
     fn liars(&self, cluster: &Cluster<ConfigId>) -> usize;
     /// Returns the value that theory predicts for the coverage point or quantity named `of` in the given environment,
@@ -274,6 +279,15 @@ where
         S::PROPERTIES.iter().filter(|it| it.name == property).any(|it| match it.check {
             CheckerFactory::Goal(make) => make(&self.cluster(cluster)).is_undone_by_requests(),
             CheckerFactory::Invariant(_) | CheckerFactory::History(_) => false,
+        })
+    }
+
+    fn is_cluster_invariant(&self, property: &str, cluster: &Cluster<ConfigId>) -> bool {
+        S::PROPERTIES.iter().filter(|it| it.name == property).any(|it| match it.check {
+            CheckerFactory::Invariant(make) => {
+                make(&self.cluster(cluster)).cluster_condition().is_some()
+            }
+            CheckerFactory::Goal(_) | CheckerFactory::History(_) => false,
         })
     }
 

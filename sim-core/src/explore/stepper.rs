@@ -134,6 +134,10 @@ impl<P: Explorable, C: Client<P> + Clone + Hash> StepExecutor<P, C> {
             false => ids.next(),
         });
         let clients: Vec<Option<ClientId>> = clients.collect();
+        for (name, invariant) in &model.invariants {
+            let is_local = invariant.cluster_condition().is_none();
+            assert!(is_local, "`{name}` looks at all nodes, so a search cannot check it");
+        }
         let lines = model.script.into_iter().map(|ScriptedTask { at, through, task, expect }| {
             let client = clients[through.index()].expect("each line of the script has a client");
             ScriptLine { client, at, task: format!("{task:?}"), expect }

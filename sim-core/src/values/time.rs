@@ -54,6 +54,12 @@ impl Time {
         self.0
     }
 
+    /// Returns the number of whole milliseconds since the start of the run.
+    #[must_use]
+    pub const fn as_millis(self) -> u64 {
+        self.0 / 1_000_000
+    }
+
     /// Returns the time elapsed since `earlier`, or zero if `earlier` is later than this instant.
     #[must_use]
     pub const fn since(self, earlier: Self) -> Duration {
@@ -113,6 +119,12 @@ impl Duration {
     #[must_use]
     pub const fn as_nanos(self) -> u64 {
         self.0
+    }
+
+    /// The duration in whole milliseconds.
+    #[must_use]
+    pub const fn as_millis(self) -> u64 {
+        self.0 / 1_000_000
     }
 
     /// Whether the duration is zero.

@@ -56,6 +56,8 @@ pub(super) struct RunState {
     pub(super) intercepted: bool,
     /// Whether a checker, a trace or a fault trigger needs to see each completed step.
     pub(super) observed: bool,
+    /// Whether a trap watches roles, or a checker looks at all running nodes.
+    pub(super) cluster_observed: bool,
     /// Whether anything needs to see the input of a step before its handler runs.
     pub(super) inputs_observed: bool,
     /// The total number of active adversaries, summed over all nodes.
@@ -122,6 +124,7 @@ impl RunState {
             seeded_resume: false,
             crash_limit: None,
             observed: false,
+            cluster_observed: false,
             swap: None,
             unplanned_crashes: 0,
             running: None,

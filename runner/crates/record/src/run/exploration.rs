@@ -35,6 +35,12 @@ pub(crate) fn exploration(
     }
     let world = &scenario.outline.world;
     let cluster = scenario.configs.cluster(world.nodes).with_regions(&world.network.regions.of);
+    if let Some(name) = properties.iter().find(|name| terms.is_cluster_invariant(name, &cluster)) {
+        return Err(format!(
+            "`{name}` looks at all nodes at once, which an exhaustive search cannot do.\n\
+             Implement `Invariant` instead, or leave it out with `always: [all, not {name}]`."
+        ));
+    }
     let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
     Ok((exploration.with_link_order(scenario.link_order()), bounds.depth.unwrap_or(u32::MAX)))

@@ -1,0 +1,54 @@
+//! Checks the properties that look at all running nodes at once.
+
+use super::Simulation;
+use crate::check::RunningNodes;
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::run::panics::noting_panic;
+use crate::values::id::MachineId;
+use crate::values::report::{Evidence, FailureKind};
+
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    /// Called when the process on `seat` has completed a step.
+    #[inline(never)]
+    pub(super) fn observe_cluster(&mut self, seat: MachineId) {
+        self.show_cluster_to_goals();
+        if self.state.violation.is_none() {
+            self.check_cluster_invariants(seat);
+        }
+        if self.state.armed.watch_roles {
+            self.notice_role(seat);
+        }
+    }
+
+    fn check_cluster_invariants(&mut self, seat: MachineId) {
+        let process = |index: usize| {
+            let node = &self.nodes[index];
+            // A crash can still undo the state of a process that waits for a flush (rule 13 in the crate docs).
+            let is_settled = index == seat.index() || node.suspended.is_none();
+            (is_settled && !node.is_byzantine).then_some((node.identity, node.process.as_ref()?))
+        };
+        let nodes = RunningNodes::new(self.state.now, self.nodes.len(), &process);
+        for &(name, condition) in &self.properties.cluster_invariants {
+            let result = noting_panic(&mut self.state.has_checker_panicked, || condition(&nodes));
+            if let Err(message) = result {
+                self.violate(name, Some(seat), Evidence::new(FailureKind::Invariant, message));
+                return;
+            }
+        }
+    }
+
+    pub(super) fn show_cluster_to_goals(&mut self) {
+        let core = &self.state.world.core;
+        let process = |index: usize| {
+            let node = &self.nodes[index];
+            let must_progress = core.is_empty() || core.contains(&node.identity);
+            (must_progress && !node.is_byzantine).then_some((node.identity, node.process.as_ref()?))
+        };
+        let nodes = RunningNodes::new(self.state.now, self.nodes.len(), &process);
+        for &position in &self.properties.cluster_goals {
+            let (_, _, goal) = &mut self.properties.goals[position];
+            noting_panic(&mut self.state.has_checker_panicked, || goal.observe_cluster(&nodes));
+        }
+    }
+}
