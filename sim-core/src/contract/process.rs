@@ -312,6 +312,9 @@ impl<A: Program> Protocol for Process<A> {
     }
 
     fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
+        if matches!(done, SyncOutcome::Failed(_)) {
+            self.shared.has_failed_sync.set(true);
+        }
         self.step(cx, |shared| syncs::PendingSyncs::end(&shared.syncs, done));
     }
 

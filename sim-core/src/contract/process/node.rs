@@ -301,6 +301,17 @@ impl<A: Program> Node<A> {
         }
     }
 
+    /// Ends this process because its program returned an error. If one of its syncs has failed, exiting is correct, and
+    /// the process restarts when its disk works again.
+    ///
+    /// # Panics
+    /// Panics with the error if no sync has failed, which fails the run.
+    #[track_caller]
+    pub fn exit_with_error(&self, error: impl fmt::Debug) {
+        assert!(self.shared.has_failed_sync.get(), "the program returned an error: {error:?}");
+        self.shared.cx().halt_on_disk_error();
+    }
+
     /// Spawns a concurrent task, which runs until it returns or is [cancelled](Task::cancel).
     pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> Task<T> {
         self.shared.commands.spawn(task)

@@ -29,6 +29,8 @@ pub(super) struct SharedState<A: Program> {
     pub(super) mount_point: RefCell<Option<Arc<MountPoint>>>,
     /// Whether this node crashed before the current process was started.
     pub(super) has_crashed: Cell<bool>,
+    /// Whether one of this process's syncs has failed.
+    pub(super) has_failed_sync: Cell<bool>,
     pub(super) messages: Rc<Mailbox<(NodeId, A::Message)>>,
     pub(super) requests: Rc<Mailbox<(RequestId, A::Request)>>,
     pub(super) sleepers: Rc<RefCell<SleepQueue>>,
@@ -57,6 +59,7 @@ impl<A: Program> SharedState<A> {
             found: RefCell::new(RecoveredRecords::new(Vec::new())),
             mount_point: RefCell::default(),
             has_crashed: Cell::new(false),
+            has_failed_sync: Cell::new(false),
             messages: Mailbox::new(),
             requests: Mailbox::new(),
             sleepers: Rc::default(),
