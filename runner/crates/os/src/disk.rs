@@ -7,6 +7,7 @@
 mod cache;
 mod crash;
 mod journal;
+mod losses;
 mod tree;
 
 use std::any::Any;
@@ -17,9 +18,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::files::FileOperation;
 use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
 use sim_core::hash::content;
+use sim_text::probe::{Observation, Probe};
 
 use self::cache::PageCache;
 pub(crate) use self::cache::{CrashModel, SyncRequest};
+use self::losses::RequestHistory;
 pub use self::tree::Snapshot;
 pub(crate) use self::tree::{Attributes, Body, Change, Entry, Parent, StoredInode};
 use crate::InodeId;
@@ -123,7 +126,11 @@ impl Disk {
     }
 
     fn attach(mount_point: Option<Arc<MountPoint>>, format: impl FnOnce() -> State) -> Self {
-        let format = |is_attached| SharedState(Mutex::new(State { is_attached, ..format() }));
+        let format = |is_attached| {
+            let mut state = State { is_attached, ..format() };
+            state.cache.history = Probe::current().map(RequestHistory::new);
+            SharedState(Mutex::new(state))
+        };
         let shared = match &mount_point {
             Some(mount_point) => mount_point.attach(|| format(true)),
             None => Arc::new(format(false)),
@@ -158,7 +165,7 @@ impl Disk {
 
 impl State {
     pub(crate) fn format(&mut self, snapshot: Snapshot) {
-        self.cache = PageCache::new(snapshot);
+        self.cache.reset(snapshot);
     }
 
     pub(crate) fn submit(
@@ -167,6 +174,7 @@ impl State {
         operation: Option<&FileOperation>,
     ) -> Sequence {
         self.last_sequence += 1;
+        self.cache.history.iter_mut().for_each(RequestHistory::add_request);
         // The destructors of a tokio service can still use its files after its process has ended.
         if self.is_attached && self.power == Power::Running {
             self.queued_bytes += request.cost();
@@ -191,6 +199,19 @@ impl State {
         is_next
     }
 
+    /// Returns the cache as it will be after the next `calls` operations, if all syncs succeed.
+    fn cache_after(&self, mut calls: usize) -> PageCache {
+        let mut cache = self.cache.clone();
+        for Queued { sequence, request, operation } in &self.queue {
+            if calls == 0 {
+                break;
+            }
+            calls -= usize::from(operation.is_some());
+            cache.execute(*sequence, request.clone(), Completion::Succeeds);
+        }
+        cache
+    }
+
     fn clear_queue(&mut self) {
         self.queue.clear();
         self.queued_bytes = 0;
@@ -200,6 +221,16 @@ impl State {
 impl SharedState {
     fn lock(&self) -> MutexGuard<'_, State> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for SharedState {
+    fn drop(&mut self) {
+        let state = self.lock();
+        if let Some(history) = state.cache.history.as_ref().filter(|_| state.is_attached) {
+            let list = || state.cache_after(usize::MAX).visible.list();
+            history.probe.report(Observation::DroppedDisk(&list));
+        }
     }
 }
 
@@ -237,17 +268,8 @@ impl FileSystemModel for SharedState {
         self.lock().cache.visible.files()
     }
 
-    fn sectors_after(&self, mut calls: usize) -> usize {
-        let state = self.lock();
-        let mut cache = state.cache.clone();
-        for Queued { sequence, request, operation } in &state.queue {
-            if calls == 0 {
-                break;
-            }
-            calls -= usize::from(operation.is_some());
-            cache.execute(*sequence, request.clone(), Completion::Succeeds);
-        }
-        cache.durable.sectors()
+    fn sectors_after(&self, calls: usize) -> usize {
+        self.lock().cache_after(calls).durable.sectors()
     }
 
     fn has_reserved_space(&self) -> bool {

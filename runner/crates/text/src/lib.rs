@@ -12,6 +12,7 @@ pub mod inputs;
 pub mod names;
 pub mod outputs;
 pub mod paths;
+pub mod probe;
 pub mod suggest;
 pub mod table;
 pub mod words;

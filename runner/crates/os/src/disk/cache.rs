@@ -7,6 +7,7 @@ use sim_core::files::SECTOR;
 use sim_core::files::model::Completion;
 
 use super::journal::{Journal, Pending};
+use super::losses::RequestHistory;
 use super::{CHANGE_OVERHEAD, Change, Entry, PAGE, Parent, Request, Sequence, Snapshot, pages_of};
 use crate::InodeId;
 
@@ -56,6 +57,7 @@ pub(crate) struct PageCache {
     references: BTreeMap<InodeId, u32>,
     pub(crate) last_ino: Option<InodeId>,
     unsynced_bytes: u64,
+    pub(super) history: Option<RequestHistory>,
 }
 
 impl Pending {
@@ -71,6 +73,14 @@ impl PageCache {
             Self { last_ino: durable.inodes.keys().next_back().copied(), ..Self::default() };
         durable.inodes.keys().chain(durable.entries.values()).for_each(|ino| cache.retain(*ino));
         Self { visible: durable.clone(), durable, ..cache }
+    }
+
+    /// Empties the cache, and replaces the files on the disk.
+    pub(super) fn reset(&mut self, durable: Snapshot) {
+        if let Some(history) = &mut self.history {
+            history.reboot(|ino| durable.inodes.contains_key(ino));
+        }
+        *self = Self { history: self.history.take(), ..Self::new(durable) };
     }
 
     pub(super) const fn unsynced_bytes(&self) -> u64 {
@@ -146,6 +156,9 @@ impl PageCache {
     }
 
     fn sync(&mut self, sequence: Sequence, sync: SyncRequest, completion: Completion<'_>) {
+        if let (Some(history), SyncRequest::File { ino, .. }) = (&mut self.history, &sync) {
+            history.add_sync(*ino, sequence, &completion);
+        }
         let failure = match completion {
             Completion::Succeeds => None,
             Completion::Fails(losses) => Some(losses),

@@ -15,14 +15,16 @@ use sim_core::files::model::Losses;
 
 use super::cache::{CrashModel, PageCache};
 use super::journal::Pending;
-use super::{Change, Entry, PAGE, Parent, Sequence};
+use super::{Change, PAGE, Parent, Sequence};
 use crate::InodeId;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fate {
+pub(super) enum Fate {
     Lost,
-    /// Only the first half of a write survives.
-    Torn,
+    /// Only the first `kept` bytes of a write survive.
+    Torn {
+        kept: usize,
+    },
     Kept,
 }
 
@@ -45,8 +47,8 @@ impl PageCache {
             CrashModel::Ext4 => self.replay_journal(&changes, &mut fates, losses),
             CrashModel::Posix => self.keep_subset(&changes, &mut fates),
         }
-        self.describe(&changes, &fates, &paths, losses);
-        *self = Self::new(self.durable.repaired());
+        self.report_losses(changes.iter().zip(fates), true, &paths, losses);
+        self.reset(self.durable.repaired());
     }
 
     /// Handles a failed sync. As on Linux, lost data stays readable in the cache but is no longer dirty, so a second
@@ -69,7 +71,7 @@ impl PageCache {
         }
         let paths = self.paths(losses);
         self.keep_subset(changes, &mut fates);
-        self.describe(changes, &fates, &paths, losses);
+        self.report_losses(changes.iter().zip(fates), false, &paths, losses);
     }
 
     /// Makes one choice for each group, in the order of their oldest changes.
@@ -91,8 +93,11 @@ impl PageCache {
             for (nth, index) in (0..).zip(members) {
                 if nth < choice.kept {
                     fates[index] = Fate::Kept;
-                } else if nth == choice.kept && choice.torn && may_tear {
-                    fates[index] = Fate::Torn;
+                } else if nth == choice.kept
+                    && choice.torn
+                    && let Change::Write { bytes, .. } = &changes[index].change
+                {
+                    fates[index] = Fate::Torn { kept: bytes.len() / 2 };
                 }
             }
         }
@@ -204,11 +209,11 @@ impl PageCache {
             _ if *fate == Fate::Lost => {}
             Change::Write { at, .. } if *at >= limit => *fate = Fate::Lost,
             Change::Write { ino, at, bytes } => {
-                let length = if *fate == Fate::Torn { bytes.len() / 2 } else { bytes.len() };
+                let length = if let Fate::Torn { kept } = *fate { kept } else { bytes.len() };
                 let part = &bytes[..length.min(limit - at)];
                 self.durable.edit(*ino, pending.date, |it| it.write(*at, part));
                 if part.len() < bytes.len() {
-                    *fate = Fate::Torn;
+                    *fate = Fate::Torn { kept: part.len() };
                 }
             }
             _ => self.persist(pending),
@@ -230,71 +235,4 @@ fn lowest_surviving_offsets(changes: &[Pending], fates: &[Fate]) -> Vec<usize> {
         }
     }
     offsets
-}
-
-/// Describing losses for the trace.
-impl PageCache {
-    fn paths(&self, losses: &mut dyn Losses) -> BTreeMap<InodeId, String> {
-        let trees = losses.trace().into_iter().flat_map(|_| [&self.durable, &self.visible]);
-        trees.flat_map(|tree| tree.walk()).map(|(_, ino, path)| (ino, path)).collect()
-    }
-
-    /// Lists the lost metadata first and merges adjacent writes, because a trace shows only the first few losses.
-    fn describe(
-        &self,
-        changes: &[Pending],
-        fates: &[Fate],
-        paths: &BTreeMap<InodeId, String>,
-        losses: &mut dyn Losses,
-    ) {
-        let Some(trace) = losses.trace() else { return };
-        let path = |ino: &InodeId| paths.get(ino).map_or("an unlinked file", String::as_str);
-        let name = |(parent, name): &Entry| match parent {
-            Parent::Fixed(directory) => format!("{directory}{name}"),
-            Parent::Stored(directory) => format!("{}/{name}", path(directory)),
-        };
-        let (first, mut writes) = (trace.len(), Vec::new());
-        for (pending, fate) in changes.iter().zip(fates).filter(|(_, fate)| **fate != Fate::Kept) {
-            trace.push(match &pending.change {
-                Change::Write { ino, at, bytes } => {
-                    writes.push(((ino, *fate == Fate::Torn), *at, at + bytes.len()));
-                    continue;
-                }
-                Change::Length { ino, length } => {
-                    format!("truncate {} to {length} bytes", path(ino))
-                }
-                Change::Attributes { ino, .. } => format!("attributes of {}", path(ino)),
-                Change::Name { from, to, .. } => {
-                    let verb = match (from, to) {
-                        (None, _) => "create",
-                        (_, None) => "remove",
-                        _ => "rename",
-                    };
-                    let names: Vec<String> = pending.change.entries().map(name).collect();
-                    format!("{verb} {}", names.join(" to "))
-                }
-            });
-        }
-        writes.sort_unstable();
-        writes.dedup_by(|(file, start, end), (previous_file, _, previous_end)| {
-            let is_adjacent = file == previous_file && start <= previous_end;
-            if is_adjacent {
-                *previous_end = usize::max(*previous_end, *end);
-            }
-            is_adjacent
-        });
-        trace.extend(writes.into_iter().map(|((ino, is_torn), start, end)| {
-            let part = if is_torn { "part of " } else { "" };
-            format!("{part}{} at {start}: {} bytes", path(ino), end - start)
-        }));
-        if let Some(first) = trace.get_mut(first) {
-            first.insert_str(
-                0,
-                match self.model {
-                    CrashModel::Ext4 => "(ext4) ",
-                    CrashModel::Posix => "(posix) ",
-                },
-            );
-        }
-    }
 }

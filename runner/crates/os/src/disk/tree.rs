@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
+use sim_text::probe::{DiskEntry, EntryKind};
 
 use super::CHANGE_OVERHEAD;
 use crate::InodeId;
@@ -205,6 +206,22 @@ impl Snapshot {
             repaired.inodes.insert(ino, self.inodes[&ino].clone());
         }
         repaired
+    }
+
+    /// Lists the files, directories and symbolic links, parents first.
+    #[must_use]
+    pub fn list(&self) -> Vec<DiskEntry> {
+        let entries = self.walk().into_iter().filter_map(|(_, ino, path)| {
+            let StoredInode { body, attributes } = &self.inodes[&ino];
+            let kind = match body {
+                Body::File(contents) => EntryKind::File(contents.clone()),
+                Body::Directory => EntryKind::Directory,
+                Body::Symlink(target) => EntryKind::Symlink(target.clone()),
+                Body::Socket => return None,
+            };
+            Some(DiskEntry { path, permissions: attributes.permissions, kind })
+        });
+        entries.collect()
     }
 
     /// Returns calls that recreate the regular files, sorted by path.

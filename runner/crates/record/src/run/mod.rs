@@ -10,6 +10,7 @@ pub mod editable;
 pub(crate) mod exploration;
 mod fault_exemptions;
 pub mod file_hashes;
+pub mod inspection;
 pub mod memory;
 pub(crate) mod meter;
 pub mod panics;

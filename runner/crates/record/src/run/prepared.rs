@@ -14,6 +14,7 @@ use crate::history::Operation;
 use crate::outcome::{RunOutcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
 use crate::report::RunReport;
+use crate::run::inspection::Inspection;
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, SweepSummary};
@@ -200,6 +201,11 @@ pub trait PreparedScenario: Send + Sync {
     /// Runs the scenario with the given seed and the changes in `variation`. Returns the run's random decisions in the
     /// order in which they were made.
     fn decisions(&self, seed: u64, variation: &RunVariation) -> Vec<RandomDecision>;
+    /// Runs the scenario with the given seed, and looks inside the machines of its programs.
+    #[doc(hidden)]
+    fn inspect(&self, _seed: u64, _: &Inspection<'_>) -> Option<RunReport> {
+        None
+    }
     /// Converts a decision into the keys and values of a schedule entry.
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)>;
     /// Sets up an exhaustive search. Returns the search and the maximum depth to explore.

@@ -174,7 +174,7 @@ impl<'a> SeedRunner<'a> {
 
     /// Sets up a run from a plan. Each random decision in the run is passed first to `schedule` and then to `decider`,
     /// either of which may override it.
-    fn begin_plan(
+    pub(super) fn begin_plan(
         &mut self,
         mut plan: RunPlan,
         schedule: Option<Rc<RefCell<DecisionSchedule>>>,

@@ -21,7 +21,9 @@ use crate::json_log::JsonLogRecorder;
 use crate::log_capture;
 use crate::outcome::RunOutcome;
 use crate::recording::{CompactEventLog, Recording, ReplayResult};
+use crate::report::RunReport;
 use crate::run::exploration::exploration;
+use crate::run::inspection::Inspection;
 use crate::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use crate::run::runnable::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
@@ -335,6 +337,10 @@ impl PreparedScenario for RunnableScenario {
         plan.decider = chained(schedule, Some(Rc::clone(&recorder) as SharedDecider));
         self.run_unchecked(plan, Box::new(Rc::clone(&recorder)));
         recorder.borrow_mut().take_decisions()
+    }
+
+    fn inspect(&self, seed: u64, inspection: &Inspection<'_>) -> Option<RunReport> {
+        Some(inspection.run(self, seed))
     }
 
     fn entry(&self, chosen: &ScheduledDecision) -> Vec<(&'static str, String)> {

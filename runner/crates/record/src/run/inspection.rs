@@ -1,0 +1,81 @@
+//! Runs a seed with a probe in each simulated machine.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use sim_core::decide::{DecisionHook, SharedDecider, SurvivingWrites};
+use sim_core::events::{Event, Observer};
+use sim_core::{MachineId, Time};
+use sim_text::probe::{self, Listener, Observation, Probe};
+
+use super::panics;
+use super::runnable::RunnableScenario;
+use super::seed_runner::SeedRunner;
+use crate::chained::chained;
+use crate::recording::Recording;
+use crate::report::RunReport;
+use crate::variation::RunVariation;
+
+/// How to inspect a run.
+#[derive(Clone, Default)]
+pub struct Inspection<'a> {
+    /// Receives what the machines report. Each loss of a disk is followed by a step, which gives its time.
+    pub listener: Option<Arc<dyn Listener>>,
+    /// The random decisions to replay.
+    pub recording: Option<&'a Recording>,
+    /// If set, the run ends no later than this time.
+    pub until: Option<Time>,
+    /// Whether to change the run so that all unsynced writes survive.
+    pub keeps_writes: bool,
+}
+
+impl Inspection<'_> {
+    pub(super) fn run(&self, scenario: &RunnableScenario, seed: u64) -> RunReport {
+        let _seed_guard = panics::enter_seed(seed);
+        let variation = RunVariation { until: self.until, ..RunVariation::default() };
+        let plan = scenario.plan_variation(seed, &variation);
+        let tape = self.recording.map(|it| shared(scenario.tape().replaying(&it.decisions)));
+        let decider = chained(tape, self.keeps_writes.then(|| shared(KeepWrites)));
+        let mut runner = SeedRunner::new(scenario);
+        let simulation = runner.begin_plan(plan, scenario.schedule(), decider);
+        let Some(listener) = &self.listener else { return runner.finish(seed) };
+
+        let environment = scenario.named_environment(seed);
+        let seats = (0..environment.world.seats()).map(MachineId);
+        let names: Vec<String> = seats.map(|seat| environment.seat(seat)).collect();
+        simulation
+            .follow(Box::new(ProbeSelector { listener: listener.clone(), names: names.clone() }));
+        let report = probe::scope(|| runner.finish(seed));
+        names.iter().for_each(|name| listener.observe(name, Observation::End));
+        // The machines report their final state as they are dropped.
+        drop(runner);
+        report
+    }
+}
+
+fn shared(hook: impl DecisionHook + 'static) -> SharedDecider {
+    Rc::new(RefCell::new(hook))
+}
+
+struct KeepWrites;
+
+impl DecisionHook for KeepWrites {
+    fn left(&mut self, _: MachineId, _: SurvivingWrites) -> SurvivingWrites {
+        SurvivingWrites::ALL
+    }
+}
+
+/// Makes a machine's probe the current one before its handler runs.
+struct ProbeSelector {
+    listener: Arc<dyn Listener>,
+    names: Vec<String>,
+}
+
+impl Observer for ProbeSelector {
+    fn happened(&mut self, time: Time, event: &Event<'_>) {
+        if let Event::Input { seat, .. } | Event::DiskLost { seat, .. } = event {
+            Probe::enter(&self.listener, &self.names[seat.index()], time);
+        }
+    }
+}

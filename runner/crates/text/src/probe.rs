@@ -1,0 +1,188 @@
+//! Lets a tool look inside the simulated machines on which programs run.
+//!
+//! The engine knows nothing about inodes, logs or processes, so a machine reports them directly to a [`Listener`]. It
+//! picks up its [`Probe`] from a thread-local when it starts. Sweeps have no listener, and listening never changes a run.
+
+use std::cell::RefCell;
+use std::fs::File;
+use std::io;
+use std::ops::Range;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use sim_core::Time;
+use sim_core::files::SparseFileContents;
+
+thread_local! {
+    /// The probe of the node that is taking a step.
+    static CURRENT: RefCell<Option<Probe>> = const { RefCell::new(None) };
+    static OF_INSTALLATIONS: RefCell<Option<Arc<dyn Listener>>> = const { RefCell::new(None) };
+}
+
+/// Receives what the machines of a run report.
+pub trait Listener: Send + Sync {
+    /// Handles a report from the machine called `node`.
+    fn observe(&self, node: &str, observation: Observation<'_>);
+}
+
+/// A report about one machine.
+#[non_exhaustive]
+pub enum Observation<'a> {
+    /// The machine takes a step at this time, which applies to the observations that follow.
+    Step(Time),
+    /// A line was added to a log, which has a name such as `server`.
+    Log(&'static str, &'a str),
+    /// The disk lost changes.
+    Loss(DiskLoss),
+    /// A process failed, for the given reason.
+    Failed(&'a dyn ProcessImage, &'a str),
+    /// The run is over, so whatever is dropped from now on belongs to its final state.
+    End,
+    /// A process is dropped, because its machine has crashed or the run is over.
+    DroppedProcess(&'a dyn ProcessImage),
+    /// The disk is dropped. The function lists its contents, parents first.
+    DroppedDisk(&'a dyn Fn() -> Vec<DiskEntry>),
+}
+
+/// The connection from one machine to a listener.
+#[derive(Clone)]
+pub struct Probe {
+    listener: Arc<dyn Listener>,
+    node: Arc<str>,
+    now: Time,
+}
+
+impl Probe {
+    /// Creates the probe for a step that `node` takes at the time `now`, and makes it the current one.
+    pub fn enter(listener: &Arc<dyn Listener>, node: &str, now: Time) {
+        listener.observe(node, Observation::Step(now));
+        CURRENT.set(Some(Self { listener: listener.clone(), node: node.into(), now }));
+    }
+
+    /// Returns the probe of the node that is taking a step, if anyone is listening.
+    #[must_use]
+    pub fn current() -> Option<Self> {
+        CURRENT.with_borrow(Clone::clone)
+    }
+
+    /// Passes an observation to the listener.
+    pub fn report(&self, observation: Observation<'_>) {
+        self.listener.observe(&self.node, observation);
+    }
+}
+
+/// Returns the simulated time of the current step, if anyone is listening. Unlike a node's clocks, it does not drift.
+#[must_use]
+pub fn now() -> Option<Time> {
+    CURRENT.with_borrow(|probe| probe.as_ref().map(|it| it.now))
+}
+
+/// Reports a line in the log called `name` of the node that is taking a step.
+pub fn log(name: &'static str, line: &str) {
+    if let Some(probe) = Probe::current() {
+        probe.report(Observation::Log(name, line));
+    }
+}
+
+/// Calls `run` without a current probe, and restores the previous one afterwards, even if `run` unwinds.
+pub fn scope<T>(run: impl FnOnce() -> T) -> T {
+    struct RestoreGuard(Option<Probe>);
+    impl Drop for RestoreGuard {
+        fn drop(&mut self) {
+            CURRENT.set(self.0.take());
+        }
+    }
+    let _outer = RestoreGuard(CURRENT.take());
+    run()
+}
+
+/// Calls `load`, and lets `listener` observe the servers that it installs while it loads a scenario.
+pub fn observe_installations<T>(listener: Arc<dyn Listener>, load: impl FnOnce() -> T) -> T {
+    let outer = OF_INSTALLATIONS.replace(Some(listener));
+    let result = load();
+    OF_INSTALLATIONS.set(outer);
+    result
+}
+
+/// Returns the listener of the enclosing call to [`observe_installations`].
+#[must_use]
+pub fn installation_listener() -> Option<Arc<dyn Listener>> {
+    OF_INSTALLATIONS.with_borrow(Clone::clone)
+}
+
+/// A stopped Linux process.
+pub trait ProcessImage {
+    /// The process ID that the program sees.
+    fn id(&self) -> u32;
+    /// The path of the executable on the host, or in the guest if it only exists there.
+    fn executable(&self) -> PathBuf;
+    /// Formats the stack of every thread.
+    fn stacks(&self) -> String;
+    /// Writes an ELF core file.
+    fn write_core(&self, file: &File) -> io::Result<()>;
+}
+
+/// A name on a disk.
+pub struct DiskEntry {
+    /// The path, without a leading slash.
+    pub path: String,
+    /// The permission bits.
+    pub permissions: u32,
+    /// What the name refers to.
+    pub kind: EntryKind,
+}
+
+/// What a name on a disk refers to.
+pub enum EntryKind {
+    /// A regular file.
+    File(Arc<SparseFileContents>),
+    /// A directory.
+    Directory,
+    /// A symbolic link, with its target.
+    Symlink(String),
+}
+
+/// What a disk lost in one power cut or failed sync.
+#[derive(Clone, Debug)]
+pub struct DiskLoss {
+    /// The model that allows this loss: `ext4` or `posix`.
+    pub model: &'static str,
+    /// Whether the cause is a power cut rather than a failed sync.
+    pub is_power_cut: bool,
+    /// The changes to metadata, such as `rename /data/a to /data/b`, with the times at which they were made.
+    pub metadata: Vec<(Time, String)>,
+    /// The files that lost data.
+    pub files: Vec<FileLoss>,
+}
+
+/// The data that one file lost.
+#[derive(Clone, Debug)]
+pub struct FileLoss {
+    /// The file's last path.
+    pub path: String,
+    /// The lost writes, oldest first. There is at least one.
+    pub writes: Vec<LostWrite>,
+    /// When the file's last successful sync began.
+    pub last_sync: Option<Time>,
+    /// When a sync began that has not succeeded, if there was one after `last_sync`.
+    pub unfinished_sync: Option<Time>,
+}
+
+/// A contiguous part of a write that did not reach the disk.
+#[derive(Clone, Debug)]
+pub struct LostWrite {
+    /// When the program wrote it.
+    pub time: Time,
+    /// Its position in the file.
+    pub offset: usize,
+    /// The data.
+    pub bytes: Vec<u8>,
+}
+
+impl LostWrite {
+    /// Returns the offsets that the write covers.
+    #[must_use]
+    pub const fn range(&self) -> Range<usize> {
+        self.offset..self.offset + self.bytes.len()
+    }
+}
