@@ -65,6 +65,8 @@ pub(crate) struct AddressSpace {
     mapped: BTreeMap<u64, u64>,
     /// The heap that `brk` manages.
     pub(crate) heap: Range<u64>,
+    /// The keys and values that the program got at its start. A debugger needs them to find its code.
+    pub(crate) auxiliary_vector: Vec<u64>,
 }
 
 impl AddressSpace {

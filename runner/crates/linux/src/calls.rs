@@ -378,7 +378,9 @@ impl Guest {
         let [a, b, c, ..] = self.arguments().map(number);
         let paths: String = call.paths.iter().map(|path| format!(" {path:?}")).collect();
         let (tid, name) = (self.current, self.call_name());
-        tracing::info!(target: "syscall", "[{tid}] {name}({a}, {b}, {c}){paths} {result}");
+        let line = format!("[{tid}] {name}({a}, {b}, {c}){paths} {result}");
+        sim_text::probe::log("strace", &line);
+        tracing::info!(target: "syscall", "{line}");
     }
 
     /// Looks up the open file for a descriptor argument.

@@ -21,7 +21,7 @@ impl Guest {
         self.members(job).any(|process| self.has_input(process))
     }
 
-    fn members(&self, job: JobId) -> impl Iterator<Item = &Process> {
+    pub(crate) fn members(&self, job: JobId) -> impl Iterator<Item = &Process> {
         self.processes().filter(move |process| process.job == job)
     }
 

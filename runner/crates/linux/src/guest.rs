@@ -11,6 +11,7 @@ use sim_core::files::FileOperation;
 use sim_core::{NodeId, Time};
 use sim_os::net::{NetworkStack, Packet};
 use sim_os::{DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
+use sim_text::probe::Probe;
 
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::time::GuestClock;
@@ -92,6 +93,9 @@ pub struct Guest {
     pub(crate) shared_memory: SharedMemory,
     pub(crate) event_files: BTreeMap<FileHandle, SignalOrTimerFd>,
     pub(crate) notices: Notices,
+    pub(crate) probe: Option<Probe>,
+    /// See [`Self::take_stack`].
+    pub(crate) last_stack: String,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -152,6 +156,8 @@ impl Guest {
             shared_memory: SharedMemory::default(),
             event_files: BTreeMap::new(),
             notices: Notices::default(),
+            probe: Probe::current(),
+            last_stack: String::new(),
             other_processes: BTreeMap::new(),
             zombies: BTreeMap::new(),
             threads: BTreeMap::new(),

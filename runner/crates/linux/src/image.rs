@@ -57,7 +57,7 @@ impl HostFileSystemView {
     }
 
     /// Maps a guest path to a host path.
-    fn host_path(&self, path: &str) -> Option<PathBuf> {
+    pub(crate) fn host_path(&self, path: &str) -> Option<PathBuf> {
         match below(APP, path) {
             Some(rest) => Some(self.folder.join(rest)),
             None => self.is_system(path).then(|| Path::new("/").join(path)),

@@ -20,6 +20,7 @@
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
+//! | `debug` | stack traces and core files |
 //! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
 //! | `calls`, `names` | the system calls, and the names of their options |
 //! | `procfs` | the files of `/proc` and `/sys` |
@@ -34,6 +35,7 @@ mod address_space;
 mod calls;
 mod cpu;
 mod deadlock;
+mod debug;
 mod executable;
 mod guest;
 mod image;

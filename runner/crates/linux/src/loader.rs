@@ -280,6 +280,7 @@ impl Guest {
         let table = CStructBuilder::default().u64(arguments.len() as u64).words(arguments).u64(0);
         let auxiliary =
             of_program.iter().chain(&of_machine).flat_map(|(key, value)| [*key, *value]);
+        self.process.memory.borrow_mut().auxiliary_vector = auxiliary.clone().collect();
         let table = table.words(environment).u64(0).words(auxiliary);
         let pointer = (start - table.0.len() as u64) & !15;
         self.tracee.write(start, &data)?;

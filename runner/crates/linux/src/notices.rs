@@ -22,6 +22,8 @@ pub enum Notice {
         executable: String,
         /// How it ended.
         end: Termination,
+        /// The stack of the thread that crashed, as lines to append to a message.
+        stack: String,
     },
     /// A call failed as on a real system that lacks an optional feature. The text names the call and the error.
     Declined(String),

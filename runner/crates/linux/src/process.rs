@@ -171,6 +171,7 @@ impl Guest {
     /// Terminates the current process. If it is the main process of a job, the rest of the job is terminated too.
     /// Returns `Err(end)` if `end` is fatal to the whole guest machine.
     pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
+        self.last_stack = self.examine_end(&end);
         let status = match end {
             Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
@@ -178,8 +179,8 @@ impl Guest {
         };
         let Process { pid, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
-            let executable = self.process.executable.clone();
-            self.notices.push(Notice::ChildCrashed { job, executable, end: end.clone() });
+            let (executable, stack) = (self.process.executable.clone(), self.take_stack());
+            self.notices.push(Notice::ChildCrashed { job, executable, end: end.clone(), stack });
         }
         self.remove_process(pid, status);
         Ok((job.0 == pid).then(|| {

@@ -296,6 +296,7 @@ impl Guest {
             );
             if !is_invisible {
                 self.clock.now += CALL_TIME;
+                self.examine_call();
                 return self.attempt_call();
             }
             let reply = self.dispatch();

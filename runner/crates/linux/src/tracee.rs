@@ -4,6 +4,7 @@
 //! one page of code, which we use to inject system calls. Only the thread that created a tracee can control it, so the
 //! type is not `Send`.
 
+mod mappings;
 mod raw;
 mod spin;
 mod watchdog;
@@ -24,6 +25,7 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::Pid;
 use syscalls::Sysno;
 
+pub(crate) use self::mappings::Mapping;
 use self::watchdog::Watchdog;
 use crate::abi::{CStructBuilder, GuestPtr, PAGE, SECOND, field};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
@@ -175,6 +177,10 @@ impl Tracee {
             ptrace::sysemu(self.pid, None).map_err(control_error)?;
             let WaitStatus::Stopped(_, signal) = self.wait()? else { break StopReason::Call };
             if signal == watchdog::INTERRUPT {
+                if let Some(why) = self.watchdog.borrow().as_ref().and_then(Watchdog::overdue) {
+                    *registers = ptrace::getregs(self.pid).map_err(control_error)?;
+                    return Err(Termination::Unsupported(why));
+                }
                 if self.stop_in_cycle(choice)? {
                     break StopReason::Spin;
                 }

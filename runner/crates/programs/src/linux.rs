@@ -60,7 +60,13 @@ impl Executable {
             environment: options.environment().collect(),
             is_server: false,
         })?;
-        Ok(Box::new(LinuxProcess { guest, job, owes_output: false, log: LogExcerpt::default() }))
+        Ok(Box::new(LinuxProcess {
+            guest,
+            job,
+            owes_output: false,
+            log: LogExcerpt::default(),
+            stack: String::new(),
+        }))
     }
 }
 
@@ -71,6 +77,7 @@ struct LinuxProcess {
     /// Whether the program has received a message since it last sent one.
     owes_output: bool,
     log: LogExcerpt,
+    stack: String,
 }
 
 impl RunningProgram for LinuxProcess {
@@ -90,10 +97,16 @@ impl RunningProgram for LinuxProcess {
     fn run(&mut self) -> Option<Termination> {
         let end = self.guest.run().map_or_else(Some, |exit| Some(exit?.end));
         self.guest.take_notices().iter().for_each(warn_of);
+        if let Some(end) = end {
+            self.stack = self.guest.take_stack();
+            return Some(end.into());
+        }
         let is_stuck = self.guest.is_deadlocked(self.job)
             && (self.owes_output || self.guest.has_unread_input(self.job));
-        end.map(Termination::from)
-            .or_else(|| is_stuck.then(|| Termination::Failed(DEADLOCKED.into())))
+        is_stuck.then(|| {
+            self.stack = self.guest.kill_deadlocked(self.job);
+            Termination::Failed(DEADLOCKED.into())
+        })
     }
 
     fn take_effects(&mut self) -> Vec<Effect> {
@@ -111,6 +124,10 @@ impl RunningProgram for LinuxProcess {
             }
         }
         effects
+    }
+
+    fn stack(&self) -> &str {
+        &self.stack
     }
 
     fn kill(&mut self) {

@@ -11,6 +11,7 @@ use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Reason, ReasonKind, stop_run};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Disk, Effect, SyncTicket};
+use sim_text::probe;
 
 use crate::config::Config;
 use crate::envelope::{Envelope, client, envelope};
@@ -302,6 +303,7 @@ impl Node {
         match effect {
             Effect::Output(line) => self.route(cx, &line),
             Effect::Log(line) | Effect::ServerLog(line) => {
+                probe::log("stderr", &line);
                 tracing::info!(target: "stderr", "{line}")
             }
             Effect::Disk(call) => cx.write(call),
@@ -322,19 +324,23 @@ impl Node {
     fn end(&mut self, end: &Termination) -> ! {
         let (kind, why) = match end {
             Termination::Exited(_) | Termination::Failed(_) => self.fail(&end.to_string()),
-            Termination::OverCapacity(why) => (ReasonKind::Limit, why.clone()),
+            Termination::OverCapacity(why) => (ReasonKind::Limit, format!("{why}{}", self.stack())),
             Termination::Unsupported(why) => {
-                (ReasonKind::Unsupported, format!("{why}{}", self.log()))
+                (ReasonKind::Unsupported, format!("{why}{}{}", self.log(), self.stack()))
             }
         };
         let text = format!("sim cannot simulate the program on {}: {why}", self.name());
         stop_run(Reason::new(kind, text))
     }
 
-    /// Fails the run with the reason `why`, followed by an excerpt from the program's log.
+    /// Fails the run with the reason `why`, followed by an excerpt from the program's log and its stack.
     fn fail(&mut self, why: &str) -> ! {
         let log = self.log();
-        fail_node(format!("the program on {} {why}{log}", self.name()))
+        fail_node(format!("the program on {} {why}{log}{}", self.name(), self.stack()))
+    }
+
+    fn stack(&self) -> &str {
+        if let NodeBackend::Program(guest) = &self.process { guest.stack() } else { "" }
     }
 
     fn log(&mut self) -> LogExcerpt {

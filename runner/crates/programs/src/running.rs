@@ -35,6 +35,11 @@ pub(crate) trait RunningProgram: fmt::Debug {
 
     /// Returns an excerpt of the program's log to include in a failure message.
     fn log(&mut self) -> LogExcerpt;
+
+    /// Returns where the program was when it failed, as lines to append to a message.
+    fn stack(&self) -> &str {
+        ""
+    }
 }
 
 /// How a program terminated.

@@ -9,7 +9,7 @@ use crate::abi::{CStructBuilder, field, int};
 use crate::guest::{Guest, USER};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
 use crate::thread::{Thread, Tid, WaitCondition};
-use crate::tracee::Registers;
+use crate::tracee::{Registers, Tracee};
 
 /// Returns a signal's bit in a signal set.
 const fn bit(signal: i32) -> u64 {
@@ -358,6 +358,26 @@ impl Guest {
             let signals = &mut self.thread_mut().signals;
             signals.mask = signals.mask_after_call.take().unwrap_or(signals.mask);
         }
+    }
+}
+
+impl Thread {
+    /// If it is a signal handler that returns to `address` with this stack pointer, returns the registers of the code
+    /// that it interrupted.
+    pub(crate) fn interrupted_registers(
+        &self,
+        tracee: &Tracee,
+        address: u64,
+        stack_pointer: u64,
+    ) -> Option<Registers> {
+        /// `mov rax, SYS_rt_sigreturn; syscall`
+        const RESTORER: [u8; 9] = [0x48, 0xc7, 0xc0, 0x0f, 0, 0, 0, 0x0f, 0x05];
+        tracee.read(address, RESTORER.len()).ok().filter(|code| *code == RESTORER)?;
+        let values: [u64; 18] =
+            tracee.read_words(stack_pointer.wrapping_add(REGISTERS as u64 - 8)).ok()?;
+        let mut registers = self.registers;
+        saved(&mut registers).into_iter().zip(values).for_each(|(to, value)| *to = value);
+        Some(registers)
     }
 }
 

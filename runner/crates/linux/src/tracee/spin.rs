@@ -5,23 +5,18 @@
 //! leave by itself. The cycle is the same wherever we entered it, so a state that is chosen from its *sorted* states
 //! does not depend on the host's timing. If there is no cycle, the thread continues, and has noticed nothing.
 
-use std::fs::{self, File};
-use std::os::unix::fs::FileExt as _;
+use std::ops::Range;
 
 use nix::sys::ptrace;
 use nix::sys::signal::Signal;
 use nix::sys::wait::WaitStatus;
 
 use super::{RESUME_FLAG, Tracee, control_error};
-use crate::abi::PAGE;
 use crate::calls::signals::saved;
 use crate::termination::Termination;
 
 /// The maximum number of instructions in a cycle.
 const LONGEST_CYCLE: usize = 4_096;
-
-/// The size of the largest writable mapping whose page table is read.
-const LARGEST_MAPPING: u64 = 64 << 30;
 
 /// The general registers, the instruction pointer and the flags.
 type State = [u64; 18];
@@ -95,28 +90,12 @@ impl Tracee {
         }
     }
 
-    /// Returns the writable pages that have been touched, with their addresses. See `pagemap` in proc(5).
+    /// Returns the writable pages that have been touched, with their addresses.
     fn writable_memory(&self) -> Option<Vec<(u64, Vec<u8>)>> {
-        let is_touched = |entry: &u64| entry >> 62 != 0;
-        let table = File::open(format!("/proc/{}/pagemap", self.pid)).ok()?;
         let mut contents = Vec::new();
-        for line in fs::read_to_string(format!("/proc/{}/maps", self.pid)).ok()?.lines() {
-            let mut fields = line.split(['-', ' ']).map(|it| u64::from_str_radix(it, 16).ok());
-            let (mut address, end) = (fields.next()??, fields.next()??);
-            if !line.split(' ').nth(1)?.contains('w') {
-                continue;
-            }
-            if end - address > LARGEST_MAPPING {
-                return None;
-            }
-            let mut entries = vec![0_u64; ((end - address) / PAGE) as usize];
-            table.read_exact_at(bytemuck::cast_slice_mut(&mut entries), address / PAGE * 8).ok()?;
-            for pages in entries.chunk_by(|a, b| is_touched(a) == is_touched(b)) {
-                let length = pages.len() * PAGE as usize;
-                if is_touched(&pages[0]) {
-                    contents.push((address, self.read(address, length).ok()?));
-                }
-                address += length as u64;
+        for mapping in self.mappings().ok()?.iter().filter(|it| it.is_writable) {
+            for Range { start, end } in self.touched_pages(mapping).ok()? {
+                contents.push((start, self.read(start, (end - start) as usize).ok()?));
             }
         }
         Some(contents)

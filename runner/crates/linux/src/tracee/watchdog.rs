@@ -1,4 +1,4 @@
-//! Kills a guest process that runs for too long without making a system call, or that uses too much of the host's
+//! Ends a guest process that runs for too long without making a system call, or that uses too much of the host's
 //! memory.
 //!
 //! CPU time and memory use cannot be measured deterministically, so whether a program hits these limits depends on the
@@ -31,9 +31,16 @@ const MAX_TIME: Duration = Duration::from_secs(5);
 /// The maximum resident memory of each guest process, in MiB.
 const MAX_MEMORY_MIB: u64 = 2_048;
 
-/// Kills a guest process that uses too much of the host's CPU time or memory.
+/// What the simulator and the watchdog's thread tell each other.
+#[derive(Default)]
+struct Flags {
+    has_stopped: AtomicBool,
+    is_overdue: AtomicBool,
+}
+
+/// Ends a guest process that uses too much of the host's CPU time or memory.
 pub(super) struct Watchdog {
-    has_stopped: Arc<AtomicBool>,
+    flags: Arc<Flags>,
     /// The watchdog's background thread. Dropping the `Sender` tells the thread to exit.
     thread: Option<(Sender<()>, JoinHandle<Option<String>>)>,
 }
@@ -41,24 +48,36 @@ pub(super) struct Watchdog {
 impl Watchdog {
     /// Creates an inactive watchdog, for a process that is not running yet.
     pub(super) fn idle() -> Self {
-        Self { has_stopped: Arc::default(), thread: None }
+        Self { flags: Arc::default(), thread: None }
     }
 
     pub(super) fn start(pid: Pid) -> io::Result<Self> {
         let (sender, receiver) = mpsc::channel();
-        let has_stopped = Arc::<AtomicBool>::default();
-        let shared = Arc::clone(&has_stopped);
+        let flags = Arc::<Flags>::default();
+        let shared = Arc::clone(&flags);
         let thread = Builder::new().name("watchdog".into()).spawn(move || {
             let reason = watch(pid, &shared, &receiver)?;
             kill(pid, Signal::SIGKILL).ok().map(|()| reason)
         })?;
-        Ok(Self { has_stopped, thread: Some((sender, thread)) })
+        Ok(Self { flags, thread: Some((sender, thread)) })
     }
 
     /// Tells the watchdog that the guest has returned control to the simulator, for example by making a system call.
     /// This resets the guest's CPU time allowance.
     pub(super) fn feed(&self) {
-        self.has_stopped.store(true, Ordering::Relaxed);
+        self.flags.has_stopped.store(true, Ordering::Relaxed);
+    }
+
+    /// Describes the time limit if the process has exceeded it. The watchdog only interrupts such a process, so that its
+    /// stack can still be read.
+    pub(super) fn overdue(&self) -> Option<String> {
+        self.flags.is_overdue.load(Ordering::SeqCst).then(|| {
+            format!(
+                "it computed for {} s without a system call; it is in an infinite loop, or spins \
+                 while it waits for another thread",
+                MAX_TIME.as_secs()
+            )
+        })
     }
 
     /// Stops watching. If the watchdog has killed the process, returns the reason.
@@ -69,26 +88,21 @@ impl Watchdog {
     }
 }
 
-/// Polls the process until it exceeds a limit, and returns a description of that limit. Returns `None` if the process
+/// Polls the process until it exceeds its memory limit, and returns a description of that limit. Returns `None` if the process
 /// exits or the watchdog is stopped.
-fn watch(pid: Pid, has_stopped: &AtomicBool, end: &Receiver<()>) -> Option<String> {
+fn watch(pid: Pid, flags: &Flags, end: &Receiver<()>) -> Option<String> {
     let clock = clock_getcpuclockid(pid).ok()?;
     let (mut at_last_stop, mut patience) = (Duration::ZERO, FIRST_INTERRUPT);
     while end.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
         let used = Duration::from(clock.now().ok()?);
-        if has_stopped.swap(false, Ordering::Relaxed) {
+        if flags.has_stopped.swap(false, Ordering::Relaxed) {
             (at_last_stop, patience) = (used, FIRST_INTERRUPT);
         }
-        if used.saturating_sub(at_last_stop) > patience {
-            patience *= 2;
+        let computed = used.saturating_sub(at_last_stop);
+        flags.is_overdue.store(computed > MAX_TIME, Ordering::SeqCst);
+        if computed > patience {
+            patience = MAX_TIME.min(2 * patience);
             kill(pid, INTERRUPT).ok()?;
-        }
-        if used.saturating_sub(at_last_stop) > MAX_TIME {
-            return Some(format!(
-                "it computed for {} s without a system call; it is in an infinite loop, or spins \
-                 while it waits for another thread",
-                MAX_TIME.as_secs()
-            ));
         }
         if resident_pages(pid).is_some_and(|pages| (pages * PAGE) >> 20 > MAX_MEMORY_MIB) {
             return Some(format!("it uses more than {} GiB of memory", MAX_MEMORY_MIB >> 10));

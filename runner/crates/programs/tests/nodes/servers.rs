@@ -89,8 +89,11 @@ fn the_installed_files_survive_a_crash_at_the_start_and_other_faults_apply() {
 #[ignore = "needs ptrace and cc"]
 fn a_server_that_ends_is_restarted_and_only_a_disk_error_excuses_it() {
     let (fragile, exits) = ("config.vars.mode=fragile", "expect.sometimes=[exited]");
+    let found = violation(&sweep(&[fragile]));
+    let (message, stack) = found.split_once("\nstack of thread 100 (counter):").expect(&found);
+    assert!(stack.ends_with("\n  serve in counter\n  main in counter"), "{stack}");
     assert_eq!(
-        violation(&sweep(&[fragile])),
+        message,
         "stays_up: the server on db ended: it was killed by SIGABRT\nits log ends with:\n  serving from 0"
     );
     passes(&[fragile, exits, "expect.always=[unique_ids]"]);

@@ -10,6 +10,7 @@ use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
 use sim_os::{Disk, Effect, Snapshot, SyncTicket};
+use sim_text::probe;
 
 use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
@@ -118,8 +119,8 @@ impl Host {
     ) -> Result<Vec<HostOutput>, ConfigError> {
         self.guest.set_clocks(now, wall);
         self.accept(now, input)?;
-        let exit = self.guest.run().map_err(|end| not_simulated(&self.plan, &end))?;
-        if exit.is_some() {
+        let exit = self.guest.run();
+        if exit != Ok(None) {
             self.guest.machine().flush_server_log();
         }
         self.guest
@@ -127,12 +128,15 @@ impl Host {
             .take_effects()
             .into_iter()
             .try_for_each(|effect| self.on_effect(effect))?;
+        let stack = self.guest.take_stack();
+        let with_stack = |error: ConfigError| ConfigError { what: error.what + &stack, ..error };
+        let exit = exit.map_err(|end| with_stack(not_simulated(&self.plan, &end)))?;
         self.events.extend(
             self.guest.take_packets().into_iter().map(|(to, packet)| HostOutput::Send(to, packet)),
         );
         self.guest.take_notices().iter().for_each(|notice| self.on_notice(notice));
         if let Some(exit) = exit {
-            self.on_exit(now, exit)?;
+            self.on_exit(now, exit, &stack).map_err(with_stack)?;
         }
         self.restart_if_deadlocked(now);
         self.serve_waiting_requests(now)?;
@@ -238,6 +242,7 @@ impl Host {
             Effect::Barrier(ticket) => self.events.push(HostOutput::Sync(ticket)),
             Effect::ServerLog(line) => self.on_server_log(&line),
             Effect::Log(line) => {
+                probe::log("client", &line);
                 self.client_log.add(&line);
                 self.events.push(HostOutput::ClientLog(line));
             }
@@ -254,10 +259,10 @@ impl Host {
             && self.guest.is_deadlocked(job)
             && self.guest.has_unread_input(job)
         {
-            self.guest.kill_job(job);
+            let stacks = self.guest.kill_deadlocked(job);
             let (host, log) = (self.plan.host(), &self.server_log);
             self.events.push(HostOutput::Exited(format!(
-                "the server on {host} failed: {DEADLOCKED}{log}"
+                "the server on {host} failed: {DEADLOCKED}{log}{stacks}"
             )));
             self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
         }
@@ -265,11 +270,14 @@ impl Host {
 
     fn on_notice(&mut self, notice: &Notice) {
         warn_of(notice);
-        if let Notice::ChildCrashed { job, .. } = notice
+        if let Notice::ChildCrashed { job, stack, .. } = notice
             && self.client != Some(*job)
         {
-            let report =
-                format!("in the server on {}, {notice}{}", self.plan.host(), self.server_log);
+            let report = format!(
+                "in the server on {}, {notice}{}{stack}",
+                self.plan.host(),
+                self.server_log
+            );
             self.events.push(HostOutput::ChildCrashed(report));
         }
     }
@@ -277,6 +285,7 @@ impl Host {
     fn on_server_log(&mut self, line: &str) {
         self.server_log.add(line);
         let plain = without_colours(line);
+        probe::log("server", &plain);
         self.events.push(HostOutput::ServerLog(plain.to_string()));
         // A pattern may be written with or without the colour codes.
         let matches =
@@ -308,7 +317,12 @@ impl Host {
         Ok(())
     }
 
-    fn on_exit(&mut self, now: Time, JobExit { job, end }: JobExit) -> Result<(), ConfigError> {
+    fn on_exit(
+        &mut self,
+        now: Time,
+        JobExit { job, end }: JobExit,
+        stack: &str,
+    ) -> Result<(), ConfigError> {
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
             _ if self.client == Some(job) => {
@@ -333,8 +347,9 @@ impl Host {
                 ));
             }
             _ => {
-                self.events
-                    .push(HostOutput::Exited(format!("the server on {host} ended: {end}{log}")));
+                self.events.push(HostOutput::Exited(format!(
+                    "the server on {host} ended: {end}{log}{stack}"
+                )));
                 self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
             }
         }

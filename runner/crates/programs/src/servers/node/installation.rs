@@ -15,12 +15,13 @@ use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_os::{Disk, Snapshot};
 use sim_text::inputs;
+use sim_text::probe::{self, Listener, Observation, Probe};
 
 use super::host::{Host, HostInput, HostOutput, ServerPhase};
 use super::{ConfigError, LaunchPlan};
 use crate::log::clipped;
 use crate::node::Request;
-use crate::servers::Config;
+use crate::servers::{Config, READY};
 
 /// The total simulated time allowed for an installation. The servers must be ready within `READY_LIMIT`, and the
 /// remaining time is reserved for shutting them down.
@@ -32,6 +33,9 @@ const LATENCY: Duration = Duration::from_micros(500);
 
 /// How long to wait before retrying a failed `setup` request.
 const RETRY: Duration = Duration::from_millis(500);
+
+/// The name of the log in which the installer reports its own progress.
+const STAGES: &str = "sim";
 
 /// Maelstrom's error code for an unsupported request.
 const NOT_SUPPORTED: u64 = 10;
@@ -102,7 +106,7 @@ impl ClusterInstallation {
     fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
         let installed = self.installed.get_or_init(|| {
             let (disks, inputs) =
-                inputs::collect(|| ClusterInstaller::boot(&self.plans)?.install());
+                inputs::collect(|| probe::scope(|| ClusterInstaller::boot(&self.plans)?.run()));
             Ok(InstalledDisks { disks: disks?, inputs })
         });
         installed.as_ref().map_err(ConfigError::clone)
@@ -118,19 +122,44 @@ struct ClusterInstaller {
     sent: u32,
     /// The reply to the current `setup` request.
     reply: Option<Request>,
+    listener: Option<Arc<dyn Listener>>,
 }
 
 impl ClusterInstaller {
     fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
+        let listener = probe::installation_listener();
         let boot = |(seed, plan): (u64, &Arc<LaunchPlan>)| {
+            listener.iter().for_each(|it| Probe::enter(it, plan.host(), Time::ZERO));
             let disk = Disk::with_files(None, plan.files.clone());
             Host::boot(plan.clone(), &disk, ChaCha8Rng::seed_from_u64(seed))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
-        Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None })
+        Ok(Self {
+            hosts,
+            now: Time::ZERO,
+            pending: BTreeMap::new(),
+            sent: 0,
+            reply: None,
+            listener,
+        })
     }
 
-    fn install(mut self) -> Result<Vec<Snapshot>, ConfigError> {
+    /// Installs the cluster, and shows its final state to the listener even if that fails.
+    fn run(mut self) -> Result<Vec<Snapshot>, ConfigError> {
+        let disks = self.install();
+        if let Some(listener) = &self.listener {
+            for host in &mut self.hosts {
+                let disk = host.disk();
+                listener.observe(host.plan.host(), Observation::End);
+                listener.observe(host.plan.host(), Observation::DroppedDisk(&|| disk.list()));
+            }
+            return disks;
+        }
+        let hint = "; `sim replay` with --installation shows the whole log";
+        disks.map_err(|error| ConfigError { fix: error.fix + hint, ..error })
+    }
+
+    fn install(&mut self) -> Result<Vec<Snapshot>, ConfigError> {
         let nodes = 0..self.hosts.len();
         nodes.clone().for_each(|node| self.send(node, Duration::ZERO, HostInput::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
@@ -185,6 +214,15 @@ impl ClusterInstaller {
             && let Some((at, node, input)) = self.next_input().filter(|(at, ..)| *at < end)
         {
             self.now = self.now.max(at);
+            if let Some(listener) = &self.listener {
+                Probe::enter(listener, self.hosts[node].plan.host(), self.now);
+            }
+            match &input {
+                HostInput::SetUp => probe::log(STAGES, "the machine starts"),
+                HostInput::Request(..) => probe::log(STAGES, "the client is asked to set up"),
+                HostInput::Stop => probe::log(STAGES, "the machine shuts down"),
+                _ => {}
+            }
             for event in self.hosts[node].step(self.now, self.now, input)? {
                 match event {
                     HostOutput::Send(to, packet) => self.send(
@@ -195,7 +233,11 @@ impl ClusterInstaller {
                     HostOutput::Sync(ticket) => {
                         self.send(node, LATENCY, HostInput::Synced { ticket, is_durable: true })
                     }
-                    HostOutput::Reply(_, reply) => self.reply = Some(reply),
+                    HostOutput::Reply(_, reply) => {
+                        probe::log(STAGES, &format!("the client replies {}", reply.body()));
+                        self.reply = Some(reply);
+                    }
+                    HostOutput::Reached(READY) => probe::log(STAGES, "the server is ready"),
                     HostOutput::Exited(report) => {
                         let fix = "correct its command or its files; a server must stay in the foreground";
                         return Err(self.hosts[node].plan.error("command", report, fix));

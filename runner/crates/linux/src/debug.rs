@@ -1,0 +1,160 @@
+//! Stack traces and core files. A debugger cannot attach to a guest, whose threads only exist in the simulator.
+
+mod core_file;
+mod frames;
+mod unwind;
+
+use std::fs::File;
+use std::io;
+use std::path::PathBuf;
+
+use sim_text::probe::{Observation, ProcessImage};
+use sim_text::words::many;
+use syscalls::Sysno;
+
+use self::frames::Frame;
+use crate::abi::PAGE;
+use crate::guest::{Guest, JobId};
+use crate::process::Process;
+use crate::termination::Termination;
+use crate::thread::{Thread, Tid};
+
+/// The number of different stacks in the message about a deadlock.
+const QUOTED_STACKS: usize = 4;
+
+/// A process between two steps of its threads.
+struct StoppedProcess<'a> {
+    guest: &'a Guest,
+    process: &'a Process,
+    /// The signal that is about to kill it, or 0.
+    signal: i32,
+}
+
+impl StoppedProcess<'_> {
+    /// Returns the threads. The one that ran last comes first, so that a debugger selects it.
+    fn threads(&self) -> Vec<(Tid, &Thread)> {
+        let all = self.guest.threads.iter().map(|(tid, thread)| (*tid, thread));
+        let mut own: Vec<_> = all.filter(|(_, it)| it.pid == self.process.pid).collect();
+        own.sort_by_key(|(tid, _)| *tid != self.guest.current);
+        own
+    }
+
+    /// Returns a label and the frames for each of the first `count` threads.
+    fn frames(&self, count: usize) -> Vec<(String, Vec<Frame>)> {
+        let (labels, threads): (Vec<_>, Vec<_>) = (self.threads().into_iter().take(count))
+            .map(|(tid, thread)| (format!("thread {tid} ({})", thread.name), thread))
+            .unzip();
+        labels.into_iter().zip(unwind::stacks(&self.process.tracee, &threads)).collect()
+    }
+
+    fn report_failure(&self, why: &str) {
+        if let Some(probe) = self.guest.probe.as_ref().filter(|_| self.process.tracee.is_alive()) {
+            probe.report(Observation::Failed(self, why));
+        }
+    }
+}
+
+impl ProcessImage for StoppedProcess<'_> {
+    fn id(&self) -> u32 {
+        self.process.pid
+    }
+
+    fn executable(&self) -> PathBuf {
+        let path = &self.process.executable;
+        self.guest.image.host_path(path.trim_start_matches('/')).unwrap_or_else(|| path.into())
+    }
+
+    fn stacks(&self) -> String {
+        let stacks = self.frames(usize::MAX).into_iter();
+        stacks.map(|(label, stack)| format!("{label}:{}\n", frames::complete(&stack))).collect()
+    }
+
+    fn write_core(&self, file: &File) -> io::Result<()> {
+        core_file::write(self, file)
+    }
+}
+
+impl Guest {
+    const fn stopped<'a>(&'a self, process: &'a Process) -> StoppedProcess<'a> {
+        StoppedProcess { guest: self, process, signal: 0 }
+    }
+
+    /// Examines the current process before `end` removes it. If it has crashed or cannot be simulated, returns the
+    /// current thread's stack as lines to append to a message.
+    pub(crate) fn examine_end(&self, end: &Termination) -> String {
+        let mut process = self.stopped(&self.process);
+        match end {
+            Termination::Killed(signal) if end.is_crash() => process.signal = *signal,
+            Termination::Failed(_) | Termination::Unsupported(_) => {}
+            // The log explains an exit better than the stack, which has often been unwound already.
+            Termination::Exited(1..) if self.process.job.0 == self.process.pid => {
+                process.report_failure(&end.to_string());
+                return String::new();
+            }
+            Termination::Exited(_) | Termination::Killed(_) => return String::new(),
+        }
+        process.report_failure(&end.to_string());
+        let stacks = process.frames(1).into_iter();
+        stacks
+            .map(|(label, stack)| format!("\nstack of {label}:{}", frames::brief(&stack)))
+            .collect()
+    }
+
+    /// Shows the current process to the probe if it is printing a Rust panic. That is its last system call before it
+    /// unwinds the stack.
+    pub(crate) fn examine_call(&self) {
+        if self.probe.is_none() || self.call() != Some(Sysno::write) {
+            return;
+        }
+        let registers = &self.thread().registers;
+        if registers.rdi == 2
+            && let Ok(text) = self.tracee.read(registers.rsi, registers.rdx.min(PAGE) as usize)
+            && String::from_utf8_lossy(&text).contains(" panicked at ")
+        {
+            self.stopped(&self.process).report_failure("it logged a panic");
+        }
+    }
+
+    /// Takes the stack of the thread that has just ended its job or the guest, as lines to append to a message. The
+    /// text is empty after an ordinary exit.
+    pub fn take_stack(&mut self) -> String {
+        std::mem::take(&mut self.last_stack)
+    }
+
+    /// Kills a job that [is deadlocked](Self::is_deadlocked), and returns its stacks as lines to append to a message.
+    pub fn kill_deadlocked(&mut self, job: JobId) -> String {
+        // Each distinct stack, with the threads that have it.
+        let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+        for process in self.members(job).map(|it| self.stopped(it)) {
+            process.report_failure("it deadlocked");
+            for (label, stack) in process.frames(usize::MAX) {
+                let stack = frames::brief(&stack);
+                match groups.iter_mut().find(|(known, _)| *known == stack) {
+                    Some((_, labels)) => labels.push(label),
+                    None => groups.push((stack, vec![label])),
+                }
+            }
+        }
+        self.kill_job(job);
+        // Many threads in one place are usually an idle pool, or victims of the deadlock.
+        groups.sort_by_key(|(_, labels)| labels.len());
+        let omitted: usize = groups.iter().skip(QUOTED_STACKS).map(|it| it.1.len()).sum();
+        let quoted = groups.iter().take(QUOTED_STACKS).map(|(stack, labels)| match labels.len() {
+            1 => format!("\nstack of {}:{stack}", labels[0]),
+            count => format!("\nstack of {} and {} more:{stack}", labels[0], count - 1),
+        });
+        let rest = (omitted > 0).then(|| format!("\nand {}", many(omitted as u64, "other thread")));
+        quoted.chain(rest).collect()
+    }
+}
+
+impl Drop for Guest {
+    fn drop(&mut self) {
+        let Some(probe) = &self.probe else { return };
+        for process in
+            self.processes().filter(|it| !it.executable.is_empty() && it.tracee.is_alive())
+        {
+            probe.report(Observation::DroppedProcess(&self.stopped(process)));
+        }
+    }
+}

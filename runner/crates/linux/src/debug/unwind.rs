@@ -1,0 +1,153 @@
+//! Walks the stacks of threads with `framehop`, and names their frames with `addr2line`.
+
+use std::cell::OnceCell;
+use std::fs::File;
+
+use addr2line::gimli::{Dwarf, EndianSlice, LittleEndian, SectionId};
+use framehop::x86_64::{CacheX86_64, UnwindRegsX86_64, UnwinderX86_64};
+use framehop::{ExplicitModuleSectionInfo, FrameAddress, Unwinder as _};
+use object::read::elf::ElfFile64;
+use object::{
+    CompressionFormat, Object as _, ObjectSection as _, ObjectSegment as _, ObjectSymbol as _,
+    ReadCache, SymbolKind,
+};
+
+use super::frames::Frame;
+use crate::abi::PAGE;
+use crate::thread::Thread;
+use crate::tracee::{Mapping, Registers, Tracee};
+
+/// The depth at which a walk ends, as it must after a stack overflow.
+const MAX_FRAMES: usize = 200;
+
+/// Returns the frames of each thread, innermost first, or nothing if the process no longer exists.
+pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {
+    let Ok(mut code) = tracee.mappings() else { return Vec::new() };
+    code.retain(|mapping| mapping.is_executable);
+    let open = |it: &Mapping| File::open(it.file.as_ref()?).ok().map(ReadCache::new);
+    let files: Vec<_> = code.iter().map(open).collect();
+    let modules: Vec<Module<'_>> =
+        code.iter().zip(&files).filter_map(|(it, file)| Module::new(it, file.as_ref()?)).collect();
+    let mut unwinder = UnwinderX86_64::new();
+    modules.iter().for_each(|module| unwinder.add_module(module.unwind_tables()));
+    let frames_at =
+        |address| match modules.iter().find(|it| it.mapping.addresses.contains(&address)) {
+            Some(module) => module.frames_at(address.wrapping_sub(module.bias)),
+            None => vec![Frame { module: None, address, function: None, source: None }],
+        };
+    let stack = |thread| walk(&unwinder, tracee, thread, &code).into_iter().flat_map(frames_at);
+    threads.iter().map(|thread| stack(thread).collect()).collect()
+}
+
+/// Returns an address within the current instruction of each frame.
+fn walk(
+    unwinder: &UnwinderX86_64<&[u8]>,
+    tracee: &Tracee,
+    thread: &Thread,
+    code: &[Mapping],
+) -> Vec<u64> {
+    let is_code = |address| code.iter().any(|it| it.addresses.contains(&address));
+    let start = |Registers { rip, rsp, rbp, .. }| {
+        (FrameAddress::from_instruction_pointer(rip), UnwindRegsX86_64::new(rip, rsp, rbp))
+    };
+    let mut read = |address| tracee.read_words(address).map(|[word]| word).map_err(drop);
+    let (mut frame, mut registers) = start(thread.registers);
+    let (mut cache, mut addresses) = (CacheX86_64::<_>::new(), Vec::new());
+    while addresses.len() < MAX_FRAMES {
+        addresses.push(frame.address_for_lookup());
+        let caller = if is_code(frame.address()) {
+            unwinder.unwind_frame(frame, &mut registers, &mut cache, &mut read).ok().flatten()
+        } else {
+            // A call through an invalid pointer has only pushed its return address.
+            read(registers.sp()).ok().inspect(|_| registers.set_sp(registers.sp() + 8))
+        };
+        // Without tables, the unwinder follows frame pointers, which can lead anywhere.
+        let caller = caller.filter(|it| is_code(*it)).and_then(FrameAddress::from_return_address);
+        let Some(caller) = caller else { break };
+        let interrupted = thread.interrupted_registers(tracee, caller.address(), registers.sp());
+        (frame, registers) = interrupted.map_or((caller, registers), start);
+    }
+    addresses
+}
+
+/// The code of an executable or library in a process.
+struct Module<'a> {
+    mapping: &'a Mapping,
+    elf: ElfFile64<'a, object::LittleEndian, &'a ReadCache<File>>,
+    /// The difference between an address in the process and in the file's tables.
+    bias: u64,
+    debug_info: OnceCell<Option<addr2line::Context<EndianSlice<'a, LittleEndian>>>>,
+}
+
+impl<'a> Module<'a> {
+    fn new(mapping: &'a Mapping, file: &'a ReadCache<File>) -> Option<Self> {
+        let elf = ElfFile64::parse(file).ok()?;
+        // Two segments can share a page of the file, so the offset alone does not identify one.
+        let segment = elf.segments().find(|segment| {
+            let (offset, size) = segment.file_range();
+            segment.elf_program_header().p_flags.get(object::LittleEndian) & libc::PF_X != 0
+                && (offset / PAGE * PAGE..offset.saturating_add(size)).contains(&mapping.offset)
+        })?;
+        let in_tables = segment.address().wrapping_sub(segment.file_range().0);
+        let bias = mapping.addresses.start.wrapping_sub(mapping.offset).wrapping_sub(in_tables);
+        Some(Self { mapping, elf, bias, debug_info: OnceCell::new() })
+    }
+
+    /// Returns the contents of a section, unless it is compressed.
+    fn section(&self, name: &str) -> Option<&'a [u8]> {
+        let contents = self.elf.section_by_name(name)?.compressed_data().ok()?;
+        (contents.format == CompressionFormat::None).then_some(contents.data)
+    }
+
+    fn unwind_tables(&self) -> framehop::Module<&'a [u8]> {
+        let addresses = |name| {
+            let section = self.elf.section_by_name(name)?;
+            Some(section.address()..section.address().checked_add(section.size())?)
+        };
+        let sections = ExplicitModuleSectionInfo {
+            text_svma: addresses(".text"),
+            got_svma: addresses(".got"),
+            eh_frame_svma: addresses(".eh_frame"),
+            eh_frame: self.section(".eh_frame"),
+            eh_frame_hdr_svma: addresses(".eh_frame_hdr"),
+            eh_frame_hdr: self.section(".eh_frame_hdr"),
+            debug_frame: self.section(".debug_frame"),
+            ..ExplicitModuleSectionInfo::default()
+        };
+        framehop::Module::new(String::new(), self.mapping.addresses.clone(), self.bias, sections)
+    }
+
+    /// Returns the functions that were inlined at an address of the file, followed by the one that contains them.
+    fn frames_at(&self, address: u64) -> Vec<Frame> {
+        let name = self.mapping.file.as_ref().and_then(|path| path.file_name());
+        let frame = |function: Option<String>, source| Frame {
+            module: name.map(|name| name.to_string_lossy().into()),
+            address,
+            function: function.or_else(|| self.symbol_at(address)),
+            source,
+        };
+        let debug_info = self.debug_info.get_or_init(|| {
+            let contents = |id: SectionId| self.section(id.name()).unwrap_or_default();
+            let dwarf = Dwarf::load(|id| Ok::<_, ()>(EndianSlice::new(contents(id), LittleEndian)));
+            addr2line::Context::from_dwarf(dwarf.ok()?).ok()
+        });
+        let mut found =
+            debug_info.as_ref().and_then(|it| it.find_frames(address).skip_all_loads().ok());
+        let frames = std::iter::from_fn(|| found.as_mut()?.next().ok()?).map(|found| {
+            let function = found.function.and_then(|it| Some(it.demangle().ok()?.into()));
+            frame(function, found.location.and_then(|it| Some((it.file?.into(), it.line?))))
+        });
+        let frames: Vec<Frame> = frames.collect();
+        if frames.is_empty() { vec![frame(None, None)] } else { frames }
+    }
+
+    /// Returns the function that contains an address. In a stripped file, the nearest symbol would often be wrong.
+    fn symbol_at(&self, address: u64) -> Option<String> {
+        let symbols = self.elf.symbols().chain(self.elf.dynamic_symbols());
+        let aliases = symbols.filter(|it| {
+            it.kind() == SymbolKind::Text && address.wrapping_sub(it.address()) < it.size()
+        });
+        let name = aliases.filter_map(|it| it.name().ok()).min_by_key(|name| name.len())?;
+        Some(addr2line::demangle_auto(name.into(), None).into())
+    }
+}
