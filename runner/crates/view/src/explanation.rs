@@ -3,6 +3,7 @@
 mod abridged;
 mod arrows;
 pub mod brief;
+mod lost_data;
 
 use anstyle::Style;
 use sim_core::subject::{Flaw, Renames};
@@ -60,6 +61,10 @@ impl ExplanationContext<'_> {
 /// Formats the full explanation, as printed by `sim explain --all`.
 pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
     let mut lines = opening(explanation, about);
+    if let Some(data) = &explanation.lost_data {
+        lines.extend(heading("What the disks lost"));
+        lines.extend(lost_data::complete(data));
+    }
     lines.extend(causal_history(explanation, about));
     lines.extend(prevention_section(explanation, about));
     lines.extend(decisive_step_section(explanation, about));
