@@ -135,6 +135,11 @@ step_linux() {
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
     sabotage_linux_program
     with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored
+    if has_packages gdb; then
+        with_oldest_rust cargo test --workspace --test cli in_gdb -- --ignored
+    else
+        skip "core files: gdb cannot be installed"
+    fi
     ! is_nightly || compare_with_ext4
 
     local examples=runner/crates/programs/examples ids=$scratch/linux/ids bug failures

@@ -45,6 +45,10 @@ violates() { # the property, the scenario, and further flags
 
 shrinks() { expect_sim 0 '^faults +[0-9]+ +[1-3]$' shrink "$failure" --budget 20min; }
 
+explains_loss() { # a pattern for the file that lost data
+    expect_sim 0 "writes bytes [0-9.]+ of $1" explain "$failure" --no-shrink --budget 1s
+}
+
 # The starter that a release wrote still passes.
 released_starter_passes() {
     (cd "$released_starters/$1" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1")
@@ -58,6 +62,7 @@ check_redis() {
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
     expect_sim 1 linearizable check history.edn
+    ! is_nightly || explains_loss appendonly
     shrinks
     ! is_nightly || violates unique_ids failover.yaml
 }

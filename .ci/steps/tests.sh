@@ -9,7 +9,7 @@ step_tests() { with_oldest_rust cargo test --workspace; }
 step_slow() {
     needs_release_build
     SIM=$sim with_oldest_rust cargo test --workspace --test cli -- --ignored \
-        --skip released:: --skip sabotage:: --skip own:: --skip learns:: --skip under_ptrace --skip slurm
+        --skip released:: --skip sabotage:: --skip own:: --skip learns:: --skip under_ptrace --skip in_gdb --skip slurm
 }
 
 # CHROMIUM can name another browser.

@@ -25,6 +25,7 @@ mod outputs;
 mod own;
 mod pages;
 mod plays;
+mod post_mortem;
 mod released;
 mod replays;
 mod results;

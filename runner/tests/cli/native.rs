@@ -21,7 +21,7 @@ run: { for: 3s, seeds: 0..1 }
 expect: { always: [unique_ids] }
 "#;
 
-const PROGRAM: &str = "
+pub(super) const PROGRAM: &str = "
 protocol: maelstrom
 nodes: [n0]
 config: { program: program }
@@ -30,16 +30,16 @@ run: { for: 3s, seeds: 0..1 }
 expect: { always: [unique_ids] }
 ";
 
-fn sandbox(source: &str, scenario: &str) -> Sandbox {
+pub(super) fn sandbox(source: &str, scenario: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.write("a.yaml", scenario);
     sandbox
-        .shell(&format!("cc '{}/{source}' -o program", env!("CARGO_MANIFEST_DIR")))
+        .shell(&format!("cc -g '{}/{source}' -o program", env!("CARGO_MANIFEST_DIR")))
         .assert_code(0);
     sandbox
 }
 
-fn server() -> Sandbox {
+pub(super) fn server() -> Sandbox {
     sandbox("crates/programs/tests/nodes/counter.c", SERVER)
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) from: Option<Duration>,
 
-    /// End the trace, HTML timeline or export at this time
+    /// End the trace, HTML timeline or export at this time, or take the dump then
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) until: Option<Duration>,
 
@@ -72,6 +72,17 @@ pub(crate) struct ReplayArgs {
     #[arg(long = "export", value_name = "FORMAT[=FILE]", conflicts_with_all = ["as_scenario", "html"],
           value_parser = FormatArgParser::<ExportFormat>::new())]
     pub(crate) exports: Vec<FormatArg<ExportFormat>>,
+
+    /// For programs and servers, write each node's files, logs, stack traces and core files to a new
+    /// folder. They show the end of the run, or the time given by --until
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["as_scenario", "exports", "html", "interactive",
+          "from", "kinds", "around_violation", "plot", "all", "states"])]
+    pub(crate) dump: Option<PathBuf>,
+
+    /// For real servers, replay the installation that precedes all seeds, even if it fails
+    #[arg(long, conflicts_with_all = ["as_scenario", "exports", "html", "interactive", "seed", "from",
+          "until", "kinds", "around_violation", "plot", "all", "states"])]
+    pub(crate) installation: bool,
 
     /// Show each node's state before every step, and what the step changed. Use `--state=NAME` (may
     /// be repeated) to select nodes
