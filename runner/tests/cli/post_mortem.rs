@@ -36,7 +36,12 @@ fn each_kind_of_failure_names_its_line_under_ptrace() {
         ("loop", 3),
     ];
     for (mode, code) in modes {
-        let replay = sandbox.sim(&["replay", "a.yaml", &format!("--set=config.args=[{mode}]")]);
+        let replay = sandbox.sim(&[
+            "replay",
+            "a.yaml",
+            "--set=run.for=5s",
+            &format!("--set=config.args=[{mode}]"),
+        ]);
         let frame = format!("handle at {}", position_of(&format!("\"{mode}\"")));
         assert_in_order(&replay.assert_code(code).words(), &["stack of thread 102", &frame]);
     }
