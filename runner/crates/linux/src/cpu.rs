@@ -1,8 +1,11 @@
 //! Emulates CPU instructions that would reveal details of the host, such as `cpuid` and `rdtsc`. Guest processes are
 //! set up so that these instructions fault, which lets us intercept them.
 
+use iced_x86::{Mnemonic, Register};
+
 use crate::abi::field;
 use crate::guest::Guest;
+use crate::tracee::Registers;
 
 /// The number of processors that a guest sees.
 pub(crate) const PROCESSORS: u32 = 2;
@@ -39,7 +42,51 @@ fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
     }
 }
 
+fn execute_cpuid(it: &mut Registers) {
+    [it.rax, it.rbx, it.rcx, it.rdx] = cpuid(it.rax as u32, it.rcx as u32).map(u64::from);
+}
+
+/// Writes to a general register of 16, 32 or 64 bits.
+#[rustfmt::skip]
+fn set_register(registers: &mut Registers, register: Register, value: u64) {
+    let Registers { rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15, .. } = registers;
+    let all = [rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15];
+    // The decoder numbers the registers of each width in this order.
+    let index = register as usize - Register::AX as usize;
+    *all[index % 16] = match index / 16 {
+        0 => *all[index] & !0xffff | value & 0xffff,
+        1 => value & 0xffff_ffff,
+        _ => value,
+    };
+}
+
 impl Guest {
+    /// Emulates the current thread's faulting instruction if it was [rewritten](crate::rewriting), and otherwise returns
+    /// `false`.
+    pub(crate) fn emulate_rewritten_instruction(&mut self) -> bool {
+        const CARRY_FLAG: u64 = 1;
+        const ARITHMETIC_FLAGS: u64 = 0x8d5;
+        let mut registers = self.thread().registers;
+        let Some(instruction) = self.tracee.rewritten_instruction(registers.rip) else {
+            return false;
+        };
+        match instruction.mnemonic() {
+            Mnemonic::Cpuid => execute_cpuid(&mut registers),
+            Mnemonic::Rdpid => set_register(&mut registers, instruction.op0_register(), 0),
+            _ => {
+                set_register(
+                    &mut registers,
+                    instruction.op0_register(),
+                    self.scheduler.random_word(),
+                );
+                registers.eflags = registers.eflags & !ARITHMETIC_FLAGS | CARRY_FLAG;
+            }
+        }
+        registers.rip += instruction.len() as u64;
+        self.thread_mut().registers = registers;
+        true
+    }
+
     /// Emulates the current thread's faulting instruction if it is `cpuid`, `rdtsc` or `rdtscp`. Returns `false` for
     /// any other instruction.
     pub(crate) fn emulate_instruction(&mut self) -> bool {
@@ -51,8 +98,7 @@ impl Guest {
         let ticks = self.clock.monotonic();
         let registers = &mut self.thread_mut().registers;
         if is_cpuid {
-            [registers.rax, registers.rbx, registers.rcx, registers.rdx] =
-                cpuid(registers.rax as u32, registers.rcx as u32).map(u64::from);
+            execute_cpuid(registers);
         } else if is_rdtsc || is_rdtscp {
             (registers.rax, registers.rdx) = (ticks & 0xffff_ffff, ticks >> 32);
             if is_rdtscp {

@@ -8,8 +8,8 @@
 //!    used to fork processes, and to map memory at addresses that the simulator chooses.
 //! 2. **Only one real thread runs at a time.** Each guest thread is represented by a saved set of registers. At every
 //!    system call, a seeded random choice determines which thread runs next.
-//! 3. **Instructions whose results depend on the host are trapped.** These are `rdtsc` and, if the processor supports
-//!    trapping it, `cpuid`. The host's vDSO is replaced with a simulated version.
+//! 3. **Instructions whose results depend on the host are trapped.** These are `rdtsc` and `cpuid`, which is rewritten
+//!    if the processor cannot trap it. The host's vDSO is replaced with a simulated version.
 //!
 //! This isolation is not a security boundary.
 //!
@@ -24,7 +24,7 @@
 //! | `sockets` | the sockets of a guest, on the network stack of [`sim_os::net`] |
 //! | `calls`, `names` | the system calls, and the names of their options |
 //! | `procfs` | the files of `/proc` and `/sys` |
-//! | `cpu`, `vdso` | the trapped instructions, and the clock that needs no system call |
+//! | `cpu`, `rewriting`, `vdso` | the trapped instructions, and the clock that needs no system call |
 //!
 //! This crate is internal to `sim`, and its API can change in any release.
 
@@ -45,6 +45,7 @@ mod notices;
 mod process;
 mod procfs;
 mod restart;
+mod rewriting;
 mod scheduler;
 mod shared_memory;
 mod sockets;

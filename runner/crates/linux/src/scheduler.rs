@@ -144,6 +144,17 @@ impl Scheduler {
         self.key.about_both(now, 0).draw().below(u32::MAX.into())
     }
 
+    /// Returns the result of `rdrand`.
+    pub(crate) fn random_word(&mut self) -> u64 {
+        self.draw(u64::MAX)
+    }
+
+    /// Shuffles results whose order Linux does not promise. This does not affect the choice of threads.
+    pub(crate) fn shuffle<T>(&self, now: u64, items: &mut [T]) {
+        let mut draw = self.key.about_both(now, u64::MAX).draw();
+        (1..items.len()).for_each(|last| items.swap(last, draw.below(last as u64 + 1) as usize));
+    }
+
     fn stall(&mut self) -> u64 {
         if self.stall_odds == 0 || self.draw(self.stall_odds) > 0 {
             return 0;
@@ -280,6 +291,10 @@ impl Guest {
                     return Ok(());
                 }
                 StopReason::Fault { signal, code, address } => {
+                    // A rewritten instruction takes no time, as it would if it had not been found.
+                    if signal == libc::SIGSEGV && self.emulate_rewritten_instruction() {
+                        continue;
+                    }
                     self.clock.now += CALL_TIME;
                     if !(signal == libc::SIGSEGV && self.emulate_instruction()) {
                         self.deliver_fault(signal, code, address)?;

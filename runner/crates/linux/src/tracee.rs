@@ -73,6 +73,8 @@ pub(crate) struct Tracee {
     /// The initial registers of a new process. The instruction pointer points to the code that injects system calls.
     blank: Registers,
     blank_extended: Vec<u8>,
+    /// Whether the processor makes `cpuid` fault.
+    pub(crate) traps_cpuid: bool,
     not_send: PhantomData<*const ()>,
 }
 
@@ -101,8 +103,9 @@ impl Tracee {
                 format!("the host cannot start another process ({error})")
             })
         })?;
-        let child =
+        let mut child =
             Self::adopt(Pid::from_raw(pid as i32), self.blank, self.blank_extended.clone())?;
+        child.traps_cpuid = self.traps_cpuid;
         child.watchdog.replace(Some(Watchdog::start(child.pid).map_err(control_error)?));
         Ok(child)
     }
@@ -110,7 +113,15 @@ impl Tracee {
     /// Takes ownership of a newly created traced process, and waits for its first stop.
     fn adopt(pid: Pid, blank: Registers, blank_extended: Vec<u8>) -> Result<Self, Termination> {
         let (watchdog, loaded) = (Some(Watchdog::idle()).into(), Cell::default());
-        let tracee = Self { pid, watchdog, loaded, blank, blank_extended, not_send: PhantomData };
+        let tracee = Self {
+            pid,
+            watchdog,
+            loaded,
+            blank,
+            blank_extended,
+            traps_cpuid: false,
+            not_send: PhantomData,
+        };
         tracee.wait()?;
         Ok(tracee)
     }
@@ -130,12 +141,11 @@ impl Tracee {
         self.inject(Sysno::mprotect, &[GUEST_END, PAGE, code as u64])?;
         self.blank.rip = GUEST_END;
         self.inject(Sysno::prctl, &[libc::PR_SET_TSC as u64, libc::PR_TSC_SIGSEGV as u64])?;
+        self.traps_cpuid = self.inject(Sysno::arch_prctl, &[ARCH_SET_CPUID, 0]).is_ok();
 
-        // These calls are best-effort, so ignore their errors. Trapping `cpuid` fails on many processors. Unmapping the
-        // vDSO fails on some kernels, which is harmless because the guest never learns its address. `close_range` fails
-        // before Linux 5.9.
+        // These calls are best-effort, so ignore their errors. Unmapping the vDSO fails on some kernels, which is harmless
+        // because the guest never learns its address. `close_range` fails before Linux 5.9.
         for (call, arguments) in [
-            (Sysno::arch_prctl, [ARCH_SET_CPUID, 0]),
             (Sysno::munmap, [SCRATCH + PAGE, USER_END - SCRATCH - PAGE]),
             (Sysno::close_range, [0, u32::MAX.into()]),
         ] {
@@ -305,6 +315,14 @@ impl Tracee {
             return Ok(());
         }
         complete(process_vm_writev(self.pid, &[IoSlice::new(bytes)], &remote), bytes.len())
+    }
+
+    /// Changes a byte of a private mapping, even if it is read-only.
+    pub(crate) fn patch_code(&self, address: u64, byte: u8) -> SyscallResult<()> {
+        let aligned = (address & !7) as ptrace::AddressType;
+        let mut word = ptrace::read(self.pid, aligned).map_err(control_error)?.to_le_bytes();
+        word[address as usize % 8] = byte;
+        Ok(ptrace::write(self.pid, aligned, i64::from_le_bytes(word)).map_err(control_error)?)
     }
 
     /// Writes a structure to `address` in the guest's memory, unless `address` is null. Returns `Ok(0)`, so that the

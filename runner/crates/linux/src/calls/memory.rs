@@ -148,6 +148,9 @@ impl Guest {
         if let Some(path) = path {
             let arguments = [start, length, protection as u64, REAL_FLAGS as u64, 0, offset];
             self.tracee.map_host_file(&path, libc::O_RDONLY, arguments)?;
+            if protection & libc::PROT_EXEC != 0 {
+                self.tracee.rewrite(&path, start, length, offset)?;
+            }
             self.process.memory.borrow_mut().insert(start, length);
         } else {
             self.map_zeros(start, length, READ_WRITE)?;

@@ -144,7 +144,8 @@ impl Guest {
             return fail(libc::EINVAL);
         }
         self.replace_mask_during_call(mask)?;
-        let events = self.machine.take_events(self.handle(epoll)?, int(max_events) as usize)?;
+        let mut events = self.machine.take_events(self.handle(epoll)?, int(max_events) as usize)?;
+        self.scheduler.shuffle(self.clock.now, &mut events);
         if events.is_empty() {
             self.sleep(self.any_change(), timeout)?;
         }

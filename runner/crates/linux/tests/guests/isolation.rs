@@ -172,3 +172,23 @@ fn a_spinning_thread_is_preempted_at_the_same_place_in_each_run() {
     assert_ne!(first, run("await", 1));
     assert_eq!(run("count", 0).0, ["0 ms"], "a loop that makes progress is not preempted");
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_processor_is_simulated_even_in_a_stripped_program() {
+    let program = TestProgram::compile("misbehaves.c", &["-s"]);
+    let run = |seed| program.simulate(with(&["processor"]), seed).0;
+    let (first, second) = (run(0), run(1));
+    assert_eq!(first[0], "Simulated x86-64 ffffffffffff 0");
+    assert_eq!(first, run(0));
+    assert!((1..4).all(|line| first[line] != second[line]), "{first:?} {second:?}");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_seed_orders_the_results_of_epoll() {
+    let program = program();
+    let order = |seed| program.simulate(with(&["epoll"]), seed).0.concat();
+    let orders: BTreeSet<String> = (0..30).map(order).collect();
+    assert_eq!(Vec::from_iter(orders), ["012", "021", "102", "120", "201", "210"]);
+}

@@ -1,6 +1,7 @@
 // A test program that misbehaves in the way that its first argument selects.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
+#include <cpuid.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -10,6 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
@@ -60,11 +63,30 @@ static void count_down(void) {
     printf("%lld ms\n", (__rdtsc() - start) / 1000000);
 }
 
+// Prints the processor's name, and random numbers of each width in registers that were all ones.
+static void ask_processor(void) {
+    unsigned name[4];
+    unsigned long small = -1, medium = -1;
+    register unsigned long large __asm__("r13") = -1;
+    __cpuid(0x80000002, name[0], name[1], name[2], name[3]);
+    __asm__ volatile("rdrand %w0; rdrand %k1; 1: rdseed %2; jnc 1b" : "+r"(small), "+r"(medium), "+r"(large));
+    printf("%.16s %lx %lx\n%lx\n%lx\n%lx\n", (char *)name, small >> 16, medium >> 32, small, medium, large);
+}
+
+static void list_ready_files(void) {
+    struct epoll_event events[3];
+    int poller = epoll_create1(0);
+    for (int i = 0; i < 3; i++) epoll_ctl(poller, EPOLL_CTL_ADD, eventfd(1, 0), &(struct epoll_event){EPOLLIN, {.fd = i}});
+    for (int i = epoll_wait(poller, events, 3, 0); i--;) printf("%d\n", events[i].data.fd);
+}
+
 static void try_to_open(const char *path, int flags) { puts(open(path, flags, 0644) < 0 ? strerror(errno) : "opened"); }
 
 int main(int count, char **arguments) {
 #define IS(name) (count > 1 && strcmp(arguments[1], name) == 0)
     if (IS("observe")) observe();
+    if (IS("processor")) ask_processor();
+    if (IS("epoll")) list_ready_files();
     if (IS("read")) try_to_open(arguments[2], O_RDONLY);
     if (IS("write")) try_to_open(arguments[2], O_WRONLY | O_CREAT | O_TRUNC);
     if (IS("list"))
