@@ -33,6 +33,8 @@ pub(crate) enum MemoryBacking {
     /// A System V shared memory segment.
     Segment(i32),
     File(InodeId),
+    /// A private mapping of a file. Each page follows the file until the process writes to it.
+    CopyOnWrite(InodeId),
 }
 
 /// Identifies a byte of memory independently of the address at which each process maps it.

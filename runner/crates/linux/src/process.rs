@@ -44,6 +44,8 @@ pub(crate) struct Process {
     /// The signal to deliver when the parent exits; see `PR_SET_PDEATHSIG`.
     pub(crate) orphan_signal: Option<i32>,
     pub(crate) timers: ProcessTimers,
+    /// The processor time of all threads, including those that have exited.
+    pub(crate) cpu_time: u64,
     pub(crate) aio: BTreeMap<u64, AioContext>,
     /// The resource limits that the process has changed, as `[soft, hard]`.
     pub(crate) limits: BTreeMap<u32, [u64; 2]>,
@@ -93,6 +95,7 @@ impl Process {
             timers: ProcessTimers::default(),
             aio: BTreeMap::new(),
             limits: BTreeMap::new(),
+            cpu_time: 0,
         }
     }
 
@@ -113,6 +116,7 @@ impl Process {
             timers: ProcessTimers::default(),
             aio: BTreeMap::new(),
             limits: self.limits.clone(),
+            cpu_time: 0,
             ..*self
         }
     }

@@ -383,7 +383,10 @@ impl Guest {
         let stall = if self.threads.len() > 1 { self.scheduler.stall() } else { 0 };
         let now = self.clock.now;
         let thread = self.thread_mut();
-        thread.not_before = now + stall + thread.backoff.delay();
+        let busy = thread.backoff.delay();
+        thread.not_before = now + stall + busy;
+        thread.cpu_time += CALL_TIME + busy;
+        self.process.cpu_time += CALL_TIME + busy;
     }
 }
 

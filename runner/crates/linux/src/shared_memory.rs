@@ -108,7 +108,11 @@ impl Guest {
         may_write: bool,
     ) -> SyscallResult {
         let (start, length) = (addresses.start, addresses.end - addresses.start);
-        let flags = libc::MAP_SHARED | libc::MAP_FIXED;
+        let flags = libc::MAP_FIXED
+            | match first.backing {
+                MemoryBacking::CopyOnWrite(_) => libc::MAP_PRIVATE | libc::MAP_NORESERVE,
+                _ => libc::MAP_SHARED,
+            };
         let access = if may_write { libc::O_RDWR } else { libc::O_RDONLY };
         let arguments = [start, length, protection as u64, flags as u64, 0, first.offset];
         self.tracee.map_host_file(&pages.path(), access, arguments).map_err(|abort| {
@@ -156,7 +160,7 @@ impl Guest {
             .memory
             .borrow()
             .shared_within(address, 1)
-            .next()
+            .find(|range| !matches!(range.first.backing, MemoryBacking::CopyOnWrite(_)))
             .map_or(private, |range| range.location_of(address))
     }
 
@@ -180,7 +184,10 @@ impl Guest {
         });
         self.shared_memory.segments = segments;
         for ino in self.shared_memory.files.keys().copied().collect::<Vec<_>>() {
-            if self.mappings(MemoryBacking::File(ino)) == 0 {
+            if self.mappings(MemoryBacking::File(ino))
+                + self.mappings(MemoryBacking::CopyOnWrite(ino))
+                == 0
+            {
                 self.shared_memory.files.remove(&ino);
                 self.machine.fs().unshare(ino).map_err(not_written)?;
             }

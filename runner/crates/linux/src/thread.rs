@@ -24,6 +24,8 @@ pub(crate) struct Thread {
     /// The thread does not run before this time, as if the host had descheduled it.
     pub(crate) not_before: u64,
     pub(crate) backoff: BusyWaitBackoff,
+    /// The time that the thread has spent in system calls and busy waiting. Computing takes no time.
+    pub(crate) cpu_time: u64,
     /// The futex to clear and wake when the thread exits, or 0.
     pub(crate) exit_futex: u64,
     /// The address of the list of robust mutexes that the thread holds, or 0.
@@ -42,6 +44,7 @@ impl Thread {
             call: SyscallState::default(),
             not_before: 0,
             backoff: BusyWaitBackoff::default(),
+            cpu_time: 0,
             exit_futex: 0,
             robust_list: 0,
             settings: ThreadSettings::default(),

@@ -49,6 +49,7 @@ pub use self::journal::{Effect, SyncTicket};
 pub use self::limits::ResourceLimit;
 pub use self::locks::{LockMode, LockOwner, RecordLock};
 pub use self::machine::{FileHandle, Machine, OpenFlags, OpenMode, SeekOrigin};
+pub use self::pipe::SOCKET_CAPACITY;
 pub use self::poll::{PollInterest, Readiness, TriggerMode};
 
 /// The wall clock at the start of every run, in nanoseconds since 1970: 1 January 2026, 0:00 UTC.

@@ -234,14 +234,15 @@ impl Machine {
 
     /// Creates a pipe, and returns its read and write ends.
     pub fn pipe(&mut self) -> [FileHandle; 2] {
-        let pipe = self.add_pipe();
+        let pipe = self.add_pipe(Pipe::default());
         [self.add(KernelObject::Reader(pipe), READ), self.add(KernelObject::Writer(pipe), WRITE)]
     }
 
     /// Creates a pair of connected stream sockets. The existing external file `socket` becomes one end, and the other
     /// end is returned.
     pub fn pair_up(&mut self, socket: FileHandle) -> FileHandle {
-        let (incoming, outgoing) = (self.add_pipe(), self.add_pipe());
+        let (incoming, outgoing) =
+            (self.add_pipe(Pipe::of_socket()), self.add_pipe(Pipe::of_socket()));
         self.description_mut(socket).object = KernelObject::Socket { incoming, outgoing };
         self.add(KernelObject::Socket { incoming: outgoing, outgoing: incoming }, BOTH)
     }
@@ -281,6 +282,7 @@ impl Machine {
             KernelObject::Socket { incoming, outgoing } => {
                 self.pipe_mut(incoming).close_reader();
                 self.pipe_mut(outgoing).close_writer();
+                self.pipe_mut(outgoing).is_reset = self.pipes[&incoming].len() > 0;
                 self.closed.push(handle);
             }
             _ => {}
@@ -313,9 +315,9 @@ impl Machine {
         handle
     }
 
-    fn add_pipe(&mut self) -> PipeId {
+    fn add_pipe(&mut self, pipe: Pipe) -> PipeId {
         self.last_id += 1;
-        self.pipes.insert(self.last_id, Pipe::default());
+        self.pipes.insert(self.last_id, pipe);
         self.last_id
     }
 }
@@ -365,6 +367,9 @@ impl Machine {
 
     /// Reads up to `max_len` bytes from a file at `offset`, without changing its position.
     pub fn read_at(&mut self, handle: FileHandle, offset: u64, max_len: usize) -> Result<Vec<u8>> {
+        if matches!(self.description(handle).object, KernelObject::Device(_)) {
+            return self.read(handle, max_len);
+        }
         let ino = self.ino(handle).ok_or(Errno::SPipe)?;
         if !self.flags(handle).read {
             return Err(Errno::BadF.into());
@@ -409,6 +414,9 @@ impl Machine {
 
     /// Writes all bytes to a file at an offset.
     pub fn write_at(&mut self, handle: FileHandle, offset: u64, bytes: &[u8]) -> Result<()> {
+        if matches!(self.description(handle).object, KernelObject::Device(_)) {
+            return self.write(handle, bytes).map(drop);
+        }
         let ino = self.ino(handle).ok_or(Errno::SPipe)?;
         if !self.flags(handle).write {
             return Err(Errno::BadF.into());

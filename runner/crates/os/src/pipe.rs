@@ -7,6 +7,9 @@ use crate::{Errno, Result};
 /// The default capacity of a pipe on Linux; see pipe(7).
 const CAPACITY: usize = 65_536;
 
+/// The default of `net.core.wmem_default`, which limits the data in a Unix socket.
+pub const SOCKET_CAPACITY: usize = 212_992;
+
 /// `PIPE_BUF`: a write of at most this many bytes is never split.
 const ATOMIC_WRITE: usize = 4_096;
 
@@ -14,6 +17,9 @@ const ATOMIC_WRITE: usize = 4_096;
 #[derive(Default)]
 pub(crate) struct Pipe {
     bytes: VecDeque<u8>,
+    is_socket: bool,
+    /// Whether the writing socket was closed with unread data. The reader gets one error before the end of the stream.
+    pub(crate) is_reset: bool,
     pub(crate) reader_closed: bool,
     pub(crate) writer_closed: bool,
     /// Counts of read and write readiness events, for edge-triggered polling.
@@ -22,12 +28,20 @@ pub(crate) struct Pipe {
 }
 
 impl Pipe {
+    pub(crate) fn of_socket() -> Self {
+        Self { is_socket: true, ..Self::default() }
+    }
+
+    const fn capacity(&self) -> usize {
+        if self.is_socket { SOCKET_CAPACITY } else { CAPACITY }
+    }
+
     pub(crate) fn len(&self) -> usize {
         self.bytes.len()
     }
 
     pub(crate) fn has_room(&self) -> bool {
-        self.bytes.len() + ATOMIC_WRITE <= CAPACITY
+        self.bytes.len() + ATOMIC_WRITE <= self.capacity()
     }
 
     /// Returns the next bytes without consuming them. An empty result means EOF.
@@ -39,6 +53,9 @@ impl Pipe {
     }
 
     pub(crate) fn read(&mut self, max_len: usize) -> Result<Vec<u8>> {
+        if self.bytes.is_empty() && max_len > 0 && std::mem::take(&mut self.is_reset) {
+            return Err(Errno::ConnReset.into());
+        }
         let bytes = self.peek(max_len)?;
         self.writer_edges += u64::from(!self.has_room());
         self.bytes.drain(..bytes.len());
@@ -52,7 +69,7 @@ impl Pipe {
         if self.reader_closed || self.writer_closed {
             return Err(Errno::Pipe.into());
         }
-        let length = bytes.len().min(CAPACITY.saturating_sub(self.bytes.len()));
+        let length = bytes.len().min(self.capacity().saturating_sub(self.bytes.len()));
         if length == 0 || (length < bytes.len() && bytes.len() <= ATOMIC_WRITE) {
             return Err(Errno::Again.into());
         }

@@ -31,7 +31,7 @@ impl Guest {
                 self.futex_wait(address, value as u32, ANY, self.tracee.read_time(timeout, 1)?)
             }
             libc::FUTEX_WAIT_BITSET => {
-                let now = self.clock.read(clock)?;
+                let now = self.read_clock(clock)?;
                 let timeout = self.tracee.read_time(timeout, 1)?.map(|end| end.saturating_sub(now));
                 self.futex_wait(address, value as u32, third as u32, timeout)
             }

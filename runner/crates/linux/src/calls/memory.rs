@@ -77,11 +77,11 @@ impl Guest {
             return fail(libc::EACCES);
         }
         match (self.machine.metadata(handle).kind, self.machine.ino(handle)) {
-            (FileKind::File, Some(ino)) if is_shared && self.machine.fs().is_writable(ino) => {
-                let (pages, first) = (
-                    self.pages_of(ino)?,
-                    MemoryLocation { backing: MemoryBacking::File(ino), offset },
-                );
+            (FileKind::File, Some(ino)) if self.machine.fs().is_writable(ino) => {
+                let backing =
+                    if is_shared { MemoryBacking::File } else { MemoryBacking::CopyOnWrite };
+                let (pages, first) =
+                    (self.pages_of(ino)?, MemoryLocation { backing: backing(ino), offset });
                 self.map_shared(&pages, start..start + length, first, protection, access.write)
             }
             (FileKind::File, Some(ino)) => self.map_file(start, length, protection, ino, offset),
@@ -209,8 +209,7 @@ impl Guest {
         self.change_memory(Sysno::mprotect, start, length, protection)
     }
 
-    /// Implements `msync`. This syncs the whole of every file that is mapped in the range, although `msync` only
-    /// requires the given range to be synced.
+    /// Implements `msync`.
     pub(super) fn msync(&mut self, start: u64, length: u64, flags: u64) -> SyscallResult {
         // Forward the call to the real kernel, so that it validates the arguments.
         self.change_memory(Sysno::msync, start, length, flags)?;

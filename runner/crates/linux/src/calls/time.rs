@@ -43,31 +43,40 @@ impl GuestClock {
     pub(crate) const fn date(&self) -> u64 {
         START_DATE.saturating_add(self.now.wrapping_add(self.wall_offset))
     }
-
-    pub(super) const fn read(&self, clock: i32) -> SyscallResult {
-        match clock {
-            libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => Ok(self.date()),
-            libc::CLOCK_MONOTONIC
-            | libc::CLOCK_MONOTONIC_RAW
-            | libc::CLOCK_MONOTONIC_COARSE
-            | libc::CLOCK_BOOTTIME => Ok(self.monotonic()),
-            // CPU time is not simulated, so these clocks return the time since the run started. Negative IDs are the
-            // CPU clocks of specific processes and threads.
-            libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID | ..0 => Ok(self.now),
-            _ => fail(libc::EINVAL),
-        }
-    }
 }
 
 impl Guest {
+    pub(super) fn read_clock(&self, clock: i32) -> SyscallResult {
+        // A negative ID is the processor clock of a particular process, or with this bit, of a thread.
+        const OF_THREAD: i32 = 4;
+        let owner = |own| if clock < -8 { (!clock >> 3).cast_unsigned() } else { own };
+        let time = match clock {
+            libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => {
+                Some(self.clock.date())
+            }
+            libc::CLOCK_MONOTONIC
+            | libc::CLOCK_MONOTONIC_RAW
+            | libc::CLOCK_MONOTONIC_COARSE
+            | libc::CLOCK_BOOTTIME => Some(self.clock.monotonic()),
+            libc::CLOCK_PROCESS_CPUTIME_ID => Some(self.process.cpu_time),
+            libc::CLOCK_THREAD_CPUTIME_ID => Some(self.thread().cpu_time),
+            ..0 if clock & OF_THREAD != 0 => {
+                self.threads.get(&owner(self.current)).map(|it| it.cpu_time)
+            }
+            ..0 => self.find_process(owner(self.process.pid)).map(|it| it.cpu_time),
+            _ => None,
+        };
+        time.map_or(fail(libc::EINVAL), Ok)
+    }
+
     pub(super) fn clock_gettime(&self, clock: i32, to: u64) -> SyscallResult {
         self.tracee
-            .write(to, &CStructBuilder::default().time(self.clock.read(clock)?, 1).0)
+            .write(to, &CStructBuilder::default().time(self.read_clock(clock)?, 1).0)
             .map(|()| 0)
     }
 
     pub(super) fn clock_getres(&self, clock: i32, to: u64) -> SyscallResult {
-        self.clock.read(clock)?;
+        self.read_clock(clock)?;
         self.tracee.put(to, CStructBuilder::default().time(1, 1))
     }
 
@@ -83,12 +92,13 @@ impl Guest {
 
     pub(super) fn times(&self, to: u64) -> SyscallResult {
         let tick = SECOND / TICKS_PER_SECOND;
-        self.tracee.put(to, CStructBuilder::default().words([self.clock.now / tick, 0, 0, 0]))?;
+        self.tracee
+            .put(to, CStructBuilder::default().words([self.process.cpu_time / tick, 0, 0, 0]))?;
         Ok(self.clock.monotonic() / tick)
     }
 
     pub(super) fn getrusage(&self, to: u64) -> SyscallResult {
-        let usage = CStructBuilder::default().time(self.clock.now, MICROSECOND);
+        let usage = CStructBuilder::default().time(self.process.cpu_time, MICROSECOND);
         self.tracee.put(to, usage.pad_to(size_of::<libc::rusage>()))
     }
 
@@ -99,7 +109,7 @@ impl Guest {
         request: u64,
         remaining: u64,
     ) -> SyscallResult {
-        let now = self.clock.read(clock)?;
+        let now = self.read_clock(clock)?;
         let Some(time) = self.tracee.read_time(request, 1)? else { return fail(libc::EFAULT) };
         let is_absolute = flags & libc::TIMER_ABSTIME != 0;
         let duration = if is_absolute { time.saturating_sub(now) } else { time };

@@ -111,7 +111,7 @@ impl Guest {
     }
 
     pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> SyscallResult {
-        self.clock.read(clock)?;
+        self.read_clock(clock)?;
         if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
             return unsupported(names::CLOCKS.with(clock));
         }
@@ -154,7 +154,7 @@ impl Guest {
         };
         if flags & libc::TIMER_ABSTIME != 0 && delay > 0 {
             // If the requested time is already in the past, the timer expires immediately.
-            delay = delay.saturating_sub(self.clock.read(clock)?).max(1);
+            delay = delay.saturating_sub(self.read_clock(clock)?).max(1);
         }
         Ok(IntervalTimer::new(self.clock.now, delay, interval))
     }

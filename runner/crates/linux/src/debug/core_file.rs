@@ -68,12 +68,12 @@ fn store(tracee: &Tracee, mapping: &Mapping, file: &File, offset: u64) -> io::Re
             _ => Ok(()),
         })
     };
-    if mapping.file.is_none() && !mapping.is_shared {
+    if !mapping.has_file {
         return touched.into_iter().try_for_each(copy).map(|()| mapping.size());
     }
     let is_changed = mapping.is_writable || !(mapping.is_executable || touched.is_empty());
     let size = match mapping.offset {
-        _ if mapping.is_shared || is_changed => mapping.size(),
+        _ if mapping.file.is_none() || is_changed => mapping.size(),
         // The first page has the build ID, with which a debugger checks that it has the right file.
         0 => PAGE,
         _ => 0,

@@ -6,8 +6,10 @@ use std::ops::Range;
 use sim_os::{FileHandle, Machine};
 
 use super::SocketTable;
-use crate::calls::descriptors::PIPE_SIZE;
 use crate::termination::{SyscallResult, fail, unsupported};
+
+/// The size of the largest record.
+const LARGEST_RECORD: u64 = 65_536;
 
 /// The receiving side of a connected Unix socket. Its bytes are in a pipe of the [`Machine`].
 #[derive(Default)]
@@ -58,10 +60,10 @@ impl SocketTable {
             return Ok(machine.write(handle, bytes)?);
         };
         let length = bytes.len() as u64;
-        if !(1..=PIPE_SIZE).contains(&length) {
+        if !(1..=LARGEST_RECORD).contains(&length) {
             return unsupported("with a record that is empty or exceeds 64 KiB");
         }
-        if machine.available(peer) + length > PIPE_SIZE {
+        if machine.available(peer) + length > sim_os::SOCKET_CAPACITY as u64 {
             return fail(libc::EAGAIN);
         }
         machine.write(handle, bytes)?;

@@ -19,7 +19,9 @@ pub(crate) struct Mapping {
     pub(crate) is_writable: bool,
     pub(crate) is_executable: bool,
     pub(crate) is_shared: bool,
-    /// The host file of a private mapping.
+    /// Whether the pages come from a file, which may have no name.
+    pub(crate) has_file: bool,
+    /// The path of that file on the host.
     pub(crate) file: Option<PathBuf>,
     /// The position of the first byte in that file.
     pub(crate) offset: u64,
@@ -33,9 +35,18 @@ impl Mapping {
         let [is_readable, is_writable, is_executable, is_shared] =
             ['r', 'w', 'x', 's'].map(|flag| flags.contains(flag));
         let (addresses, offset) = (number(start)?..number(end)?, number(fields.next()?)?);
-        let name = fields.nth(2).map(str::trim_start);
-        let file = name.filter(|name| name.starts_with('/') && !is_shared).map(PathBuf::from);
-        Some(Self { addresses, is_readable, is_writable, is_executable, is_shared, file, offset })
+        let name = fields.nth(2).map(str::trim_start).filter(|name| name.starts_with('/'));
+        let file = name.filter(|name| !name.ends_with(" (deleted)")).map(PathBuf::from);
+        Some(Self {
+            addresses,
+            is_readable,
+            is_writable,
+            is_executable,
+            is_shared,
+            has_file: name.is_some(),
+            file,
+            offset,
+        })
     }
 
     pub(crate) const fn size(&self) -> u64 {
