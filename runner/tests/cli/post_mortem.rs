@@ -111,8 +111,8 @@ fn explain_shows_the_bytes_that_were_lost_after_a_reply_under_ptrace() {
             "n0 writes bytes 0..8 of count",
             "but no sync of these changes has completed",
             "1500.000ms n0 loses power, and its disk loses: /data/count 8 bytes (0..8), written at 100",
-            "c1#2 returns",
-            "ext4 model. If all unsynced changes survive, this run passes.",
+            "c1#2 gets `generate_ok id 1",
+            "ext4 model. If all unsynced changes survive, the property holds.",
         ],
     );
 }

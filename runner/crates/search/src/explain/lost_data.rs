@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use serde::Serialize;
 use sim_core::Time;
+use sim_core::report::PropertyResult;
 use sim_record::run::inspection::Inspection;
 use sim_record::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
 use sim_text::probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
@@ -35,11 +36,11 @@ pub struct LostData {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RerunResult {
-    /// It passes.
-    Passes,
+    /// The property holds.
+    Holds,
     /// It violates the same property.
     Fails,
-    /// It violates another property, or is inconclusive.
+    /// It ends before the property can be checked.
     Other,
 }
 
@@ -153,9 +154,11 @@ impl LostData {
         }
         let rerun =
             scenario.inspect(seed, &Inspection { keeps_writes: true, ..Inspection::default() })?;
-        let without_losses = match rerun.violated() {
-            Some((violated, _)) if violated == property => RerunResult::Fails,
-            None if scenario.doubts(&rerun).is_empty() => RerunResult::Passes,
+        let without_losses = match rerun.results.iter().find(|(name, _)| *name == property) {
+            Some((_, PropertyResult::Violated(_))) => RerunResult::Fails,
+            Some((_, PropertyResult::Held)) => RerunResult::Holds,
+            // `no_panic` applies even if the scenario does not list it.
+            None if rerun.has_passed() => RerunResult::Holds,
             _ => RerunResult::Other,
         };
         let failed_node = run.violation.and_then(|id| run.event(id).place).map(|it| run.name(it));
@@ -172,21 +175,20 @@ impl LostData {
 impl OffendingRequest {
     fn of(run: &RunTrace, operation: &Operation) -> Self {
         let time = |event| run.event(event).time.as_nanos();
-        let answered =
-            operation.completed.filter(|_| operation.is_ok).map(|end| match run.event(end).what {
-                EventKind::Received(reply) => run.message(reply).sent,
-                _ => end,
-            });
+        let end = operation.completed.filter(|_| operation.is_ok);
+        // The message says more than the result, which is `ok` for a read of a missing key.
+        let (sent, text) = match end.map(|end| &run.event(end).what) {
+            Some(&EventKind::Received(id)) => {
+                (Some(run.message(id).sent), Some(run.message(id).text.to_string()))
+            }
+            _ => (end, operation.told.clone()),
+        };
         Self {
-            answered_ns: answered.map(time),
             id: operation.id.to_string(),
             operation: operation.asked.clone(),
             invoked_ns: time(operation.invoked),
-            reply: operation
-                .completed
-                .map(time)
-                .zip(operation.told.clone())
-                .filter(|_| operation.is_ok),
+            answered_ns: sent.map(time),
+            reply: end.map(time).zip(text),
         }
     }
 

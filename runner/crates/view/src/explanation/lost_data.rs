@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use sim_core::Time;
 use sim_search::explain::lost_data::{Loss, LostData, LostFile, OffendingRequest, RerunResult};
-use sim_text::words::{WIDTH, grouped, many, wrapped};
+use sim_text::words::{WIDTH, clipped, grouped, many, wrapped};
 
 /// How many losses, files of a loss, writes and so on the short explanation lists.
 const FEW: usize = 3;
@@ -56,10 +56,10 @@ fn timeline(data: &LostData, losses: &[&Loss], limit: usize) -> Vec<String> {
         }
     }
     let rerun = match data.without_losses {
-        RerunResult::Passes => "If all unsynced changes survive, this run passes.",
+        RerunResult::Holds => "If all unsynced changes survive, the property holds.",
         RerunResult::Fails => "This run also fails if all unsynced changes survive.",
         RerunResult::Other => {
-            "If all unsynced changes survive, this run ends differently, but does not pass."
+            "If all unsynced changes survive, this run ends before the property is checked."
         }
     };
     let mut summary = format!("The disk follows the {} model. {rerun}", losses[0].model);
@@ -81,6 +81,7 @@ fn request_row(request: &OffendingRequest) -> Row<'_> {
 
 fn reply_row<'a>(request: &'a OffendingRequest, losses: &[&Loss]) -> Option<Row<'a>> {
     let (at_ns, reply) = request.reply.as_ref()?;
+    let reply = clipped(reply, 2 * WIDTH);
     let is_early =
         |loss: &&Loss| loss.acknowledged().any(|at| request.acknowledges(at, loss.at_ns));
     let remark = if losses.iter().any(is_early) {
@@ -88,7 +89,7 @@ fn reply_row<'a>(request: &'a OffendingRequest, losses: &[&Loss]) -> Option<Row<
     } else {
         ""
     };
-    Some(Row { at_ns: *at_ns, who: &request.id, text: format!("returns {reply}{remark}") })
+    Some(Row { at_ns: *at_ns, who: &request.id, text: format!("gets `{reply}`{remark}") })
 }
 
 /// Returns the lost changes that were made during the offending requests. Writes that quote a request are preferred.
@@ -119,14 +120,16 @@ fn loss_row(loss: &Loss, limit: usize) -> Row<'_> {
         true => "loses power, and its disk loses:",
         false => "has a failed sync, and its disk loses:",
     });
-    let mut files: Vec<&LostFile> = loss.files.iter().collect();
-    files.sort_by_key(|file| (file.before_reply.is_empty(), Reverse(file.written_ns[1])));
-    text.extend(files.iter().take(limit).map(|file| describe_file(file, limit)));
-    if files.len() > limit {
-        text += &format!("\ndata in {}", many((files.len() - limit) as u64, "more file"));
-    }
-    // Once a loss is tied to a request, unrelated names would only distract from it.
+    // Once a loss is tied to a request, unrelated changes would only distract from it.
     let shows_all = limit > FEW || loss.acknowledged().next().is_none();
+    let mut files: Vec<_> =
+        loss.files.iter().filter(|it| shows_all || !it.before_reply.is_empty()).collect();
+    files.sort_by_key(|file| (file.before_reply.is_empty(), Reverse(file.written_ns[1])));
+    files.truncate(limit);
+    text.extend(files.iter().map(|file| describe_file(file, limit)));
+    if let omitted @ 1.. = (loss.files.len() - files.len()) as u64 {
+        text += &format!("\ndata in {}", many(omitted, "other file"));
+    }
     let metadata = loss.metadata.iter().filter(|it| shows_all || it.precedes_reply);
     let metadata: Vec<_> = metadata.take(limit).collect();
     text.extend(metadata.iter().map(|it| format!("\n`{}` from {}", it.change, time(it.at_ns))));

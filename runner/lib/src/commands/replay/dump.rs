@@ -3,7 +3,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::fs::{self, File};
-use std::io::{self, BufWriter, Write as _};
+use std::io::{self, LineWriter, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -107,8 +107,8 @@ struct NodeDump {
     folder: PathBuf,
     now: Time,
     is_over: bool,
-    /// Each log's file, and its number of lines.
-    logs: BTreeMap<&'static str, (BufWriter<File>, u64)>,
+    /// Each log's file, and its number of lines. Lines are written at once, since the user may interrupt a slow run.
+    logs: BTreeMap<&'static str, (LineWriter<File>, u64)>,
     /// The number of regular files, once the disk has been copied.
     files: Option<u64>,
     failure_count: u64,
@@ -135,7 +135,7 @@ impl NodeDump {
                     Entry::Vacant(log) => {
                         fs::create_dir_all(&self.folder)?;
                         let file = File::create_new(self.folder.join(format!("{name}.log")))?;
-                        log.insert((BufWriter::new(file), 0))
+                        log.insert((LineWriter::new(file), 0))
                     }
                 };
                 writeln!(file, "{line}")?;
