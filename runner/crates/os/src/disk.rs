@@ -18,7 +18,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::files::FileOperation;
 use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
 use sim_core::hash::content;
-use sim_text::probe::{Observation, Probe};
+use sim_core::report::{Warning, warn};
+use sim_text::probe::{DISK_MODEL_TOPIC, Observation, Probe};
 
 use self::cache::PageCache;
 pub(crate) use self::cache::{CrashModel, SyncRequest};
@@ -142,6 +143,15 @@ impl Disk {
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.mount_point.as_ref().is_some_and(|it| it.is_full())
+    }
+
+    /// If this disk has lost changes, makes a failure of the run name the model that allowed that.
+    pub fn warn_of_losses(&self) {
+        if let Some(model) = self.state().cache.lost_under {
+            let text =
+                format!("a failing run lost unsynced data under the {} disk model", model.name());
+            warn(Warning::new(DISK_MODEL_TOPIC, text));
+        }
     }
 
     /// Keeps a front end's state after its processes were killed, until the next process starts or the power is cut.

@@ -178,6 +178,7 @@ impl Protocol for Node {
             return;
         };
         let disk = Disk::with_files(cx.mount_point(), std::mem::take(&mut self.recovered));
+        disk.warn_of_losses();
         match program.start(self.name(), &self.config, &disk, cx.entropy()) {
             Ok(running) => self.process = NodeBackend::Program(running),
             Err(end) => self.end(&end),

@@ -13,6 +13,9 @@ use std::sync::Arc;
 use sim_core::Time;
 use sim_core::files::SparseFileContents;
 
+/// The topic of the warning that a disk has lost data. Runs without a violation discard it.
+pub const DISK_MODEL_TOPIC: &str = "disk model";
+
 thread_local! {
     /// The probe of the node that is taking a step.
     static CURRENT: RefCell<Option<Probe>> = const { RefCell::new(None) };

@@ -21,6 +21,15 @@ pub(crate) enum CrashModel {
     Posix,
 }
 
+impl CrashModel {
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Ext4 => "ext4",
+            Self::Posix => "posix",
+        }
+    }
+}
+
 #[derive(Clone)]
 pub(crate) enum SyncRequest {
     /// Syncs the pages that overlap `bytes`. Under ext4, also commits the journal up to the change `commits`.
@@ -57,6 +66,8 @@ pub(crate) struct PageCache {
     references: BTreeMap<InodeId, u32>,
     pub(crate) last_ino: Option<InodeId>,
     unsynced_bytes: u64,
+    /// The model under which a power cut or a failed sync has lost changes, if one has.
+    pub(super) lost_under: Option<CrashModel>,
     pub(super) history: Option<RequestHistory>,
 }
 
@@ -80,7 +91,11 @@ impl PageCache {
         if let Some(history) = &mut self.history {
             history.reboot(|ino| durable.inodes.contains_key(ino));
         }
-        *self = Self { history: self.history.take(), ..Self::new(durable) };
+        *self = Self {
+            history: self.history.take(),
+            lost_under: self.lost_under,
+            ..Self::new(durable)
+        };
     }
 
     pub(super) const fn unsynced_bytes(&self) -> u64 {

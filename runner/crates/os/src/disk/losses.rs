@@ -6,7 +6,7 @@ use sim_core::Time;
 use sim_core::files::model::{Completion, Losses};
 use sim_text::probe::{self, DiskLoss, FileLoss, LostWrite, Observation, Probe};
 
-use super::cache::{CrashModel, PageCache};
+use super::cache::PageCache;
 use super::crash::Fate;
 use super::journal::Pending;
 use super::{Change, Entry, Parent, Sequence};
@@ -119,20 +119,20 @@ impl PageCache {
         Paths(trees.flat_map(|tree| tree.walk()).map(|(_, ino, path)| (ino, path)).collect())
     }
 
-    /// Reports the changes that were not kept, if the run is traced.
+    /// Notes that changes were lost, and describes them if the run is traced.
     pub(super) fn report_losses<'a>(
-        &self,
+        &mut self,
         changes: impl Iterator<Item = (&'a Pending, Fate)>,
         is_power_cut: bool,
         paths: &Paths,
         losses: &mut dyn Losses,
     ) {
-        let Some(trace) = losses.trace() else { return };
         let lost: Vec<_> = changes.filter(|(_, fate)| *fate != Fate::Kept).collect();
-        let model = match self.model {
-            CrashModel::Ext4 => "ext4",
-            CrashModel::Posix => "posix",
-        };
+        if !lost.is_empty() {
+            self.lost_under = Some(self.model);
+        }
+        let Some(trace) = losses.trace() else { return };
+        let model = self.model.name();
         let mut lines = trace_lines(&lost, paths);
         let Some(first) = lines.first_mut() else { return };
         *first = format!("({model}) {first}");

@@ -124,6 +124,7 @@ impl Protocol for Server {
                 Disk::with_snapshot(cx.mount_point(), &installed)
             }
         };
+        disk.warn_of_losses();
         let host = Host::boot(self.plan.clone(), &disk, cx.entropy());
         self.host = Some(host.unwrap_or_else(|it| it.end_run()));
         self.step(cx, HostInput::Start);

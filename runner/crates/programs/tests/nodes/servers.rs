@@ -71,7 +71,11 @@ fn only_a_power_cut_loses_the_unsynced_pages_of_a_mapping() {
         ("faults=[{ crash: leader, at: 2s, until: 2100ms }]", "config.vars.mode=lazy");
     passes(&[crash, "expect.sometimes=[recovered]"]);
     passes(&[&crash.replace("crash", "kill"), lazy, "expect.sometimes=[recovered]"]);
-    assert!(violation(&sweep(&[crash, lazy])).starts_with("unique_ids: "));
+    let failing = sweep(&[crash, lazy]);
+    assert!(violation(&failing).starts_with("unique_ids: "));
+    assert!(failing.warnings().concat().contains("under the ext4 disk model"));
+    let passing = passes(&[crash, lazy, "expect.always=[stays_up]"]);
+    assert!(!passing.warnings().concat().contains("disk model"));
 }
 
 #[test]

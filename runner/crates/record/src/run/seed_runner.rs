@@ -224,6 +224,9 @@ impl<'a> SeedRunner<'a> {
                 .map_or_else(Vec::new, |schedule| schedule.borrow().taken().to_vec()),
         };
         caveats::overrule(&mut report);
+        if report.violated().is_none() {
+            report.warnings.retain(|warning| warning.topic != sim_text::probe::DISK_MODEL_TOPIC);
+        }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));
         report
