@@ -4,6 +4,7 @@
 mod events;
 mod finals;
 mod leases;
+mod missed_write;
 mod refused_cas;
 mod siblings;
 mod slots;

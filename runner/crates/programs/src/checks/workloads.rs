@@ -12,7 +12,7 @@ use sim_histories::{
 
 use super::events::{JepsenHistory, NOTHING};
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
-use super::{HistoryEntry, refused_cas, result};
+use super::{HistoryEntry, missed_write, refused_cas, result};
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation};
 
@@ -126,6 +126,9 @@ pub(super) fn linearizable(history: &[HistoryEntry], limits: CheckLimits<'_>) ->
                 ReasonKind::NoProgress,
                 "no `cas` request succeeded, although several expected the right value",
             )
+        }
+        PropertyResult::Violated(evidence) => {
+            missed_write::recognise(operations, &evidence).unwrap_or(evidence).into()
         }
         verdict => verdict,
     })
