@@ -33,7 +33,7 @@ fn the_overview_explains_outages_and_links_to_them() {
             "page.views.overview.service.outages.some(it => it.start > 3e9 && it.start < 4.9e9)"
         )
     );
-    assert_eq!(browser.texts(".band"), json!(["partition A,B | C", "crash B"]));
+    assert_eq!(browser.texts(".band"), json!(["partition A,B | C"]));
     assert_eq!(browser.texts(".track-name"), json!(["A", "B", "C"]));
     assert!(
         browser.is("document.querySelector('.segment.down').title === 'B: down from 5s to 8s'")
@@ -83,5 +83,26 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     browser.key("End");
     assert_eq!(browser.number("document.querySelectorAll('#network .node').length"), 100.0);
     assert_eq!(browser.texts(".groups th"), json!(["100 nodes"]), "all have converged");
+    assert_eq!(browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn every_fault_of_a_swarm_run_is_in_a_track_and_no_labels_collide() {
+    let page = HtmlPage::of(&["raft/swarm", "--seed", "0"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert!(browser.number("page.views.overview.service.faults.length") >= 80.0);
+    assert!(browser.is(
+        "page.views.overview.service.faults.every(({ kind, text }) => ['down', 'pause'].includes(kind) \
+         || [...document.querySelectorAll('.band')].some(band => band.title.includes(text)))"
+    ));
+    assert!(browser.is(
+        "[...document.querySelectorAll('.band:not(:empty, :last-child)')].every(band => { \
+         const label = new Range(); label.selectNodeContents(band); \
+         return label.getBoundingClientRect().right <= band.nextSibling.getBoundingClientRect().left; })"
+    ));
+    let bottom =
+        "[...document.querySelectorAll('.node-track')].pop().getBoundingClientRect().bottom";
+    assert!(browser.number(bottom) < 800.0, "all tracks are on the first screen");
     assert_eq!(browser.errors(), [""; 0]);
 }

@@ -222,7 +222,9 @@ fn a_permanent_fault_that_blocks_a_liveness_property_is_named() {
     browser.click_on("#permanent");
     let pause = button(&mut browser, "pause B");
     browser.follow(pause);
-    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Cluster", 2e9));
+    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Cluster", 2_000_000_001.0));
+    let cluster = browser.text("document.getElementById('cluster').innerText");
+    assert!(cluster.contains("pause ") && !cluster.contains("No fault is in force"), "{cluster}");
     assert_eq!(browser.texts(".badge"), json!(["blocked"]));
     let notice = browser.texts(".notice").to_string();
     assert!(

@@ -102,7 +102,7 @@ const STYLES: [&str; 3] = [
 ];
 /// The extra script for interactive timelines.
 const PLAY: &str = include_str!("page/play.js");
-const SCRIPTS: [&str; 16] = [
+const SCRIPTS: [&str; 17] = [
     include_str!("page/run.js"),
     include_str!("page/words.js"),
     include_str!("page/view.js"),
@@ -111,6 +111,7 @@ const SCRIPTS: [&str; 16] = [
     include_str!("page/panel.js"),
     include_str!("page/explained.js"),
     include_str!("page/service.js"),
+    include_str!("page/node_tracks.js"),
     include_str!("page/overview.js"),
     include_str!("page/instant.js"),
     include_str!("page/network.js"),

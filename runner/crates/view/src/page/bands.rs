@@ -54,17 +54,20 @@ pub(super) fn bands(run: &RunTrace) -> Vec<FaultInterval> {
     bands.collect()
 }
 
-/// Returns the event indices of instantaneous faults, such as clock jumps. Events that merely end another fault, such
-/// as a restart, are omitted.
-pub(super) fn instants(run: &RunTrace) -> Vec<usize> {
-    let is_instant = |what: &EventKind| match what {
-        EventKind::FaultBegins { fault, .. } => match &fault.kind {
-            FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
-            kind => !kind.has_an_end(),
-        },
-        _ => false,
+/// Returns the event index, the kind and the targets of each instantaneous fault, such as a clock jump. Events that merely end
+/// another fault, such as a restart, are omitted.
+pub(super) fn instants(run: &RunTrace) -> Vec<(usize, &'static str, Vec<usize>)> {
+    let is_instant = |kind: &FaultKind| match kind {
+        FaultKind::Restart { .. } | FaultKind::Resume { .. } | FaultKind::Heal => false,
+        kind => !kind.has_an_end(),
     };
-    (0..run.events.len()).filter(|id| is_instant(&run.events[*id].what)).collect()
+    let instants = run.events.iter().enumerate().filter_map(|(id, event)| match &event.what {
+        EventKind::FaultBegins { fault, .. } if is_instant(&fault.kind) => {
+            Some((id, fault.kind.family().name(), groups(run, fault).concat()))
+        }
+        _ => None,
+    });
+    instants.collect()
 }
 
 /// Returns whether a fault gets its own band on the timeline. Only faults with a duration do. Crashes and upgrades are

@@ -10,9 +10,7 @@ const OUTCOMES = /** @type {const} */ ({
   unknown: { symbol: "✕", hue: "bad", text: "timed out" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
 });
-/** Above this number of nodes, uneventful nodes share one bar. */
-const MOST_BARS = 12;
-const MOST_FAULT_ROWS = 12, MOST_OUTAGES_TOLD = 3, MOST_OUTAGES_MARKED = 20;
+const MOST_OUTAGES_TOLD = 3, MOST_OUTAGES_MARKED = 20;
 
 class Overview {
   /** @param {HTMLElement} section @param {Page} page */
@@ -82,13 +80,12 @@ class Overview {
   draw() {
     this.charts.splice(0).forEach((chart) => chart.destroy());
     this.tracks.replaceChildren(this.overlay);
-    this.faultTracks();
+    this.tracks.append(...new NodeTracks(this).elements());
     if (this.service.requests.length) {
       this.latencyChart();
       const { answered, requests } = this.service;
       this.rateChart("Throughput per second", [answered.map(({ end }) => end), requests.map(({ start }) => start)], [["━", "past", "replies"], ["┅", "soft", "requests sent"]]);
     }
-    this.roleTracks();
     this.messageChart();
   }
 
@@ -112,32 +109,6 @@ class Overview {
     const edges = new Set(this.service.faults.flatMap(({ start, end }) => [start, end]));
     const inside = [...edges].filter((time) => time > this.times[0] && time < this.times[1]);
     return inside.length > 16 ? [] : inside.map((time) => make("div", { className: "edge", style: `left: ${100 * this.share(time)}%` }));
-  }
-
-  /** Draws each fault as a labelled band, in the first row that has room for it and its label. */
-  faultTracks() {
-    const { faults, outages } = this.service;
-    const width = this.tracks.clientWidth - AXIS_WIDTH - RIGHT_MARGIN;
-    this.tracks.append(trackHeading(faults.length ? "Faults" : "No faults", outages.length ? [["▨", "bad", "outage: requests wait, and none is answered"]] : []));
-    /** @type {{ element: HTMLElement, taken: number, covered: number }[]} */
-    const rows = [];
-    for (const fault of faults) {
-      const [left, right] = [fault.start, fault.end].map((time) => width * this.share(time));
-      let row = rows.find(({ taken }) => taken <= left);
-      // Once the rows are used up, the label is left to the tooltip.
-      const isCrowded = !row && rows.length === MOST_FAULT_ROWS;
-      if (isCrowded) row = rows.reduce((a, b) => (b.covered < a.covered ? b : a));
-      if (!row) rows.push((row = { element: make("div", { className: "track" }), taken: 0, covered: 0 }));
-      const labelWidth = isCrowded ? 0 : 6.8 * fault.text.length + 14;
-      const isFlipped = left + labelWidth > width && right - labelWidth > row.taken && right - left < labelWidth;
-      const title = fault.text + (fault.end > fault.start ? `, from ${rough(fault.start)} to ${rough(fault.end)}` : `, at ${rough(fault.start)}`);
-      const label = make("span", { style: `max-width: ${isFlipped ? right : width - left}px` }, isCrowded ? "" : fault.text);
-      const className = "band" + (fault.kind === "down" ? " down" : "") + (isFlipped ? " flipped" : "");
-      row.element.append(make("div", { className, style: this.covering(fault), title, role: "img", "aria-label": title }, label));
-      row.covered = Math.max(row.covered, right);
-      row.taken = Math.max(row.taken, right, isFlipped ? 0 : left + labelWidth);
-    }
-    this.tracks.append(...rows.map(({ element }) => element));
   }
 
   latencyChart() {
@@ -205,47 +176,6 @@ class Overview {
     const parent = make("div", { className: "chart", role: "img", "aria-label": "Chart: " + heading.firstChild?.textContent });
     this.tracks.append(heading, parent);
     this.charts.push(timeChart(parent, { ...options, times: this.times }));
-  }
-
-  /** Builds a bar for each node that shows its role over time. */
-  roleTracks() {
-    const { run } = this;
-    const isPaused = new Set(run.bands.flatMap(({ kind, groups }) => (kind === "pause" ? groups.flat() : [])));
-    const isPlain = (/** @type {number} */ node) => run.turns[node].length === 1 && run.turns[node][0].role === run.plainRole && !isPaused.has(node);
-    const plain = run.nodes.length > MOST_BARS ? run.nodes.filter(isPlain) : [];
-    const own = run.nodes.filter((node) => !plain.length || !isPlain(node));
-    const roles = [...this.page.painter.hueOfRole.keys()];
-    const heading = trackHeading("Role of each node");
-    heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));
-    const bars = own.map((node) => this.roleBar(node, run.places[node].name, own.length > 2 * MOST_BARS));
-    if (plain.length) bars.push(this.roleBar(plain[0], (own.length ? "+" : "all ") + plain.length, false));
-    this.tracks.append(heading, ...bars);
-  }
-
-  /** @param {number} node @param {string} name @param {boolean} isThin */
-  roleBar(node, name, isThin) {
-    const { run } = this;
-    const periods = run.turns[node].map(({ id, role }, index, turns) =>
-      ({ role: roleName(run.text(role)), start: run.time[id], end: index + 1 < turns.length ? run.time[turns[index + 1].id] : run.ended }));
-    for (const { kind, groups, from, until } of run.bands) {
-      if (kind === "pause" && groups.flat().includes(node)) periods.push({ role: "paused", start: run.time[from], end: until === null ? run.ended : run.time[until] });
-    }
-    const width = this.tracks.clientWidth - AXIS_WIDTH - RIGHT_MARGIN;
-    const segments = periods.filter(({ start, end }) => this.share(end) > this.share(start)).map((period) => {
-      const title = `${name}: ${period.role} from ${rough(period.start)} to ${rough(period.end)}`;
-      const fits = !isThin && width * (this.share(period.end) - this.share(period.start)) > 6.6 * period.role.length + 10;
-      return make("div", { ...this.roleStyle(period.role, this.covering(period)), title }, fits ? period.role : "");
-    });
-    return make("div", { className: isThin ? "track roles thin" : "track roles" }, isThin ? null : make("span", { className: "track-name" }, name), ...segments);
-  }
-
-  /** The class and style of a role. Every other role is striped, so that colour is not the only difference. @param {string} role @param {string} position */
-  roleStyle(role, position) {
-    const { hueOfRole } = this.page.painter;
-    const hue = hueOfRole.get(role);
-    if (!hue) return { className: "segment " + (role === "down" || role === "paused" ? role : "plain"), style: position };
-    const isStriped = [...hueOfRole.keys()].reverse().indexOf(role) % 2 === 1;
-    return { className: isStriped ? "segment striped" : "segment", style: `${position} --hue: ${hue}` };
   }
 
   /** Moves the time cursor, or hides it. @param {number | null} time */

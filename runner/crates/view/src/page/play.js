@@ -10,15 +10,15 @@ const SCENARIO_KEYS = ["scenario", "yaml", "set"];
 const MARKER = ", regardless: true";
 const isMarker = ([, entry]) => entry.startsWith("resume: ") && entry.endsWith(MARKER);
 
-/** Opens the page of the run with these changes, at this event and in the current view. */
-function visit(changes, seed, event) {
+/** Opens the page of the run with these changes, at this event or a later time, and in the current view. */
+function visit(changes, seed, event, time = page.now) {
   const scenario = [...new URLSearchParams(location.search)].filter(([key]) => SCENARIO_KEYS.includes(key));
   const query = new URLSearchParams([...scenario, ...changes]);
   if (seed !== null) query.set("seed", seed);
   if (event >= 0) query.set("event", event);
   // The Back button then returns to this view and time too.
   history.replaceState(null, "", page.views.fragment());
-  location.href = "?" + query + (event >= 0 ? page.views.fragment() : "#" + page.views.current);
+  location.href = "?" + query + (event >= 0 || time > page.now ? page.views.fragment(time) : "#" + page.views.current);
 }
 
 /** The seed in the URL, or null to use the one from the command line. */
@@ -89,12 +89,13 @@ Object.assign(Panel.prototype, {
   },
 
   /** Adds an entry to a list of the scenario. The time limits of liveness properties count from the last fault, so any
-      other change comes with a fault that has no effect. Otherwise a late election would count against the protocol. */
-  change(list, entry) {
+      other change comes with a fault that has no effect. Otherwise a late election would count against the protocol.
+      The changed run opens at `time`, which by default is the moment at which the change has taken effect. */
+  change(list, entry, time = this.page.now + 1) {
     const { run } = this;
     const running = run.nodes.find((node) => !this.stateOf(node));
     const marker = list === "faults" || running === undefined ? [] : [["faults", "resume: " + run.places[running].name + this.moment() + MARKER]];
-    visit([...run.about.play.changes, ...marker, [list, entry]], seedHere(), this.shown);
+    visit([...run.about.play.changes, ...marker, [list, entry]], seedHere(), this.shown, time);
   },
 
   /** Selects the node that the buttons act on. */
@@ -185,8 +186,8 @@ Object.assign(Panel.prototype, {
     if (id < 0) return [];
     const items = words.effects(id).filter(([, , message]) => message >= 0 && !run.message.copies.has(message)).map(([to, text, message]) => make("li", {},
       make("span", {}, to + " " + text), " ",
-      button("drop", () => this.change("schedule", this.decide(message) + ", drop: true")),
-      button("delay by 1s", () => this.change("schedule", this.decide(message) + ", delay: 1s"))));
+      button("drop", () => this.change("schedule", this.decide(message) + ", drop: true", this.page.now)),
+      button("delay by 1s", () => this.change("schedule", this.decide(message) + ", delay: 1s", this.page.now))));
     return items.length ? [make("h3", {}, "Messages sent by this event"), make("ul", { className: "effects" }, ...items)] : [];
   },
 

@@ -17,7 +17,7 @@ interface Run {
   texts: string[];
   is_whole: boolean;
   bands: Band[];
-  instants: number[];
+  instants: [event: number, kind: string, nodes: number[]][];
   violation: number | null;
 }
 

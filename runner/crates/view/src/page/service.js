@@ -6,7 +6,7 @@
 /**
  * @typedef {{ start: number, end: number, outcome: "answered" | "refused" | "unknown" | "open" }} ClientRequest
  * @typedef {{ start: number, end: number }} Period
- * @typedef {Period & { text: string, kind: string, event: number }} FaultPeriod
+ * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
 
 /** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`. */
@@ -99,15 +99,30 @@ function faultText(run, { kind, text, groups }) {
   return kind === "down" ? "crash " + run.places[groups[0][0]].name : text;
 }
 
+/**
+ * The nodes to which a fault is attributed: those that a partition separates from its largest side, the smaller end of a
+ * link (the sender, if they are equal), or else its targets.
+ * @param {Run} run @param {Band} band
+ */
+function affectedNodes(run, { groups, direction }) {
+  const sides = (direction ?? groups).map((side) => side.filter((place) => !run.places[place].client))
+    .filter((side) => side.length).sort((a, b) => a.length - b.length);
+  if (direction) return sides[0] ?? [];
+  const hasLargest = sides.length > 1 && sides[sides.length - 1].length > sides[sides.length - 2].length;
+  return (hasLargest ? sides.slice(0, -1) : sides).flat();
+}
+
 /** All faults of a run, sorted by start time. Some are instantaneous. @param {Run} run @returns {FaultPeriod[]} */
 function faultPeriods(run) {
   const lasting = run.bands.map((band) => ({
     kind: band.kind,
     text: faultText(run, band),
     event: band.from,
+    nodes: affectedNodes(run, band),
     start: run.time[band.from],
     end: band.until === null ? run.ended : run.time[band.until],
   }));
-  const instants = run.instants.map((event) => ({ kind: "instant", text: run.text(run.aboutWhat[event]), event, start: run.time[event], end: run.time[event] }));
+  const instants = run.instants.map(([event, kind, nodes]) =>
+    ({ kind, text: run.text(run.aboutWhat[event]), event, nodes, start: run.time[event], end: run.time[event] }));
   return [...lasting, ...instants].filter(({ start, end }) => end >= run.from && start <= run.until).sort((a, b) => a.event - b.event);
 }

@@ -26,9 +26,9 @@ class Views {
     this.show(VIEWS.includes(name) ? name : page.run.violation === null || page.run.isBlocked ? "overview" : "sequence");
   }
 
-  /** The URL fragment for the current view and time. */
-  fragment() {
-    return `#${this.current}@${this.page.now}`;
+  /** The URL fragment for the current view at a time. */
+  fragment(time = this.page.now) {
+    return `#${this.current}@${time}`;
   }
 
   /** @param {string} name */

@@ -1,0 +1,124 @@
+// @ts-check
+"use strict";
+
+// The overview's track for each node: a bar of its roles, and below that a lane for each class of fault that affected it.
+// The height of a track does not depend on the number of faults.
+
+/** Above this number of nodes, uneventful nodes share one track. */
+const MOST_TRACKS = 12;
+
+/** The lanes of a track, each with its colour and its kinds of faults. The last one takes all remaining kinds. */
+const FAULT_LANES = [
+  { name: "cut off", hue: "#e0a100", kinds: /^(partition|cut)$/, about: "partition or cut link" },
+  { name: "link", hue: "#2a9db5", kinds: /^(clog|link|drop|delay|copy)$/, about: "stalled, slow or lossy link" },
+  { name: "disk", hue: "#9a62d6", kinds: /^disk/, about: "disk fault" },
+  { name: "other", hue: "#7d8799", kinds: /^/, about: "clock or other fault" },
+];
+
+/** @param {FaultPeriod} fault */
+const laneOf = ({ kind }) => FAULT_LANES.find(({ kinds }) => kinds.test(kind));
+
+class NodeTracks {
+  /** @param {Overview} overview */
+  constructor(overview) {
+    this.overview = overview;
+    this.run = overview.run;
+    this.width = overview.tracks.clientWidth - AXIS_WIDTH - RIGHT_MARGIN;
+    /** The faults that need a lane. Crashes and pauses are part of the bar of roles. */
+    this.faults = overview.service.faults.filter(({ kind }) => kind !== "down" && kind !== "pause");
+  }
+
+  elements() {
+    const { run, faults } = this;
+    // A fault is drawn once, in a shared track, if it has no particular node or would be repeated in too many tracks.
+    const isShared = (/** @type {FaultPeriod} */ { nodes }) =>
+      !nodes.some((place) => !run.places[place].client) || nodes.length > MOST_TRACKS / 2 || (nodes.length > 1 && nodes.length === run.nodes.length);
+    const faultsOf = (/** @type {number} */ node) => faults.filter((fault) => fault.nodes.includes(node) && !isShared(fault));
+    const paused = new Set(run.bands.flatMap(({ kind, groups }) => (kind === "pause" ? groups.flat() : [])));
+    const isPlain = (/** @type {number} */ node) =>
+      run.turns[node].length === 1 && run.turns[node][0].role === run.plainRole && !paused.has(node) && !faultsOf(node).length;
+    const plain = run.nodes.length > MOST_TRACKS ? run.nodes.filter(isPlain) : [];
+    const own = run.nodes.filter((node) => !plain.length || !isPlain(node));
+    const isThin = own.length > 2 * MOST_TRACKS;
+    const track = (/** @type {HTMLElement[]} */ ...rows) => make("div", { className: isThin ? "node-track thin" : "node-track" }, ...rows);
+    const tracks = own.map((node) => track(this.roleBar(node, run.places[node].name, isThin), ...this.lanes(isThin ? [] : faultsOf(node))));
+    if (plain.length) tracks.push(track(this.roleBar(plain[0], (own.length ? "+" : "all ") + plain.length, false)));
+    const shared = this.lanes(isThin ? faults : faults.filter(isShared));
+    if (shared.length) tracks.push(track(make("div", { className: "track fault-lane" }, make("span", { className: "track-name" }, "cluster")), ...shared));
+    return [this.heading(), ...tracks];
+  }
+
+  heading() {
+    const { service, page } = this.overview;
+    const title = service.faults.length ? "Roles and faults of each node" : "Role of each node (no faults)";
+    const heading = trackHeading(title, service.outages.length ? [["▨", "bad", "outage: requests wait, and none is answered"]] : []);
+    const interruptions = [["down", "down"], ["pause", "paused"]].filter(([kind]) => service.faults.some((fault) => fault.kind === kind));
+    const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
+    heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));
+    return heading;
+  }
+
+  /** Builds a lane for each class that occurs among these faults. @param {FaultPeriod[]} faults */
+  lanes(faults) {
+    return FAULT_LANES.flatMap((lane) => {
+      const bands = overlapping(faults.filter((fault) => laneOf(fault) === lane)).map((group) => this.band(group));
+      const name = make("span", { className: "lane-name", title: lane.about }, lane.name);
+      return bands.length ? [make("div", { className: "track fault-lane", style: `--hue: ${lane.hue}` }, name, ...bands)] : [];
+    });
+  }
+
+  /** Draws overlapping faults as one band. Its tooltip lists them, and so does its label if there is room. @param {FaultGroup} group */
+  band(group) {
+    const { overview } = this;
+    const { faults, start, end, next } = group;
+    const title = faults.map((it) => it.text + (it.end > it.start ? `, from ${rough(it.start)} to ${rough(it.end)}` : `, at ${rough(it.start)}`)).join("\n");
+    const room = this.width * (overview.share(next) - overview.share(start));
+    const labels = [faults.map(({ text }) => text).join("; "), faults.length > 1 ? counted(faults.length, "fault") : ""];
+    const label = labels.find((text) => text && 6.4 * text.length + 10 < room);
+    return make("div", { className: "band", style: overview.covering({ start, end }), title, role: "img", "aria-label": title }, label);
+  }
+
+  /** @param {number} node @param {string} name @param {boolean} isThin */
+  roleBar(node, name, isThin) {
+    const { run, overview, width } = this;
+    const periods = run.turns[node].map(({ id, role }, index, turns) =>
+      ({ role: roleName(run.text(role)), start: run.time[id], end: index + 1 < turns.length ? run.time[turns[index + 1].id] : run.ended }));
+    for (const { kind, groups, from, until } of run.bands) {
+      if (kind === "pause" && groups.flat().includes(node)) periods.push({ role: "paused", start: run.time[from], end: until === null ? run.ended : run.time[until] });
+    }
+    const segments = periods.filter(({ start, end }) => overview.share(end) > overview.share(start)).map((period) => {
+      const title = `${name}: ${period.role} from ${rough(period.start)} to ${rough(period.end)}`;
+      const fits = !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * period.role.length + 10;
+      return make("div", { ...this.roleStyle(period.role, overview.covering(period)), title }, fits ? period.role : "");
+    });
+    return make("div", { className: isThin ? "track roles thin" : "track roles" }, isThin ? null : make("span", { className: "track-name" }, name), ...segments);
+  }
+
+  /** The class and style of a role. Every other role is striped, so that colour is not the only difference. @param {string} role @param {string} position */
+  roleStyle(role, position) {
+    const { hueOfRole } = this.overview.page.painter;
+    const hue = hueOfRole.get(role);
+    if (!hue) return { className: "segment " + (role === "down" || role === "paused" ? role : "plain"), style: position };
+    const isStriped = [...hueOfRole.keys()].reverse().indexOf(role) % 2 === 1;
+    return { className: isStriped ? "segment striped" : "segment", style: `${position} --hue: ${hue}` };
+  }
+}
+
+/** @typedef {Period & { faults: FaultPeriod[], next: number }} FaultGroup Overlapping faults, and the start of the next group. */
+
+/** Groups the faults that overlap in time. @param {FaultPeriod[]} faults Sorted by start time. */
+function overlapping(faults) {
+  /** @type {FaultGroup[]} */
+  const groups = [];
+  for (const fault of faults) {
+    const last = groups.at(-1);
+    if (last && (fault.start < last.end || fault.start === last.start)) {
+      last.faults.push(fault);
+      last.end = Math.max(last.end, fault.end);
+    } else {
+      if (last) last.next = fault.start;
+      groups.push({ faults: [fault], start: fault.start, end: fault.end, next: Infinity });
+    }
+  }
+  return groups;
+}
