@@ -20,11 +20,11 @@ struct ScreenshotSpec {
     verdict: &'static str,
 }
 
-const SCREENSHOTS: [ScreenshotSpec; 9] = [
+const SCREENSHOTS: [ScreenshotSpec; 10] = [
     ScreenshotSpec {
         name: "overview",
         page: &["replay", "partition", "--seed", "0"],
-        height: 722,
+        height: 690,
         then: "",
         verdict: "passed",
     },
@@ -41,6 +41,20 @@ const SCREENSHOTS: [ScreenshotSpec; 9] = [
         height: 842,
         then: "",
         verdict: "passed",
+    },
+    ScreenshotSpec {
+        name: "failed_report",
+        page: &[
+            "run",
+            "raft/stale_leader_reads",
+            "--set",
+            "config.flaw=no_read_index",
+            "--seeds",
+            "20",
+        ],
+        height: 780,
+        then: "",
+        verdict: "failed",
     },
     ScreenshotSpec {
         name: "stale_read",

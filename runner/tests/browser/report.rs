@@ -47,3 +47,22 @@ fn of_several_scenarios_the_failure_comes_first_with_its_replay_command() {
     assert_eq!(browser.number("document.images.length"), 0.0);
     assert_eq!(browser.errors(), [""; 0]);
 }
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_offending_operations_are_drawn_and_lead_to_the_timeline() {
+    let page = HtmlPage::of_sweep(&["raft/flaws/no_read_index"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert_eq!(
+        browser.texts(".operation .what"),
+        json!(["c1#1 put z 1 → done", "c2#1 get z → absent"])
+    );
+    assert!(browser.is("(([write, read]) => write.right < read.left && read.width > 50)\
+         ([...document.querySelectorAll('.operation i')].map(it => it.getBoundingClientRect()))"));
+    // The test can only observe its own tab.
+    browser.eval("document.querySelector('.operation').target = ''");
+    browser.follow(".operation");
+    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Sequence diagram", 322e6));
+    assert_eq!(browser.text("page.run.property"), "linearizable");
+    assert_eq!(browser.errors(), [""; 0]);
+}

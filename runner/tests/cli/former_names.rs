@@ -29,6 +29,11 @@ fn results_keep_former_names_and_text_shows_current_ones() {
         assert!(sandbox.read("report.xml").contains(case));
         sim(&sandbox, "replay results/saga/order/failures/last_first-0.json", 1);
 
+        let sweep = sweep.split_whitespace().collect::<Vec<_>>().join(" ");
+        let note = "`last_first` for reverse_compensation_order";
+        assert!(sweep.contains(note), "{sweep}");
+        let sweep = sweep.replace(note, "");
+
         sim(&sandbox, &format!("shrink {run} --out small.yaml"), 0);
         let trace = sim(&sandbox, &format!("replay {run} --all"), 1);
         for text in [sweep, trace, sandbox.read("small.yaml"), sim(&sandbox, "list saga", 0)] {

@@ -28,6 +28,7 @@ mod plays;
 mod post_mortem;
 mod released;
 mod replays;
+mod reports;
 mod results;
 mod rewording;
 mod round_trips;

@@ -18,9 +18,9 @@ fn the_lock_is_held_by_one_at_a_time_and_with_the_flaw_by_two() {
     let sandbox = Sandbox::new();
     let run = |more: &[&str]| sandbox.lock(&[&["run", SCENARIO, "--seeds=200"], more].concat());
     let correct = run(&[]).assert_code(0).out;
-    assert!(correct.contains("one_holder  held in 200 runs"), "{correct}");
+    assert!(correct.contains("held        in 200 runs: one_holder"), "{correct}");
     let flawed = run(&[FLAWED]).assert_code(1).out;
-    assert!(flawed.contains("one_holder  VIOLATED in "), "{flawed}");
+    assert!(flawed.contains("one_holder was violated in "), "{flawed}");
     let replayed = sandbox.lock(&["replay", SCENARIO, FLAWED, "--seed=0"]).assert_code(1).out;
     assert!(replayed.contains(" both hold the lock"), "{replayed}");
 }

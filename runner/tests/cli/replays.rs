@@ -11,7 +11,8 @@ fn a_replay_line_works_when_it_is_pasted() {
     sandbox.write("scenarios/it's a ring.yaml", RING);
     let path = "scenarios/it's a ring.yaml";
     let flaw = "config={ flaw: keeps_a_copy }";
-    let output = sandbox.ring(&["run", path, "--set", flaw, "--for", "2s", "--seeds", "7..9"]);
+    let output =
+        sandbox.ring(&["run", path, "--set", flaw, "--for", "2s", "--seeds", "7..9", "-v"]);
     let line = output.assert_code(1).replay_line().to_owned();
     let output =
         CommandOutput::run(&mut sandbox.command(Path::new("sh"), &["-c", &line])).assert_code(1);

@@ -15,7 +15,7 @@ fn an_unapplied_decision_is_inconclusive_and_reported_with_its_line() {
     let decisions = "  - message: A -> B Token#2\n    delay: 100ms\n  \
                      - message: B -> A Token#1\n    drop: true\n";
     let sandbox = scheduled(decisions);
-    let output = sandbox.ring(&["run", "scenarios/scheduled.yaml"]).assert_code(3);
+    let output = sandbox.ring(&["run", "scenarios/scheduled.yaml", "-v"]).assert_code(3);
     assert!(
         output.out.contains("schedule    message: A -> B Token#2  applied in 20 runs"),
         "{output:?}"
@@ -77,7 +77,7 @@ expect: { always: [one_leader_per_term] }
 #[test]
 fn a_fully_applied_schedule_passes() {
     let sandbox = scheduled("  - message: A -> B Token#2\n    delay: 100ms\n");
-    let output = sandbox.ring(&["run", "scenarios/scheduled.yaml"]).assert_code(0);
+    let output = sandbox.ring(&["run", "scenarios/scheduled.yaml", "-v"]).assert_code(0);
     assert!(output.out.contains("applied in 20 runs"), "{}", output.out);
     let output =
         sandbox.ring(&["replay", "scenarios/scheduled.yaml", "--seed", "3"]).assert_code(0);
@@ -206,12 +206,15 @@ fn a_fault_strikes_the_node_that_has_a_role_at_its_time() {
 #[test]
 fn a_timer_that_shares_its_name_with_a_message_can_be_named() {
     let sandbox = Sandbox::new();
-    let crash = |step: &str| {
+    let crash = |step: &str, flag: &str| {
         let entry =
             format!("{{ crash: A, when: {{ step: {step}#2, after_effect: 0 }}, lasting: 9ms }}");
         let schedule = format!("--set=schedule=[{entry}]");
-        sandbox.sim(&["run", "replicated_log/lossy", "--seeds=1", &schedule]).words()
+        sandbox.sim(&["run", "replicated_log/lossy", "--seeds=1", &schedule, flag]).words()
     };
-    assert!(crash("timer Heartbeat").contains("applied in 1 run"));
-    assert!(crash("Heartbeat").contains("NEVER APPLIED"), "a broker receives no heartbeats");
+    assert!(crash("timer Heartbeat", "--verbose").contains("applied in 1 run"));
+    assert!(
+        crash("Heartbeat", "--format=human").contains("NEVER APPLIED"),
+        "a broker receives no heartbeats"
+    );
 }

@@ -7,7 +7,7 @@ use super::sandbox::{RAFT, Sandbox, example};
 #[test]
 fn a_passing_sweep_prints_a_summary_and_exits_with_0() {
     let sandbox = Sandbox::new();
-    let output = sandbox.sim(&["run", "scenarios/small/agree.yaml"]).assert_code(0);
+    let output = sandbox.sim(&["run", "scenarios/small/agree.yaml", "--verbose"]).assert_code(0);
     assert_eq!(output.last_line(), "PASSED: all expectations met in 10 runs");
     for part in [
         "scenarios/small/agree.yaml (protocol raft): 10 seeds in ",
@@ -35,7 +35,7 @@ fn a_summary_fits_80_columns_except_for_commands() {
     let passed = sandbox.sim(&["run", "scenarios/small/agree.yaml"]);
     let failed = sandbox.ring(&["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy"]);
     for line in passed.out.lines().chain(failed.out.lines()) {
-        assert!(line.chars().count() <= 80 || line.contains(" replay "), "{line}");
+        assert!(line.chars().count() <= 80 || line.contains(" explain "), "{line}");
         assert_eq!(line.trim_end(), line, "no blanks at the end");
     }
 }
@@ -43,7 +43,7 @@ fn a_summary_fits_80_columns_except_for_commands() {
 #[test]
 fn a_violation_exits_with_1_and_prints_a_replay_command() {
     let sandbox = Sandbox::new();
-    let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy"];
+    let flaw = ["run", "scenarios/ring.yaml", "--set", "config.flaw=keeps_a_copy", "--verbose"];
     let output = sandbox.ring(&flaw).assert_code(1);
     assert_eq!(output.last_line(), "FAILED: one_holder was violated in 20 of 20 runs");
     assert!(output.out.contains("one_holder  VIOLATED in 20 of 20 runs"), "{}", output.out);
@@ -57,7 +57,7 @@ fn a_violation_exits_with_1_and_prints_a_replay_command() {
 #[test]
 fn answers_can_be_demanded_while_faults_last() {
     let sandbox = Sandbox::new();
-    let run = ["run", "raft/answered_throughout", "--seeds", "5"];
+    let run = ["run", "raft/answered_throughout", "--seeds", "5", "--verbose"];
     let output = sandbox.sim(&run).assert_code(0);
     assert!(output.words().contains("answered_within held in 5 runs"), "{}", output.out);
     let flaw = [&run[..], &["--set", "config.flaw=deaf_leader_stays"]].concat();
@@ -130,7 +130,11 @@ fn failures_of_one_bug_are_one_entry_with_its_cheapest_seed() {
         output.out
     );
     let cheapest = first["cheapest"]["seed"].as_str().expect("the value is a string");
-    assert!(output.replay_line().contains(&format!("--seed {cheapest} ")), "{}", output.out);
+    assert!(
+        output.out.contains(&format!(" explain scenarios/ring.yaml --seed {cheapest} ")),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
@@ -187,7 +191,7 @@ fn a_panic_in_a_handler_is_a_violation_with_its_place_and_nothing_else_is_printe
     let arguments = ["run", "scenarios/ring.yaml", "--set", "config.flaw=counts_to_ten"];
     let output = sandbox.ring(&arguments).assert_code(1);
     assert_eq!(output.err, "");
-    assert!(output.out.contains("no_panic    VIOLATED in 20 of 20 runs"), "{}", output.out);
+    assert!(output.out.contains("no_panic was violated in 20 of 20 runs"), "{}", output.out);
     let message = output.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(message.contains("a handler panicked: ten is enough, at "), "{message}");
     assert!(message.contains("own_protocol.rs:"), "{message}");
@@ -231,7 +235,7 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
         sandbox.ring(&[&arguments[..], &["--set", "run.seeds=0..1_000"]].concat()).assert_code(code)
     };
     let output = expect("always: [no_panic, no_runaway]", 0);
-    assert!(output.out.contains("no_runaway  held in 5 runs"), "{}", output.out);
+    assert!(output.out.contains("held        in 5 runs: no_panic, no_runaway"), "{}", output.out);
     let output = expect("always: [script]", 2);
     assert!(output.err.contains("cannot check the `script` property"), "{}", output.err);
     let never = "config.work=1s";
@@ -342,8 +346,9 @@ fn the_summary_of_a_stale_read_shows_that_read() {
          run: { for: 30s, seeds: 0..50 }\nexpect: { always: [linearizable] }\n",
     );
     let output = sandbox.sim(&["run", "stale.yaml", "--seeds", "14..15"]).assert_code(1);
-    let at = output.out.find("linearizable violated on").expect("the report has the violation");
-    let told = &output.out[at..];
+    let words = output.words();
+    let at = words.find("linearizable violated on").expect("the report has the violation");
+    let told = &words[at..];
     assert!(told.contains(" get x returned "), "{told}");
     assert!(told.contains("no valid order lets c3#242 return "), "{told}");
 }

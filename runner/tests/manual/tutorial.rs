@@ -82,7 +82,10 @@ impl TutorialSession {
         let ran = command.output().expect("the program starts");
         let [out, err] = [&ran.stdout, &ran.stderr].map(|bytes| String::from_utf8_lossy(bytes));
         let report = format!("$ {}\n{out}\n{err}", words.join(" "));
-        let shows_violation = example.expected.iter().any(|line| line.contains("VIOLATED"));
+        let shows_violation = example
+            .expected
+            .iter()
+            .any(|line| line.contains("VIOLATED") || line.starts_with("FAILED"));
         assert_eq!(ran.status.code(), Some(i32::from(shows_violation)), "{report}");
         assert_eq!(first_missing(&example.expected, &out), None, "{report}");
         assert!(!err.contains("warning"), "{report}");

@@ -312,7 +312,7 @@ fn files_of_schema_1_are_the_same_run_or_report_a_difference() {
 fn a_schedule_leads_to_a_violation_only_with_a_flaw() {
     let out = tempfile::tempdir().expect("a temporary folder");
     let out = out.path().to_str().expect("the path is UTF-8");
-    let (code, output) = sim(&["run", "failures/raft_schedule.yaml", "--out", out]);
+    let (code, output) = sim(&["run", "failures/raft_schedule.yaml", "-v", "--out", out]);
     assert_eq!(code, 0, "{output}");
     assert!(output.contains("message: A -> D RequestVote#1 applied in 20 runs"), "{output}");
 }

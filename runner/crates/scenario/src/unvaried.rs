@@ -10,9 +10,9 @@ use crate::ScenarioSettings;
 use crate::kills_and_jumps::KillsAndJumps;
 use crate::spelling::KEYS;
 use crate::tactics::SwarmRandomizer;
+use crate::vocabulary::runs_programs;
 
-/// The maximum number of unused request types to list by name. A limit is needed because the protocol that runs
-/// external programs defines dozens of request types, and most are irrelevant to any given workload.
+/// The maximum number of unused request types to list by name.
 const MAX_LISTED: usize = 15;
 
 /// Describes the conditions that are the same for every seed. Returns an empty list if there is no `swarm` section.
@@ -76,7 +76,9 @@ pub(crate) fn unvaried(
     if unsent.len() > MAX_LISTED {
         unsent = vec![format!("no request of the {} other kinds", unsent.len())];
     }
-    fixed.extend(unsent);
+    if !runs_programs(facts.name) {
+        fixed.extend(unsent);
+    }
 
     let has_disk_errors = has_any(&[FaultCategory::DiskFails, FaultCategory::DiskFull]);
     let name = |family: FaultCategory| match family {

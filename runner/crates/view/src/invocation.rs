@@ -54,7 +54,14 @@ impl CommandPrefix {
         self.words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")
     }
 
-    fn line(&self, command: &str, scenario: &str, options: &[String], set: &[String]) -> String {
+    /// Builds the command line of any command that takes a scenario.
+    pub(crate) fn line(
+        &self,
+        command: &str,
+        scenario: &str,
+        options: &[String],
+        set: &[String],
+    ) -> String {
         let mut line = vec![self.program(), command.into(), path_word(scenario)];
         line.extend_from_slice(options);
         let change = |one: &String| match one

@@ -16,6 +16,7 @@ pub mod scenario_report;
 pub mod service;
 pub mod suite;
 mod tally;
+mod untested;
 mod verdict;
 
 use std::path::{Path, PathBuf};
@@ -141,6 +142,11 @@ impl SavedResults {
 }
 
 impl ExecutionDetails<'_> {
+    /// The command line that applies `command`, such as `explain`, to a seed on this machine.
+    pub(crate) fn command(&self, command: &str, report: &SweepReport<'_>, seed: u64) -> String {
+        self.invocation.line(command, report.path, &[format!("--seed {seed}")], report.overrides)
+    }
+
     /// The command that replays a seed on this machine.
     pub(crate) fn replay(&self, report: &SweepReport<'_>, seed: u64) -> String {
         self.invocation.replay(report.path, seed, report.overrides)

@@ -122,6 +122,7 @@ pub(super) fn run(
                     service,
                     figures,
                     reached,
+                    expected_violations: grid::expected_violations(summary),
                     renames: summary.renames(),
                 },
                 cell_reports,
@@ -233,16 +234,14 @@ impl<'a> MatrixResults<'a> {
         let cell_reports: String = cell_reports.iter().map(|text| format!("{text}\n")).collect();
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
+        let results = human::results_folder(&folder, &path, &source.name).join("\n");
         let table = grid::terminal_report(&path, self.about, matrix, rows, elapsed);
         Ok(ScenarioReport {
             name: source.name.clone(),
             seeds,
             ran: format!("{}, {}", many(rows.len() as u64, "cell"), many(seeds, "seed")),
             elapsed,
-            summary: format!(
-                "{table}\n{cell_reports}results     {}\n\n{verdict}\n",
-                folder.display()
-            ),
+            summary: format!("{table}\n{cell_reports}{results}\n\n{verdict}\n"),
             brief: format!("{cell_reports}{verdict}\n"),
             json,
             broken: broken.clone(),

@@ -47,6 +47,10 @@ pub(crate) struct MergeArgs {
     #[arg(long)]
     any_build: bool,
 
+    /// Also print the totals of faults, messages and requests, and a row for each property
+    #[arg(long, short)]
+    verbose: bool,
+
     /// The output format; may be repeated. Without a file name, the result goes to standard output
     /// [default: human]
     #[arg(long = "format", value_name = "FORMAT[=FILE]", value_parser = FormatArgParser::<ReportFormat>::new())]
@@ -59,7 +63,7 @@ pub(super) fn merge(
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
-    let reports = ReportWriter::new(&args.formats, false, color, 1);
+    let reports = ReportWriter::new(&args.formats, false, color, 1).verbose(args.verbose);
     let (sweep, files) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
     results::ensure_writable(&args.out, &sweep.scenario.name)?;
@@ -95,7 +99,8 @@ pub(super) fn merge(
     let results = results::write(&args.out, &report, sweep.max_failures, args.prune)?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(&summary);
-    reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds)?)?;
+    let options = reports.options(catalogue, &summary);
+    reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds, options)?)?;
     reports.finish()
 }
 

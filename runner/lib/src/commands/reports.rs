@@ -9,13 +9,15 @@ use anyhow::Context as _;
 
 use super::{EXIT_ERROR, print, report_error};
 use crate::commands::args::FormatArg;
+use sim_record::run::catalogue::Catalogue;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_record::summary::SweepSummary;
 use sim_search::sweep::SummaryDetail;
 use sim_text::files::write_atomically;
 use sim_text::paths;
 use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
-use sim_view::report::scenario_report::ScenarioReport;
+use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::suite::SuiteReport;
 use sim_view::terminal::ColorMode;
 
@@ -23,6 +25,7 @@ use sim_view::terminal::ColorMode;
 pub(super) struct ReportWriter<'a> {
     formats: &'a [FormatArg<ReportFormat>],
     is_quiet: bool,
+    is_verbose: bool,
     color: ColorMode,
     /// The total number of scenarios to run, including any that have not run yet.
     scenarios: usize,
@@ -43,12 +46,40 @@ impl<'a> ReportWriter<'a> {
         Self {
             formats,
             is_quiet,
+            is_verbose: false,
             color,
             scenarios,
             clock: Stopwatch::start(),
             reports,
             deferred_errors,
         }
+    }
+
+    /// Sets whether terminal reports include every detail.
+    pub(super) fn verbose(self, is_verbose: bool) -> Self {
+        Self { is_verbose, ..self }
+    }
+
+    /// Selects the optional parts of the next sweep's report. Timelines are large, so a suite only has one for each of
+    /// its first few failed scenarios.
+    pub(super) fn options<'c>(
+        &self,
+        catalogue: &'c Catalogue,
+        summary: &SweepSummary,
+    ) -> ReportOptions<'c> {
+        const DRAWN_RUNS: usize = 3;
+        let reports = self.reports.borrow();
+        let failed = reports.iter().filter(|report| report.ending.word == VerdictKind::Failed);
+        let drawn_runs = match (self.has_html(), self.is_single_scenario()) {
+            (false, _) => 0,
+            (true, true) => DRAWN_RUNS,
+            (true, false) => usize::from(summary.has_failed() && failed.count() < DRAWN_RUNS),
+        };
+        ReportOptions { is_verbose: self.is_verbose, drawn_runs, catalogue }
+    }
+
+    fn has_html(&self) -> bool {
+        self.formats.iter().any(|export| export.format == ReportFormat::Html)
     }
 
     /// Prints the number of scenarios, if there are several and the output is human-readable.
@@ -61,7 +92,7 @@ impl<'a> ReportWriter<'a> {
 
     /// Returns how much detail a sweep must collect for the requested report formats.
     pub(super) fn detail(&self) -> SummaryDetail {
-        match self.formats.iter().any(|export| export.format == ReportFormat::Html) {
+        match self.has_html() {
             true => SummaryDetail::OverTime,
             false => SummaryDetail::Totals,
         }
@@ -136,6 +167,7 @@ impl<'a> ReportWriter<'a> {
             reports,
             scenarios: self.scenarios,
             is_quiet: self.is_quiet,
+            is_verbose: self.is_verbose,
             elapsed: self.clock.elapsed(),
             date: self.clock.date(),
         }

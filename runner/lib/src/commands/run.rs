@@ -56,7 +56,8 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         };
         return shard::run(args, shard, (source, scenario.as_ref()), color);
     }
-    let reports = ReportWriter::new(&args.formats, args.quiet, color, scenarios.len());
+    let reports =
+        ReportWriter::new(&args.formats, args.quiet, color, scenarios.len()).verbose(args.verbose);
     reports.announce()?;
     let (stop, budget) = (signals::install_handlers(), TimeBudget::new(args.budget));
     let invocation = CommandPrefix::of_this_process();
@@ -64,6 +65,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         let rest = scenarios[place..].iter().filter(|planned| planned.has_multiple_seeds(args));
         let budget = budget.share_with_reserve(rest.count());
         let task = ScenarioJob {
+            catalogue,
             args,
             color,
             planned,
@@ -85,6 +87,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
 
 /// A scenario and the context needed to run it.
 pub(super) struct ScenarioJob<'a> {
+    catalogue: &'a Catalogue,
     pub(super) args: &'a RunArgs,
     pub(super) color: ColorMode,
     pub(super) planned: &'a PlannedScenario,
@@ -257,7 +260,8 @@ impl SweepRunner<'_> {
             Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
             None => human::seeds_of(summary),
         };
-        Ok(ScenarioReport::of_sweep(report, &session, written, seeds)?)
+        let options = reports.options(self.task.catalogue, summary);
+        Ok(ScenarioReport::of_sweep(report, &session, written, seeds, options)?)
     }
 }
 

@@ -1,8 +1,9 @@
 //! Generates the HTML report for one or more sweeps. The report is rendered in the browser by `html/report.js`.
 //!
-//! The report contains only aggregated results, so its size does not depend on the number of seeds.
+//! The report contains only aggregated results and a few failing runs, so its size does not depend on the number of seeds.
 
 mod details;
+mod drawn_run;
 
 use anstream::adapter::strip_str;
 use serde::Serialize;
@@ -17,8 +18,12 @@ use sim_text::durations::spent;
 pub use details::SweepStatistics;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];
-const SCRIPTS: [&str; 3] =
-    [include_str!("html/over_time.js"), include_str!("html/report.js"), "showReport(readData());"];
+const SCRIPTS: [&str; 4] = [
+    include_str!("html/over_time.js"),
+    include_str!("html/operations.js"),
+    include_str!("html/report.js"),
+    "showReport(readData());",
+];
 
 /// The report's data. Keep this in sync with `html/report.d.ts`.
 #[derive(Serialize)]

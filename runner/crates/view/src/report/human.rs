@@ -6,18 +6,21 @@
 mod activity;
 mod coverage;
 mod failures;
+mod layout;
 mod properties;
+mod results;
 mod script;
-mod untested;
 
 use anstyle::Style;
 
-use self::activity::exercised;
+use self::activity::{exercised, unapplied_decisions};
 use self::coverage::{coverage, untested};
-pub(super) use self::failures::example;
+pub(super) use self::failures::{causes, example};
 use self::failures::{difference, failures};
+use self::layout::Layout;
 use self::properties::{measured, properties};
-use crate::report::{ExecutionDetails, FinalVerdict, SavedResults, SweepReport, VerdictKind};
+pub use self::results::results_folder;
+use crate::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::SweepSummary;
@@ -28,37 +31,59 @@ use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
 /// The width of the label column.
 const INDENT: usize = 12;
 
-/// Formats the full report. It contains colour codes, which the output stream removes if colours are disabled.
-pub fn summary(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
-    let mut lines = header(report, session);
-    lines.push(String::new());
-    lines.extend(about(report.about));
-    lines.extend(script::script(report, session));
-    lines.extend(properties(report.summary, &report.prepared.invariants()));
-    lines.push(String::new());
-    lines.extend(measured(report.summary));
-    lines.extend(exercised(report.summary));
-    lines.extend(untested(report));
-    lines.extend(coverage(report.summary));
-    lines.push(String::new());
-    lines.extend(sweep_details(report, session));
-    lines.extend(failures(report, session));
-    lines.extend(difference(report));
-    lines.push(String::new());
-    lines.extend(verdict(&report.ending));
-    joined(&lines)
+/// Formats the report. It contains colour codes, which the output stream removes if colours are disabled.
+pub fn summary(
+    report: &SweepReport<'_>,
+    session: &ExecutionDetails<'_>,
+    is_verbose: bool,
+) -> String {
+    let summary = report.summary;
+    // The description and the script are the answer of a worked example, but would only delay an unexpected failure.
+    let (description, requests) = match summary.has_failed() && !is_verbose {
+        true => ("", Vec::new()),
+        false => (report.about, script::requests(report, session)),
+    };
+    let render = |layout: Layout, coverage: Vec<String>| {
+        let activity =
+            if layout.is_verbose { exercised(summary) } else { unapplied_decisions(summary) };
+        let mut sections = vec![
+            header(report, session, layout),
+            wrapped(description.trim(), WIDTH),
+            script::script(&requests, summary.seeds.start, layout.requests),
+        ];
+        sections.extend(failures(report, session, layout));
+        sections.push(difference(report));
+        let body = [
+            properties(report, layout),
+            measured(summary),
+            [activity, untested(report, layout)].concat(),
+            sweep_details(report, session, layout),
+        ];
+        match layout.is_verbose {
+            true => sections.extend(body),
+            false => sections.push(body.concat()),
+        }
+        sections.extend([coverage, verdict(&report.ending)]);
+        separated(sections, layout)
+    };
+    // The table of `--coverage` was requested in addition to the report, so it does not count towards its length.
+    let layout = match is_verbose {
+        true => Layout::VERBOSE,
+        false => Layout::fitting(summary.failures.len(), |layout| render(layout, Vec::new())),
+    };
+    joined(&render(layout, coverage(summary)))
 }
 
 /// Formats the short report for `--quiet`, which shows only the violations and the verdict.
 pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
-    let mut lines = failures(report, session);
-    lines.extend(difference(report));
-    if !lines.is_empty() {
-        lines.remove(0);
-        lines.push(String::new());
-    }
-    lines.extend(verdict(&report.ending));
-    joined(&lines)
+    let mut sections = failures(report, session, Layout::VERBOSE);
+    sections.extend([difference(report), verdict(&report.ending)]);
+    joined(&separated(sections, Layout::VERBOSE))
+}
+
+fn separated(mut sections: Vec<Vec<String>>, layout: Layout) -> Vec<String> {
+    sections.retain(|lines| !lines.is_empty());
+    if layout.is_spaced { sections.join(&String::new()) } else { sections.concat() }
 }
 
 fn joined(lines: &[String]) -> String {
@@ -66,18 +91,21 @@ fn joined(lines: &[String]) -> String {
 }
 
 /// Formats the report's heading, such as `scenarios/partition.yaml (protocol raft): 10,000 seeds in 12.3s`.
-fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
+fn header(report: &SweepReport<'_>, session: &ExecutionDetails<'_>, layout: Layout) -> Vec<String> {
     let seeds = seeds_of(report.summary);
     let (path, protocol) = (visible(report.path), report.protocol);
     let elapsed = spent(session.elapsed);
     let mut lines = vec![format!("{path} (protocol {protocol}): {seeds} in {elapsed}")];
+    if layout::columns(&lines[0]) > WIDTH {
+        lines = vec![path.to_string(), format!("  (protocol {protocol}): {seeds} in {elapsed}")];
+    }
     for one in report.overrides {
         lines.push(format!("  with {one}"));
     }
     for program in report.prepared.config_usage().native_programs {
         lines.push(format!("  runs {}", visible(&program)));
     }
-    if let Some(roles) = report.prepared.roles() {
+    if let Some(roles) = report.prepared.roles().filter(|_| layout.has_context) {
         let roles = wrapped(&format!("initial roles: {roles}"), WIDTH - 2);
         lines.extend(roles.iter().map(|line| format!("  {line}")));
     }
@@ -123,7 +151,17 @@ pub(super) fn paragraph(label: &str, items: &[String]) -> Vec<String> {
     lines
 }
 
-fn sweep_details(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
+/// Word-wraps a text beside a label.
+pub(super) fn labelled(mut label: &str, text: &str) -> Vec<String> {
+    let lines = wrapped(text, WIDTH - INDENT).into_iter();
+    lines.map(|line| format!("{:INDENT$}{line}", std::mem::take(&mut label))).collect()
+}
+
+fn sweep_details(
+    report: &SweepReport<'_>,
+    session: &ExecutionDetails<'_>,
+    layout: Layout,
+) -> Vec<String> {
     let summary = report.summary;
     let speed = [
         pace(summary.ran, " seeds", session.elapsed),
@@ -133,24 +171,16 @@ fn sweep_details(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Ve
         },
         many(session.jobs as u64, "thread"),
     ];
-    let mut lines = paragraph("speed", &speed);
-    let mut fingerprint = hex(summary.fingerprint);
+    let mut lines = if layout.is_verbose { paragraph("speed", &speed) } else { Vec::new() };
+    let fingerprint = format!("{:INDENT$}{}", "fingerprint", hex(summary.fingerprint));
     if let Some(twice) = report.determinism.as_ref().filter(|twice| twice.difference.is_none()) {
         let seeds = many(twice.seeds, "seed");
-        fingerprint.push_str(&format!("; {seeds} ran twice with the same result"));
+        lines.push(format!("{fingerprint}; {seeds} ran twice with the same result"));
+    } else if layout.is_verbose || !summary.has_failed() {
+        lines.push(fingerprint);
     }
-    lines.push(format!("{:INDENT$}{fingerprint}", "fingerprint"));
-    if let Some(SavedResults { folder, failures, earlier_failures }) = &session.results {
-        let mut files = folder.join("summary.json").display().to_string();
-        if *failures > 0 {
-            files += &format!(", {}/ ({})", SavedResults::FAILURES, many(*failures as u64, "file"));
-        }
-        lines.push(format!("{:INDENT$}{files}", "results"));
-        if *earlier_failures > 0 {
-            let (name, count) =
-                (SavedResults::EARLIER_FAILURES, many(*earlier_failures as u64, "file"));
-            lines.push(format!("{:INDENT$}{name}/ ({count}, kept until you use --prune)", ""));
-        }
+    if let Some(saved) = session.results.as_ref().filter(|_| layout.has_files) {
+        lines.extend(results::saved_files(report, saved));
     }
     lines
 }

@@ -48,6 +48,7 @@ pub fn text(report: ScenarioReport, format: ReportFormat) -> String {
         reports: &[report],
         scenarios: 1,
         is_quiet: false,
+        is_verbose: false,
         elapsed: Duration::ZERO,
         date: Stopwatch::start().date(),
     })

@@ -8,7 +8,19 @@ use super::json::JsonSweepReport;
 use super::tally::violation_sentence;
 use super::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human};
 use sim_record::property_results::{groups, property_results};
+use sim_record::run::catalogue::Catalogue;
 use sim_scenario::lines::line_of;
+
+/// Selects the optional parts of a sweep's report.
+#[derive(Clone, Copy)]
+pub struct ReportOptions<'a> {
+    /// Whether the terminal report includes the totals, and a row for each property.
+    pub is_verbose: bool,
+    /// The number of failing runs that the HTML report may draw. Each of them is run again.
+    pub drawn_runs: usize,
+    /// The available protocols, which describe the properties and flaws of a drawn run.
+    pub catalogue: &'a Catalogue,
+}
 
 /// The result of a scenario.
 pub struct ScenarioReport {
@@ -44,6 +56,7 @@ impl ScenarioReport {
         session: &ExecutionDetails<'_>,
         written: &str,
         seeds: String,
+        options: ReportOptions<'_>,
     ) -> serde_json::Result<Self> {
         let summary = report.summary;
         let json = serde_json::to_string_pretty(
@@ -58,11 +71,11 @@ impl ScenarioReport {
                 false => seeds,
             },
             elapsed: session.elapsed,
-            summary: human::summary(&report, session),
+            summary: human::summary(&report, session, options.is_verbose),
             brief: human::brief(&report, session),
             json: json + "\n",
             broken: broken(&report, session, written),
-            details: Some(SweepStatistics::of(&report, session)),
+            details: Some(SweepStatistics::of(&report, session, options)),
             ending: report.ending,
         })
     }

@@ -20,6 +20,8 @@ pub struct SuiteReport<'a> {
     pub scenarios: usize,
     /// Whether to hide progress output and the results of passing scenarios.
     pub is_quiet: bool,
+    /// Whether to print the full report of every scenario.
+    pub is_verbose: bool,
     /// The elapsed wall-clock time.
     pub elapsed: Duration,
     /// The date and time at which the suite started.
@@ -71,6 +73,7 @@ pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String
             report.brief.clone()
         }
         SuiteReport { scenarios: 1, .. } => report.summary.clone(),
+        SuiteReport { is_verbose: true, .. } => format!("\n{}", report.summary),
         SuiteReport { is_quiet: true, .. } if report.ending.word == VerdictKind::Passed => {
             String::new()
         }

@@ -95,6 +95,10 @@ pub(crate) struct RunArgs {
     /// Hide progress, and print only failures and the verdict
     #[arg(long, short)]
     pub(crate) quiet: bool,
+
+    /// Also print the totals of faults, messages and requests, and a row for each property
+    #[arg(long, short, conflicts_with = "quiet")]
+    pub(crate) verbose: bool,
 }
 
 /// The number of seeds to run twice as a determinism check.

@@ -46,7 +46,37 @@ interface Violated {
   heading: string;
   is_expected: boolean;
   runs: number;
-  causes: { name: string; runs: number; example: string; replay: string }[];
+  causes: Cause[];
+}
+
+interface Cause {
+  name: string;
+  runs: number;
+  example: string;
+  seed: string;
+  explain: string;
+  replay: string;
+  drawn: DrawnRun | null;
+}
+
+interface DrawnRun {
+  operations: Offending[];
+  crashes: [node: string, moment: Moment][];
+  timeline: string | null;
+}
+
+interface Offending {
+  id: string;
+  request: string;
+  result: string | null;
+  is_answered: boolean;
+  start: Moment;
+  end: Moment | null;
+}
+
+interface Moment {
+  time: number;
+  event: number;
 }
 
 interface Property {

@@ -83,7 +83,8 @@ function violated({ heading, is_expected: isExpected, runs, causes }) {
   return make("article", { className: isExpected ? "violation expected" : "violation" },
     make("h3", {}, heading + (isExpected ? ", as expected" : "")),
     ...causes.map((cause, rank) => make("div", { className: "cause" },
-      make("details", { open: rank === 0 }, make("summary", {}, make("b", {}, counted(cause.runs, "run")), " " + cause.name), make("pre", {}, cause.example)),
+      make("details", { open: rank === 0 }, make("summary", {}, make("b", {}, counted(cause.runs, "run")), " " + cause.name), make("pre", {}, cause.example),
+        ...drawnRun(cause), copyButton(cause.explain)),
       copyButton(cause.replay))),
     rest ? make("p", { className: "hint" }, `Rarer causes account for ${counted(rest, "more run")}. summary.json lists them.`) : null);
 }

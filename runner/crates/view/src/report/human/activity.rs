@@ -3,7 +3,7 @@
 use sim_core::check::builtin;
 use sim_core::counters::RunCounters;
 
-use super::{INDENT, paragraph};
+use super::{INDENT, labelled, paragraph};
 use crate::report::fault_counts::faults;
 use crate::terminal::DOUBTFUL;
 use sim_record::summary::SweepSummary;
@@ -132,6 +132,21 @@ fn schedule(summary: &SweepSummary) -> Vec<String> {
         })
         .collect();
     aligned(&rows)
+}
+
+/// Lists the entries of the scenario's `schedule` that no run applied.
+pub(super) fn unapplied_decisions(summary: &SweepSummary) -> Vec<String> {
+    let decisions = summary.expectations.schedule.iter().zip(&summary.taken);
+    let unapplied =
+        decisions.filter(|(_, runs)| **runs == 0).map(|((_, anchor), _)| anchor.as_str());
+    let text = match &unapplied.collect::<Vec<_>>()[..] {
+        [] => return Vec::new(),
+        [only] => format!("NEVER APPLIED: {only}"),
+        [first, rest @ ..] => {
+            format!("NEVER APPLIED: {first}, and {}", many(rest.len() as u64, "more decision"))
+        }
+    };
+    labelled("schedule", &text)
 }
 
 /// Formats the non-zero counts, as in `1,234 delivered`.

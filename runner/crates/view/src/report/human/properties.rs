@@ -1,11 +1,15 @@
 //! The sections of the terminal report that show the result of each property and the measured quantities.
 
+use std::collections::BTreeMap;
+
 use anstyle::Style;
 use sim_core::check::builtin;
 
-use super::{INDENT, paragraph};
+use super::layout::{Layout, columns};
+use super::{INDENT, labelled, paragraph};
 use crate::report::figures::EstimateReport;
 use crate::report::tally::Tally;
+use crate::report::{SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::checklist::CheckStatus;
 use sim_record::measure::QuantityKind;
@@ -14,9 +18,117 @@ use sim_record::summary::SweepSummary;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, grouped, many};
 
-/// Formats a table with the result of each property that the scenario checks.
-pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<String> {
+/// Formats the result of each expectation. Unless the report is verbose, those with the same result share a line.
+pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String> {
+    let (summary, invariants) = (report.summary, report.prepared.invariants());
     let results = property_results(summary);
+    if layout.is_verbose {
+        return table(&results, summary, &invariants);
+    }
+    // The verdict has the tally of a single violated property, unless it has a different problem to report.
+    let is_in_verdict = |row: &PropertyResult| {
+        let is_decided = matches!(report.ending.word, VerdictKind::Passed | VerdictKind::Failed);
+        is_decided
+            && summary.failures.len() == 1
+            && row.broken > 0
+            && Tally::of(row, summary).is_some()
+    };
+    let (mut own_rows, mut shared) = (Vec::new(), BTreeMap::<SharedResult, Vec<String>>::new());
+    for row in results {
+        match SharedResult::of(&row, summary, &invariants) {
+            Some(result) => shared.entry(result).or_default().push(name_of(&row, summary)),
+            None if is_in_verdict(&row) => {}
+            None => own_rows.push(row),
+        }
+    }
+    let shared = shared.iter().flat_map(|(result, names)| result.describe(names, summary, layout));
+    shared.chain(table(&own_rows, summary, &invariants)).collect()
+}
+
+/// A result that needs no row of its own, in the order in which the report lists them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum SharedResult {
+    /// The property held in every run that checked it. `reason` says why the others did not.
+    Held { unchecked: u64, reason: Option<&'static str> },
+    /// The invariant held in every run until another property failed.
+    Unfinished,
+    /// Another property failed in every run before this one could be checked.
+    Preempted,
+    /// No run of a failed sweep checked the property, not even those that passed.
+    Unchecked,
+    /// A failed sweep reached the coverage point. In other sweeps, how often it did so can be the main result.
+    Reached,
+    /// A failed sweep, whose runs ended early, did not reach the coverage point.
+    Missed,
+}
+
+impl SharedResult {
+    fn of(row: &PropertyResult, summary: &SweepSummary, invariants: &[&str]) -> Option<Self> {
+        use ExpectationKind::{Always, Eventually, Often, Sometimes};
+        let all_failed = summary.ran > 0 && summary.broken_runs() == summary.ran;
+        Some(match (row.tense, &row.status) {
+            (Always | Eventually, CheckStatus::Held) => Self::Held {
+                unchecked: summary.ran.saturating_sub(row.runs),
+                reason: why_partly_checked(row, summary),
+            },
+            (Always | Eventually, CheckStatus::NotChecked(_) | CheckStatus::Exempt(_))
+                if all_failed =>
+            {
+                if invariants.contains(&row.property) {
+                    Self::Unfinished
+                } else {
+                    Self::Preempted
+                }
+            }
+            (Always | Eventually, CheckStatus::NotChecked(_) | CheckStatus::Exempt(_))
+                if summary.has_failed() && row.undecided == 0 =>
+            {
+                Self::Unchecked
+            }
+            (Sometimes | Often, CheckStatus::Held) if summary.has_failed() => Self::Reached,
+            (Sometimes | Often, _) if row.runs == 0 && summary.has_failed() => Self::Missed,
+            _ => return None,
+        })
+    }
+
+    fn describe(self, names: &[String], summary: &SweepSummary, layout: Layout) -> Vec<String> {
+        let list = |label, lead: &str| {
+            let text = format!("{lead}{}", names.join(", "));
+            let mut items = names.to_vec();
+            items[0].insert_str(0, lead);
+            // Keep a name such as `reply within 2s` on one line, if the first one leaves room for its comma.
+            if INDENT + columns(&items[0]) < WIDTH {
+                paragraph(label, &items)
+            } else {
+                labelled(label, &text)
+            }
+        };
+        let list_or_count = |label, lead: &str, noun: &str| match list(label, lead) {
+            lines if layout.names_results || lines.len() == 1 || names.len() == 1 => lines,
+            _ => labelled(label, &format!("{lead}{} {noun} (see --verbose)", names.len())),
+        };
+        match self {
+            Self::Held { unchecked, reason } => {
+                let runs = many(summary.ran - unchecked, "run");
+                let lead = match unchecked {
+                    0 => format!("in {runs}: "),
+                    _ => format!("in {runs}, not checked in {}: ", grouped(unchecked)),
+                };
+                let mut lines = list_or_count("held", &lead, "properties");
+                lines.extend(reason.map(|reason| format!("{:INDENT$}({reason})", "")));
+                lines
+            }
+            Self::Unfinished => list("unfinished", "no violation before the runs stopped: "),
+            Self::Preempted => list("not checked", "because another property failed: "),
+            Self::Unchecked => list("not checked", "in any run: "),
+            Self::Reached => list_or_count("reached", "", "expected coverage points"),
+            Self::Missed => list_or_count("not reached", "", "expected coverage points"),
+        }
+    }
+}
+
+/// Formats a table with a row for each result.
+fn table(results: &[PropertyResult], summary: &SweepSummary, invariants: &[&str]) -> Vec<String> {
     let names: Vec<String> = results.iter().map(|row| name_of(row, summary)).collect();
     let widest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let room = WIDTH.saturating_sub(INDENT + widest + 2);
@@ -43,7 +155,19 @@ pub(super) fn properties(summary: &SweepSummary, invariants: &[&str]) -> Vec<Str
     for (line, note) in notes.into_iter().rev() {
         lines.insert(line, format!("{:INDENT$}({note})", ""));
     }
-    lines
+    lines.into_iter().flat_map(narrowed).collect()
+}
+
+/// Makes a row of a table fit, by removing the padding before its last cell or moving that cell to the next line.
+fn narrowed(row: String) -> Vec<String> {
+    let Some((start, last)) = row.rsplit_once("  ").filter(|_| columns(&row) > WIDTH) else {
+        return vec![row];
+    };
+    let (start, room) = (start.trim_end(), WIDTH.saturating_sub(columns(last)));
+    match columns(start) + 2 <= room {
+        true => vec![format!("{start:room$}{last}")],
+        false => vec![start.into(), format!("{:INDENT$}  {last}", "")],
+    }
 }
 
 fn name_of(row: &PropertyResult, summary: &SweepSummary) -> String {
@@ -180,8 +304,5 @@ pub(super) fn measured(summary: &SweepSummary) -> Vec<String> {
     }
     let mut lines = aligned(&rows);
     lines.extend(lengths);
-    if !lines.is_empty() {
-        lines.push(String::new());
-    }
     lines
 }

@@ -10,26 +10,31 @@ use crate::report::{ExecutionDetails, SweepReport, VerdictKind};
 use sim_record::history::{Operation, OperationStatus};
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
-/// The maximum number of requests to show.
-const REQUESTS: usize = 14;
 /// The maximum length of a request and its reply, in characters.
 const LENGTH: usize = 200;
 /// Collecting the replies requires an extra run. That run is skipped if the average run takes longer than this.
 const LONG_RUN: Duration = Duration::from_secs(5);
 
-/// Formats the scripted requests and their results in the run with the first seed, followed by an empty line.
-pub(super) fn script(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> Vec<String> {
+/// Returns the scripted requests of the run with the first seed, each with its sender.
+pub(super) fn requests(
+    report: &SweepReport<'_>,
+    session: &ExecutionDetails<'_>,
+) -> Vec<(String, Operation)> {
     let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
     let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
     if !is_quick || report.ending.word == VerdictKind::Interrupted {
         return Vec::new();
     }
-    let operations = report.prepared.script_history(seed);
+    report.prepared.script_history(seed)
+}
+
+/// Formats up to `limit` scripted requests and their results.
+pub(super) fn script(operations: &[(String, Operation)], seed: u64, limit: usize) -> Vec<String> {
     if operations.is_empty() {
         return Vec::new();
     }
     let mut lines = vec![format!("{:INDENT$}requests and their replies in seed {seed}", "script")];
-    let shown = most_informative(&operations);
+    let shown = most_informative(operations, limit);
     for (sender, operation) in &shown {
         let time = operation.invoked.time.since(Time::ZERO).to_string();
         let text = readable(&format!("{sender}: {} -> {}", operation.asked, result(operation)));
@@ -41,7 +46,6 @@ pub(super) fn script(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -
         let rest = many((operations.len() - shown.len()) as u64, "more request");
         lines.push(format!("{:INDENT$}and {rest}, which `replay --plot` shows", ""));
     }
-    lines.push(String::new());
     lines
 }
 
@@ -55,15 +59,15 @@ fn result(operation: &Operation) -> &str {
 
 /// Chooses which operations to show. It prefers rare replies over common ones such as `done`, and always keeps the last
 /// few, because a script usually ends with its key result.
-fn most_informative(operations: &[(String, Operation)]) -> Vec<&(String, Operation)> {
+fn most_informative(operations: &[(String, Operation)], limit: usize) -> Vec<&(String, Operation)> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for (_, operation) in operations {
         *counts.entry(result(operation)).or_default() += 1;
     }
-    let (before, last) = operations.split_at(operations.len().saturating_sub(REQUESTS / 3));
+    let (before, last) = operations.split_at(operations.len().saturating_sub(limit / 3));
     let mut shown: Vec<_> = before.iter().collect();
     shown.sort_by_key(|(_, operation)| (counts[result(operation)], Reverse(operation.invoked)));
-    shown.truncate(REQUESTS - last.len());
+    shown.truncate(limit - last.len());
     shown.sort_by_key(|(_, operation)| operation.invoked);
     shown.extend(last);
     shown

@@ -1,0 +1,79 @@
+//! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
+
+use sim_core::fault::FaultCategory;
+use sim_scenario::vocabulary::runs_programs;
+
+use super::SweepReport;
+
+/// The message types of every service that uses the simulated TCP and UDP stack. They are not the service's own.
+const PACKET_TYPES: [&str; 9] =
+    ["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];
+
+/// The categories of faults that most protocols should survive, with the fault kinds in each.
+const FAULTS: [(&str, &[FaultCategory]); 4] = [
+    ("partitions", &[FaultCategory::Partition, FaultCategory::Cut]),
+    ("crashes", &[FaultCategory::Crash]),
+    ("pauses", &[FaultCategory::Pause]),
+    (
+        "disk faults",
+        &[
+            FaultCategory::DiskFails,
+            FaultCategory::DiskFull,
+            FaultCategory::DiskSlow,
+            FaultCategory::DiskRots,
+            FaultCategory::DiskForgets,
+        ],
+    ),
+];
+
+/// Returns the faults, messages and coverage points that never occurred in any run, grouped by category. Empty
+/// categories are omitted.
+pub(super) fn never_seen(report: &SweepReport<'_>) -> Vec<(&'static str, Vec<&'static str>)> {
+    let totals = &report.summary.totals;
+    let injected = |families: &[FaultCategory]| {
+        families.iter().map(|family| totals.faults[*family as usize]).sum::<u64>()
+    };
+    let faults = [
+        ("message loss", totals.lost + injected(&[FaultCategory::Drop])),
+        ("duplicated messages", totals.duplicated + injected(&[FaultCategory::Copy])),
+    ];
+    let faults =
+        faults.into_iter().chain(FAULTS.map(|(name, families)| (name, injected(families))));
+    let faults = faults.filter(|(_, count)| *count == 0).map(|(name, _)| name);
+    let sorts: [(&str, Vec<&str>); 3] = [
+        ("faults", faults.collect()),
+        ("messages", unsent_messages(report)),
+        ("coverage points", unreached_points(report)),
+    ];
+    sorts.into_iter().filter(|(_, names)| !names.is_empty()).collect()
+}
+
+/// Returns the message types that the system under test declares, but never sent.
+pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
+    let messages = report.summary.expectations.words.messages;
+    if runs_programs(report.protocol) || messages == PACKET_TYPES {
+        return Vec::new();
+    }
+    let counts = report.summary.totals.kinds.iter().chain(std::iter::repeat(&0));
+    messages.iter().zip(counts).filter(|(_, count)| **count == 0).map(|(name, _)| *name).collect()
+}
+
+/// Returns the coverage points that the system under test declares, but never reached. A program declares a point by
+/// giving it a log pattern.
+pub(super) fn unreached_points(report: &SweepReport<'_>) -> Vec<&'static str> {
+    let summary = report.summary;
+    let declared = match runs_programs(report.protocol) {
+        true => report.prepared.config_usage().point_patterns.into_iter().collect(),
+        false => summary.expectations.words.points.clone(),
+    };
+    let unreached = declared.into_iter().filter(|point| !summary.reached.contains_key(point));
+    unreached.map(|point| summary.renames().point(point)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_packet_types_are_those_of_the_simulated_network_stack() {
+        assert_eq!(super::PACKET_TYPES, sim_os::net::Packet::KINDS);
+    }
+}
