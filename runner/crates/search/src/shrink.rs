@@ -8,7 +8,8 @@
 //! Shrinking has three phases:
 //! 1. Remove large parts of the scenario at once, which takes only a few runs.
 //! 2. Remove everything else that is not needed. A removal may change the remaining random choices, so each candidate
-//!    is also tried with a few other seeds.
+//!    is also tried with a few other seeds. If a swarm generated the run and too much remains, search for the same
+//!    failure in scenarios that are arranged differently.
 //! 3. Replace the random choices with a fixed schedule, so that the run fails on every seed, and try all removals
 //!    again.
 
@@ -20,8 +21,10 @@ mod draft;
 mod header;
 mod lists;
 mod losses;
+mod mutations;
 mod nodes;
 mod oracle;
+mod outages;
 mod pins;
 mod preconditions;
 mod recovery;
@@ -33,6 +36,7 @@ mod signature;
 mod size;
 mod strategies;
 mod times;
+mod walk;
 
 use std::sync::atomic::AtomicBool;
 use std::sync::{Mutex, PoisonError};
@@ -50,6 +54,7 @@ use sim_record::run::catalogue::Catalogue;
 use self::budget::ShrinkBudget;
 use self::draft::CandidateScenario;
 use self::oracle::{CandidateTester, SeedPolicy};
+use self::outages::OutageLimits;
 use self::preconditions::ShrinkConstraints;
 use self::search::Shrinker;
 use self::signature::{FailureFingerprint, MatchStrictness};
@@ -168,6 +173,9 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
         servers::shrink(&mut search);
         return search.end(Counterexample::of(&search));
     }
+    if options.has_drawn_faults && !search.oracle.preconditions.keeps_times() {
+        search.outage_limits = Some(OutageLimits::of(&search.best));
+    }
     let found = strategies::try_each(&mut search);
     search.end(found)
 }
@@ -257,6 +265,7 @@ impl<'a> Shrinker<'a> {
             outcome: options.outcome.clone(),
             cannot_write_requests: false,
             is_control_unsuitable: false,
+            outage_limits: None,
         };
         // Publish an initial result now, because running the correct implementation for comparison may take a long
         // time.

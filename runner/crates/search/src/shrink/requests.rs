@@ -4,11 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_core::Time;
 use sim_yaml::{Node, scalar};
 
+use sim_record::run_trace::{DeliveryStatus, RunTrace};
 use sim_scenario::schedule_entry::as_node;
 
-use super::draft::{CandidateScenario, PAUSE, entry, is_generated, path};
+use super::draft::{CandidateScenario, PAUSE, entry, is_generated, length, path};
 use super::lists::drop_entries;
 use super::oracle::SeedPolicy;
 use super::search::Shrinker;
@@ -56,7 +58,7 @@ pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
     };
     let mut script = best.list("script").to_vec();
     script.extend(asked.into_iter().map(|asked| {
-        let at = asked.at.since(sim_core::Time::ZERO).to_string();
+        let at = asked.at.since(Time::ZERO).to_string();
         as_node(&[("at", at), ("by", asked.by), ("do", asked.what)])
     }));
     let mut quiet = clients.clone();
@@ -93,6 +95,58 @@ pub(super) fn move_to_local_clients(search: &mut Shrinker<'_>) -> bool {
         number += 1;
     }
     changed
+}
+
+/// Tries to send each generated request straight to the node that served it, at the time at which it arrived there.
+/// This drops the retries and redirects before that, so that the faults that caused them can be removed.
+pub(super) fn pin_to_serving_nodes(search: &mut Shrinker<'_>) {
+    // A co-located client shares the outages of its node, which could make a correct system miss a deadline.
+    if search.oracle.preconditions.needs_progress() {
+        return;
+    }
+    let Some(scenario) = search.oracle.load(&search.best) else { return };
+    let run = scenario.chronicle_without_states(search.best.seed, None);
+    let script = search.best.list("script");
+    let direct = |number: usize| {
+        let line = Some(&script[number]).filter(|line| line.get(PAUSE).is_none())?;
+        let (node, at) = served(&run, script, line)?;
+        let mut direct = in_order(line, &node);
+        direct.set("at", Some(scalar(at.since(Time::ZERO).to_string())));
+        Some((number, direct))
+    };
+    let lines: Vec<(usize, Node)> = (0..script.len()).filter_map(direct).collect();
+    let mut pin = |lines: &[(usize, Node)]| {
+        let mut script = search.best.list("script").to_vec();
+        lines.iter().for_each(|(number, line)| script[*number] = line.clone());
+        let pinned = search.best.with_list("script", script);
+        let unused = if has_client_requests(&pinned) { &[][..] } else { &["count", "queue"] };
+        let without = |draft: CandidateScenario, key| draft.with_at(&path(&["clients", key]), None);
+        search.try_candidate(unused.iter().copied().fold(pinned, without))
+    };
+    if !lines.is_empty() && !pin(&lines) {
+        lines.chunks(1).for_each(|line| _ = pin(line));
+    }
+}
+
+/// Returns the node that answered the request on `line`, and when the request first reached it. Without an answer, this
+/// is the first node that received the request and did not redirect it.
+fn served(run: &RunTrace, script: &[Node], line: &Node) -> Option<(String, Time)> {
+    let client = line.get("by")?.text()?;
+    let is_earlier = |other: &&Node| {
+        other.get("by").and_then(Node::text) == Some(client)
+            && length(other.get("at")) < length(line.get("at"))
+    };
+    let mut operations = run.operations.iter().filter(|it| it.id.client.to_string() == client);
+    let id = operations.nth(script.iter().filter(is_earlier).count())?.id;
+    let messages =
+        |kind| run.messages.iter().filter(move |it| it.request == Some(id) && it.kind == kind);
+    let replier = messages("reply").next().map(|reply| reply.from);
+    messages("request").find_map(|request| {
+        let DeliveryStatus::Received(step) = request.end else { return None };
+        let is_served = replier.is_none_or(|node| node == request.to)
+            && messages("redirect").all(|redirect| redirect.sent != step);
+        is_served.then(|| (run.name(request.to), run.event(step).time))
+    })
 }
 
 /// Tries to reassign the request on script line `number` to a client that is co-located with a node. If `number` is

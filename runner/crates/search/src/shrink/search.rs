@@ -9,6 +9,7 @@ use sim_record::report::RunReport;
 use super::budget::ShrinkBudget;
 use super::draft::{CandidateScenario, YamlPath};
 use super::oracle::{CandidateTester, SeedPolicy, TrialResult};
+use super::outages::OutageLimits;
 use super::size::CounterexampleSize;
 use super::{Counterexample, SharedBestResult};
 
@@ -42,6 +43,9 @@ pub(super) struct Shrinker<'a> {
     /// Set if the reference implementation also fails the original scenario, and so cannot be used as a baseline for
     /// comparison.
     pub(super) is_control_unsuitable: bool,
+    /// The limits within which network faults may be rearranged. `None` if nothing may be rearranged, because the user
+    /// chose the faults or their times.
+    pub(super) outage_limits: Option<OutageLimits>,
 }
 
 impl Shrinker<'_> {
@@ -80,7 +84,8 @@ impl Shrinker<'_> {
         self.first_on(seeds, candidates.len(), |number| Some(candidates[number].clone()))
     }
 
-    fn first_on(
+    /// Like [`first`](Self::first), but tests the candidates on `seeds`.
+    pub(super) fn first_on(
         &mut self,
         seeds: SeedPolicy,
         count: usize,

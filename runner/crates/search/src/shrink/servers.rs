@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use sim_core::Duration;
 use sim_yaml::Node;
 
-use super::draft::CandidateScenario;
+use super::draft::{CandidateScenario, kind};
 use super::search::Shrinker;
 use super::{coarse, lists, recovery, settings, times};
 
@@ -40,11 +40,6 @@ pub(super) fn shrink(search: &mut Shrinker<'_>) {
 
 fn drop_faults(search: &mut Shrinker<'_>) -> bool {
     lists::drop_ranges(search, "faults") | lists::drop_ranges(search, "schedule")
-}
-
-/// Returns the first key of a fault or schedule entry. That key, such as `crash`, identifies the kind of entry.
-fn kind(entry: &Node) -> Option<&str> {
-    entry.entries().first()?.0.text()
 }
 
 /// For each kind of entry in a list, such as `crash`, tries to remove all entries of that kind at once.

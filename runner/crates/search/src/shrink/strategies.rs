@@ -3,8 +3,9 @@
 use super::nodes::NodeRemovalMode;
 use super::oracle::SeedPolicy;
 use super::search::Shrinker;
+use super::size::CounterexampleSize;
 use super::{
-    Counterexample, coarse, lists, losses, nodes, pins, recovery, requests, settings, times,
+    Counterexample, coarse, lists, losses, nodes, pins, recovery, requests, settings, times, walk,
 };
 
 /// An order in which to apply the shrinking passes. No order is always best, so several are tried.
@@ -63,6 +64,10 @@ pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
         let is_completed = take_shortcut(search, strategy);
         has_completed_one |= is_completed;
         if is_completed {
+            if strategy.shortcut.is_none() {
+                remove_faults(search);
+            }
+            rearrange(search, strategy);
             remove_parts(search, strategy, THOROUGH);
             pin_random_choices(search);
         }
@@ -89,13 +94,52 @@ fn take_shortcut(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
     const MAX_QUICK_RUNS: u64 = 1_000;
     match strategy.shortcut {
         None => return true,
-        Some(Shortcut::LargeCuts) => coarse::remove_most(search),
+        Some(Shortcut::LargeCuts) => {
+            coarse::remove_most(search);
+            if search.outage_limits.is_some() && has_many_faults(&Counterexample::of(search).size) {
+                return false;
+            }
+        }
         Some(Shortcut::FewSeeds) => {
+            let has_fewer_faults = remove_faults(search);
             search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
             search.seeds = SeedPolicy::Own;
+            if has_fewer_faults {
+                return true;
+            }
         }
     }
     search.outcome.operations.count() <= FEW_REQUESTS
+}
+
+const fn has_many_faults(size: &CounterexampleSize) -> bool {
+    size.faults > walk::FEW_FAULTS
+}
+
+/// If the earlier strategies left many faults, searches for a run with fewer, and returns whether it found one. This
+/// comes before requests are removed, because a full workload triggers the bug with many more arrangements of faults.
+fn remove_faults(search: &mut Shrinker<'_>) -> bool {
+    const PATIENCE: u64 = 400;
+    let is_needed = search.smallest.as_ref().is_some_and(|known| has_many_faults(&known.size));
+    if !is_needed || !walk::is_worthwhile(search) {
+        return false;
+    }
+    times::end_sooner(search);
+    walk::search_again(search, PATIENCE)
+}
+
+/// Alternates between removing parts of the scenario and searching for an arrangement that needs fewer of them.
+fn rearrange(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
+    const PATIENCE: u64 = 1_500;
+    while walk::is_worthwhile(search) && !search.is_over() {
+        remove_parts(search, strategy, QUICK);
+        if walk::is_worthwhile(search) {
+            requests::pin_to_serving_nodes(search);
+        }
+        if !walk::search_again(search, PATIENCE) {
+            return;
+        }
+    }
 }
 
 /// Removes every part of the scenario that is not needed for the failure. A removal is kept if the scenario still fails

@@ -211,7 +211,7 @@ fn places(draft: &CandidateScenario) -> Vec<YamlPath> {
 }
 
 /// Returns a copy of the scenario in which each point in time `t` is replaced by `to(t)`.
-fn moved(draft: &CandidateScenario, to: impl Fn(u64) -> u64) -> CandidateScenario {
+pub(super) fn moved(draft: &CandidateScenario, to: impl Fn(u64) -> u64) -> CandidateScenario {
     let end = Duration::from_nanos(to(draft.duration().as_nanos()));
     let mut changed = draft.with_duration(end);
     for place in places(draft) {

@@ -1,0 +1,70 @@
+//! Searches for the same failure in a smaller scenario, when removing parts is not enough.
+//!
+//! In a random run, many faults are only needed by accident: one blocks a retry that would have repaired the damage, and
+//! another decides who is elected. None of them can be removed on its own. This search therefore also accepts
+//! [edits](super::mutations) that merely rearrange the scenario. That is a random walk among failing scenarios, and from
+//! some of those, a removal succeeds.
+
+use sim_core::rng::RngKey;
+
+use super::draft::CandidateScenario;
+use super::mutations::Mutator;
+use super::oracle::SeedPolicy;
+use super::search::Shrinker;
+use super::size::CounterexampleSize;
+use super::times;
+
+/// The number of faults and requests that is not worth a search.
+pub(super) const FEW_FAULTS: u64 = 2;
+const FEW_REQUESTS: usize = 4;
+/// The number of candidates that are drawn at a time.
+const BATCH: usize = 8;
+/// The number of new seeds on which a smaller candidate is tried.
+const OTHER_SEEDS: u64 = 2;
+/// The search starts to rearrange the scenario after this many runs without progress.
+const STALLED: u64 = 50;
+
+/// Whether the current scenario may be rearranged, and is large enough to justify it.
+pub(super) fn is_worthwhile(search: &Shrinker<'_>) -> bool {
+    let (faults, requests) = size(search);
+    search.outage_limits.is_some() && (faults > FEW_FAULTS || requests > FEW_REQUESTS)
+}
+
+fn size(search: &Shrinker<'_>) -> (u64, usize) {
+    (CounterexampleSize::of(&search.best, &search.outcome).faults, search.best.list("script").len())
+}
+
+/// Searches until the scenario is small, or `patience` runs in a row have not made it smaller. Returns whether it became
+/// smaller.
+pub(super) fn search_again(search: &mut Shrinker<'_>, patience: u64) -> bool {
+    let Some(limits) = search.outage_limits.clone() else { return false };
+    let (start, key) = (size(search), RngKey::new(search.budget.spent()));
+    let (mut round, mut wasted) = (0, 0);
+    while wasted < patience && is_worthwhile(search) && !search.is_over() {
+        round += 1;
+        let (best, before, spent) = (search.best.clone(), size(search), search.budget.spent());
+        let is_stalled = wasted >= STALLED;
+        let reduces = !is_stalled || round % 4 == 0;
+        let candidate = |number: usize| -> Option<CandidateScenario> {
+            let rng = key.about_both(round, number as u64).draw();
+            let mut mutator = Mutator { rng, limits: &limits };
+            if !reduces {
+                return mutator.rearrange(&best);
+            }
+            let smaller = mutator.reduce(&best)?;
+            let adjusts = is_stalled && number % 2 == 1;
+            adjusts.then(|| mutator.rearrange(&smaller)).flatten().or(Some(smaller))
+        };
+        let others = if reduces { OTHER_SEEDS } else { 0 };
+        let seeds = SeedPolicy::Any { from: round * OTHER_SEEDS, others };
+        search.first_on(seeds, BATCH, candidate);
+        if size(search) < before {
+            times::trim_end(search);
+            wasted = 0;
+        } else {
+            // A round in which no edit applies must count too, or the search might never end.
+            wasted += (search.budget.spent() - spent).max(1);
+        }
+    }
+    size(search) < start
+}
