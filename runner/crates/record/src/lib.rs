@@ -34,7 +34,7 @@ pub mod run;
 pub mod run_trace;
 pub mod signature;
 pub(crate) mod staleness;
-pub(crate) mod state;
+pub mod state;
 pub mod summary;
 mod sweep_verdict;
 mod text_trace;

@@ -1,12 +1,20 @@
-//! Computes a field-by-field diff of a process's state before and after a step.
+//! Reads the state of a process as a tree of fields, in order to display it or to compare it with another state.
 //!
 //! Each state is parsed from its `{:#?}` output. Whatever the state's type, that output can be read as a tree: a line
 //! that opens a bracket is the parent of the indented lines below it.
+
+mod diff;
+mod history;
+mod outline;
 
 use std::borrow::Cow;
 use std::rc::Rc;
 
 use sim_text::words::clipped;
+
+pub use self::diff::{Edit, StateChange, changes, differing_leaves};
+pub use self::history::StateHistory;
+pub use self::outline::outline;
 
 /// The state of a process before and after a step.
 #[derive(Clone)]
@@ -22,18 +30,9 @@ impl StateTransition {
         parts(&self.before).into_iter().map(line).collect()
     }
 
-    /// Describes each change, as in `commit 3 -> 4` or `votes + n2`.
+    /// Describes each change, as in `commit 3 -> 4` or `log[3] removed: x`.
     pub(crate) fn lines(&self) -> Vec<String> {
-        let mut lines = Vec::new();
-        if self.before != self.after {
-            diff(
-                "",
-                &DebugTreeNode::parse(&self.before),
-                &DebugTreeNode::parse(&self.after),
-                &mut lines,
-            );
-        }
-        lines
+        changes(&self.before, &self.after).iter().map(ToString::to_string).collect()
     }
 }
 
@@ -51,6 +50,7 @@ pub(crate) fn on_one_line(printed: &str) -> String {
 }
 
 /// A node in the tree parsed from `Debug` output.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct DebugTreeNode<'a> {
     /// The field name or map key, if any.
     name: Cow<'a, str>,
@@ -64,8 +64,18 @@ struct DebugTreeNode<'a> {
 impl<'a> DebugTreeNode<'a> {
     fn parse(printed: &'a str) -> Self {
         let lines: Vec<IndentedLine<'a>> = printed.lines().map(IndentedLine::of).collect();
-        let (item, _) = Self::at(&lines, false);
-        item
+        let (first, mut taken) = Self::at(&lines, false);
+        if taken >= lines.len() {
+            return first;
+        }
+        // A handwritten `Debug` may print several lines without any brackets around them.
+        let mut inside = vec![first];
+        while taken < lines.len() {
+            let (item, its) = Self::at(&lines[taken..], false);
+            inside.push(item);
+            taken += its;
+        }
+        Self { inside, ..Self::of("", false) }
     }
 
     /// Parses the value that starts on the first line, and returns it with the number of lines consumed.
@@ -114,11 +124,19 @@ impl<'a> DebugTreeNode<'a> {
         if self.close.is_empty() && self.inside.is_empty() {
             return if self.text == "None" { "none".into() } else { self.text.into() };
         }
-        let inside = self.inside.iter().map(|item| match &*item.name {
-            "" => item.short(),
-            name => format!("{name}: {}", item.short()),
-        });
-        let inside = inside.collect::<Vec<_>>().join(", ");
+        self.around(self.inside.iter().map(Self::with_name).collect::<Vec<_>>().join(", "))
+    }
+
+    /// Like `short`, but starts with the field name or map key, if there is one.
+    fn with_name(&self) -> String {
+        match &*self.name {
+            "" => self.short(),
+            name => format!("{name}: {}", self.short()),
+        }
+    }
+
+    /// Encloses the text of the children in this value's brackets.
+    fn around(&self, inside: String) -> String {
         match self.text {
             "Some(" => inside,
             text if text.ends_with(" {") => format!("{text} {inside} {}", self.close),
@@ -142,6 +160,11 @@ impl<'a> DebugTreeNode<'a> {
         is_within.then(|| self.short()).filter(|short| short.chars().count() <= room)
     }
 
+    /// Returns the content of a wrapper, such as `Some(…)`, a newtype or an enum variant with one field.
+    fn wrapped(&self) -> Option<&Self> {
+        self.inside.first().filter(|_| self.inside.len() == 1 && self.close == ")")
+    }
+
     /// Whether every child has a name.
     fn is_named(&self) -> bool {
         self.inside.iter().all(|item| !item.name.is_empty())
@@ -159,77 +182,6 @@ impl<'a> DebugTreeNode<'a> {
             item.part(&child_path(path, item, number), parts);
         }
     }
-}
-
-/// Compares two values recursively, and appends a description of each difference to `lines`.
-fn diff(
-    path: &str,
-    before: &DebugTreeNode<'_>,
-    after: &DebugTreeNode<'_>,
-    lines: &mut Vec<String>,
-) {
-    let (was, is) = (before.short(), after.short());
-    if was == is {
-        return;
-    }
-    let is_short = was.chars().count().max(is.chars().count()) <= SPLIT_ABOVE / 2;
-    let alike = before.text == after.text && !before.inside.is_empty() && !after.inside.is_empty();
-    if !alike || is_short && !path.is_empty() {
-        let (was, is) = (clipped(&was, MAX_VALUE_LENGTH), clipped(&is, MAX_VALUE_LENGTH));
-        return lines.push(format!("{path} {was} -> {is}").trim_start().into());
-    }
-    if before.is_named() && after.is_named() {
-        diff_by_name(path, before, after, lines);
-    } else {
-        diff_by_index(path, before, after, lines);
-    }
-}
-
-fn diff_by_name(
-    path: &str,
-    before: &DebugTreeNode<'_>,
-    after: &DebugTreeNode<'_>,
-    lines: &mut Vec<String>,
-) {
-    for (number, item) in after.inside.iter().enumerate() {
-        match before.inside.iter().find(|known| known.name == item.name) {
-            Some(known) => diff(&child_path(path, item, number), known, item, lines),
-            None => lines.push(describe_item(path, '+', item)),
-        }
-    }
-    let gone = |item: &&DebugTreeNode<'_>| !after.inside.iter().any(|left| left.name == item.name);
-    lines.extend(before.inside.iter().filter(gone).map(|item| describe_item(path, '-', item)));
-}
-
-/// Compares two lists. If they have the same length, they are compared item by item. Otherwise, their common prefix and
-/// suffix are skipped, and the remaining items are reported as removed or added.
-fn diff_by_index(
-    path: &str,
-    before: &DebugTreeNode<'_>,
-    after: &DebugTreeNode<'_>,
-    lines: &mut Vec<String>,
-) {
-    let (was, is) = (&before.inside[..], &after.inside[..]);
-    if was.len() == is.len() {
-        for (number, (was, is)) in was.iter().zip(is).enumerate() {
-            diff(&child_path(path, is, number), was, is, lines);
-        }
-        return;
-    }
-    let same = |(was, is): &(&DebugTreeNode<'_>, &DebugTreeNode<'_>)| was.short() == is.short();
-    let first = was.iter().zip(is).take_while(same).count();
-    let (was, is) = (&was[first..], &is[first..]);
-    let last = was.iter().rev().zip(is.iter().rev()).take_while(same).count();
-    let (was, is) = (&was[..was.len() - last], &is[..is.len() - last]);
-    lines.extend(was.iter().map(|item| describe_item(path, '-', item)));
-    lines.extend(is.iter().map(|item| describe_item(path, '+', item)));
-}
-
-/// Describes an added or removed item.
-fn describe_item(path: &str, sign: char, item: &DebugTreeNode<'_>) -> String {
-    let name = if item.name.is_empty() { String::new() } else { format!("{}: ", item.name) };
-    let text = clipped(&item.short(), MAX_VALUE_LENGTH);
-    format!("{path} {sign} {name}{text}").trim_start().into()
 }
 
 fn child_path(path: &str, item: &DebugTreeNode<'_>, number: usize) -> String {
@@ -390,22 +342,25 @@ mod tests {
     }
 
     #[test]
-    fn added_and_removed_items_have_a_sign() {
+    fn added_and_removed_items_are_listed_one_by_one() {
         let before = SampleNodeState { log: entries(3), ..node() };
         let after = SampleNodeState {
             log: entries(4),
             values: BTreeMap::from([(SampleNodeId(7), 1)]),
             ..node()
         };
-        let entry = "log + LogEntry { term: 4, what: \"a: text, with [brackets\" }";
+        let entry = "log[3] added: LogEntry { term: 4, what: \"a: text, with [brackets\" }";
         assert_eq!(change(&before, &after).lines(), [entry, "values {} -> {n7: 1}"]);
         let back = change(&after, &before).lines();
-        assert_eq!(back[0], entry.replace('+', "-"));
+        assert_eq!(back[0], entry.replace("added", "removed"));
         let many = |last| SampleNodeState {
             values: (0..40).chain([last]).map(|n| (SampleNodeId(n), 1)).collect(),
             ..node()
         };
-        assert_eq!(change(&many(41), &many(42)).lines(), ["values + n42: 1", "values - n41: 1"]);
+        assert_eq!(
+            change(&many(41), &many(42)).lines(),
+            ["values.n41 removed: 1", "values.n42 added: 1"]
+        );
     }
 
     #[test]
@@ -418,7 +373,7 @@ mod tests {
             (change.lines(), new.map(|(path, _)| path).collect())
         }
         let tuples = added(|n| ("vote", SampleNodeId(n)));
-        assert_eq!(tuples.0, ["+ (\"vote\", n10): 10"]);
+        assert_eq!(tuples.0, ["(\"vote\", n10) added: 10"]);
         assert_eq!(tuples.1, ["(\"vote\", n10)"]);
         assert_eq!(added(|n| format!("a: \"{n}")).1, [r#""a: \"10""#]);
     }

@@ -1,21 +1,24 @@
 //! Formats the output of `sim explain` in 80 columns. Only the headings and the violation are styled.
 
-mod abridged;
 mod arrows;
 pub mod brief;
+mod layout;
 mod lost_data;
+mod stall;
+mod steps;
 
 use anstyle::Style;
 use sim_core::subject::{Flaw, Renames};
 use sim_core::{Duration, Time};
 
+use self::layout::{Detail, hanging};
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::run_trace::RunTrace;
 use sim_search::explain::{
     CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve,
 };
 use sim_text::durations::rough;
-use sim_text::words::{WIDTH, clipped, wrapped};
+use sim_text::words::{WIDTH, wrapped};
 
 const HEADING: Style = Style::new().bold();
 
@@ -65,6 +68,11 @@ pub fn lines(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<S
         lines.extend(heading("What the disks lost"));
         lines.extend(lost_data::complete(data));
     }
+    lines.extend(explanation.stall.iter().flat_map(|it| stall::lines(it, Detail::Full)));
+    if !explanation.steps.is_empty() {
+        lines.extend(heading("The most relevant steps"));
+        lines.extend(steps::lines(explanation, Detail::Full));
+    }
     lines.extend(causal_history(explanation, about));
     lines.extend(prevention_section(explanation, about));
     lines.extend(decisive_step_section(explanation, about));
@@ -112,11 +120,7 @@ fn opening(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<Str
     };
     lines.extend(paragraph(&at));
     let message = with_short_durations(message);
-    let (first, rest) = message.split_once('\n').unwrap_or((&message, ""));
-    let sentence = wrapped(first, WIDTH - 2 * INDENT.len());
-    for line in sentence.iter().map(String::as_str).chain(rest.lines()) {
-        lines.push(format!("{INDENT}{INDENT}{}", clipped(line, WIDTH - 2 * INDENT.len())));
-    }
+    lines.extend(message.lines().flat_map(|line| hanging(&INDENT.repeat(2), line)));
     lines
 }
 
@@ -186,15 +190,9 @@ fn link(link: &EventSummary) -> Vec<String> {
     lines
 }
 
-/// Formats a step to the right of `head`, using at most two lines.
+/// Formats a step to the right of `head`.
 fn beside(head: &str, step: &str) -> Vec<String> {
-    let indent = head.chars().count();
-    let rows =
-        wrapped(&arrows::with_verbs(&with_short_durations(step)), WIDTH.saturating_sub(indent));
-    let Some((first, rest)) = rows.split_first() else { return vec![head.trim_end().to_owned()] };
-    let second = (!rest.is_empty()).then(|| format!("{:indent$}{INDENT}{}", "", rest.join(" ")));
-    let lines = std::iter::once(format!("{head}{first}")).chain(second);
-    lines.map(|line| clipped(&line, WIDTH)).collect()
+    hanging(head, &arrows::with_verbs(&with_short_durations(step)))
 }
 
 fn prevention_section(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {
@@ -283,7 +281,7 @@ fn decisive_step_section(explanation: &Explanation, about: &ExplanationContext<'
     lines.extend(lost.events.iter().flat_map(link));
     for entry in &lost.decisions {
         let about = entry.first().map(|(_, about)| about.as_str()).unwrap_or_default();
-        lines.push(clipped(&format!("{:23}random: {about}: {}", "", outcome(entry)), WIDTH));
+        lines.extend(hanging(&" ".repeat(23), &format!("random: {about}: {}", outcome(entry))));
     }
     lines
 }

@@ -16,6 +16,7 @@ use crate::recording::{Recording, ReplayResult};
 use crate::report::RunReport;
 use crate::run::inspection::Inspection;
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
+use crate::state::StateHistory;
 use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, SweepSummary};
 use crate::text_trace_options::TextTraceOptions;
@@ -180,6 +181,16 @@ pub trait PreparedScenario: Send + Sync {
     ) -> (RunTrace, EffectSourceLocations) {
         let _ = has_states;
         (self.chronicle_otherwise(seed, variation), EffectSourceLocations::default())
+    }
+    /// Like [`chronicle_with_lines`](Self::chronicle_with_lines), but also returns the complete state after each step.
+    #[doc(hidden)]
+    fn trace_with_states(
+        &self,
+        seed: u64,
+        variation: &RunVariation,
+    ) -> (RunTrace, EffectSourceLocations, StateHistory) {
+        let (run, lines) = self.chronicle_with_lines(seed, variation, true);
+        (run, lines, StateHistory::default())
     }
     /// Runs the scenario with the given seed, and returns the history of client operations. If `recording` is given,
     /// random decisions are replayed from it.

@@ -4,18 +4,19 @@
 //! If the control is the same code with the bug switched off, the two runs are identical until the buggy code first has
 //! a visible effect.
 
-use std::collections::BTreeSet;
+use sim_core::world::Endpoint;
 
-use sim_record::run_trace::{Effect, Event, EventId, EventKind, RunTrace, StateFieldChange};
+use sim_record::run_trace::{Effect, Event, EventId, RunTrace};
+use sim_record::state::{StateChange, differing_leaves};
 
 use super::evidence::step_start;
+use super::recorded::RecordedRun;
 
-/// Returns the first step of `run` that has different effects or state changes from the corresponding step of
-/// `control`.
-pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<EventId> {
-    // Ignore state fields that already differ at startup. They hold the configuration, including the setting that
-    // enables the bug.
-    let mut configuration = BTreeSet::new();
+/// Returns the first step of `failing` that has different effects or state changes from the corresponding step of
+/// `correct`.
+pub(super) fn first_difference(failing: &RecordedRun, correct: &RecordedRun) -> Option<EventId> {
+    let (run, control) = (&failing.run, &correct.run);
+    let settings = initial_differences(failing, correct);
     let violation = run.violation?;
     for id in (0..violation.0).map(EventId) {
         let (event, other) = (run.event(id), control.events.get(id.0));
@@ -28,11 +29,10 @@ pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<Eve
             // this step, since it is the first sign that they have diverged.
             return Some(step_start(run, id));
         };
-        let mut differing = differing_parts(&event.changed, &other.changed);
-        if matches!(event.what, EventKind::Start { found: None }) {
-            configuration.extend(differing.by_ref());
-        }
-        if differing.any(|path| !configuration.contains(path))
+        let states = failing.states.after(id).zip(correct.states.after(id));
+        let states = states.filter(|_| event.changed != other.changed);
+        let differences = states.map(|(one, other)| differing_leaves(one, other));
+        if differences.iter().flatten().any(|difference| !is_setting(difference, &settings))
             || effects(run, id) != effects(control, id)
         {
             return Some(step_start(run, id));
@@ -44,22 +44,24 @@ pub(super) fn first_difference(run: &RunTrace, control: &RunTrace) -> Option<Eve
     Some(step_start(run, step))
 }
 
-/// Returns the paths of the state fields that two steps change differently.
-fn differing_parts<'a>(
-    one: &'a [StateFieldChange],
-    other: &'a [StateFieldChange],
-) -> impl Iterator<Item = &'a str> {
-    let set = |parts: &'a [StateFieldChange]| -> BTreeSet<(&'a str, Option<&'a str>)> {
-        parts.iter().map(|part| (&*part.path, part.is.as_deref())).collect()
+/// Returns the fields that already differ when the nodes start. They hold the setting that switches the bug on.
+fn initial_differences(failing: &RecordedRun, correct: &RecordedRun) -> Vec<StateChange> {
+    let of_node = |place: &Endpoint| {
+        let Endpoint::Seat(node) = *place else { return None };
+        let [one, other] = [failing, correct].map(|run| run.states.first_and_last(node));
+        Some(differing_leaves(one?.0, other?.0))
     };
-    let differing: Vec<_> = set(one).symmetric_difference(&set(other)).copied().collect();
-    // Ignore fields whose path or value contains `flaw`. That setting differs between the two runs by design, and it
-    // may be copied into state that is created after startup.
-    let is_switch = |text: &str| text.contains("flaw");
-    let others = move |(path, value): &(&str, Option<&str>)| {
-        !is_switch(path) && !value.is_some_and(is_switch)
-    };
-    differing.into_iter().filter(others).map(|(path, _)| path)
+    failing.run.places.iter().filter_map(of_node).flatten().collect()
+}
+
+/// Whether a difference is one of the `settings`, or a copy of one in a part of the state that was created later. A copy
+/// has the same field name and the same pair of values.
+fn is_setting(difference: &StateChange, settings: &[StateChange]) -> bool {
+    let field = difference.path.rsplit('.').next();
+    settings.iter().any(|setting| {
+        setting.path == difference.path
+            || (setting.edit == difference.edit && setting.path.rsplit('.').next() == field)
+    })
 }
 
 /// Formats the effects of an event. The text does not say whether the sent messages were delivered, because that

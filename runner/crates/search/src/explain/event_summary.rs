@@ -9,7 +9,7 @@ use sim_record::run_trace::{EventId, EventKind, RunTrace};
 #[derive(Clone, Debug, Serialize)]
 pub struct EventSummary {
     /// The index of the event in the recorded run.
-    pub(crate) event: usize,
+    pub event: usize,
     pub(crate) time_ns: u64,
     /// The node or client at which the event happened.
     pub who: String,

@@ -3,7 +3,7 @@
 //!
 //! The selection needs no knowledge of the protocol. Each step is [scored](signals) based on what it does and on the
 //! [terms] that it shares with the violation message, such as requests, values and versions. The highest-scoring steps
-//! are then [ranked](ranking). For each step, the report shows the most informative input or effect.
+//! are then [ranked](ranking). The report shows the [details] of each.
 //!
 //! Data loss and stalls are not visible in any single message. To explain them, separate searches look for [restarts],
 //! stopped [timers] and the last [exchange] of messages with a lagging node.
@@ -14,32 +14,35 @@
 )]
 
 mod describer;
+mod details;
 mod exchange;
 mod focus;
 mod ranking;
-mod recovered_state;
 mod restarts;
 mod shapes;
 mod signals;
 mod terms;
 mod timers;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use sim_core::Time;
 
-use self::describer::{MAX_CHANGES, RowDescription, StepDescriber};
+use self::describer::RowDescription;
+pub(super) use self::describer::StepDescriber;
+pub use self::details::{RankedText, StepDetails};
 pub use self::exchange::PeerRelatedState;
 pub(super) use self::focus::step_start;
 use self::focus::{ViolationContext, triggering_line};
-pub(super) use self::shapes::shapes;
+pub(super) use self::shapes::{kind_of_input, shapes};
 use self::terms::{TermId, TermIndex};
+use super::handlers::{HandlerPositions, SourcePosition};
 use super::passing::PassingRunCoverage;
+use super::recorded::RecordedRun;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
 use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
-/// A step of the failing run that was selected as evidence.
+/// An input or effect in the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]
 pub struct EvidenceStep {
     /// The index of the event in the recorded run.
@@ -51,21 +54,11 @@ pub struct EvidenceStep {
     pub rank: usize,
     /// A description of the step's input, or of one of its effects.
     pub what: String,
-    /// For each space-separated word in `what`, a score of how relevant it is to the violation.
-    #[serde(skip)]
-    pub weights: Vec<f64>,
-    /// The state changes that the input caused, most relevant first. Empty if they would not help to explain the
-    /// violation.
+    /// If `what` is an input, the state changes that it caused, most relevant first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<String>,
-    /// For each word in the first entry of `changes`, a score of how relevant it is to the violation.
-    #[serde(skip)]
-    pub weights_of_change: Vec<f64>,
     /// The source line that caused this input or effect, such as `protocols/crates/raft/src/election.rs:211`.
     pub(crate) line: Option<String>,
-    /// The source line in short form, such as `election.rs:211`.
-    #[serde(skip)]
-    pub short: Option<String>,
     /// Whether this step's source line is never executed in the most similar passing run.
     pub is_only_here: bool,
     /// The index of the event in which the step began. A step that waits for the disk spans several events.
@@ -76,13 +69,6 @@ pub struct EvidenceStep {
     pub view: Option<PeerRelatedState>,
     /// Whether this is the first step that behaves differently with the bug switched off.
     pub is_first_difference: bool,
-}
-
-impl EvidenceStep {
-    /// The simulated time of the step.
-    pub const fn time(&self) -> Time {
-        Time::from_nanos(self.time_ns)
-    }
 }
 
 /// The number of top-scoring inputs and effects that serve as starting points when searching for related version
@@ -139,6 +125,8 @@ impl EvidenceRow {
 /// Scores the steps of a failing run, and selects those that best explain its violation.
 pub(super) struct EvidenceSelector<'a> {
     run: &'a RunTrace,
+    recorded: &'a RecordedRun,
+    handlers: HandlerPositions<'a>,
     describer: StepDescriber<'a>,
     focus: ViolationContext,
     terms: TermIndex,
@@ -150,17 +138,15 @@ pub(super) struct EvidenceSelector<'a> {
 
 impl<'a> EvidenceSelector<'a> {
     /// Collects the candidate steps of a run. Returns `None` if the run has no violation.
-    pub(super) fn of(
-        run: &'a RunTrace,
-        lines: &EffectSourceLocations,
-        past: &BTreeSet<EventId>,
-    ) -> Option<Self> {
+    pub(super) fn of(recorded: &'a RecordedRun, past: &BTreeSet<EventId>) -> Option<Self> {
+        let RecordedRun { run, lines, .. } = recorded;
         let violation = run.violation?;
         let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
         let (describer, focus) =
             (StepDescriber::of(run), ViolationContext::of(run, violation, past));
         let (terms, rows, stuck) = (TermIndex::default(), Vec::new(), Vec::new());
-        let mut evidence = Self { run, describer, focus, terms, rows, stuck };
+        let handlers = HandlerPositions::of(recorded);
+        let mut evidence = Self { run, recorded, handlers, describer, focus, terms, rows, stuck };
         (0..violation.0).for_each(|event| evidence.read(EventId(event), lines));
         evidence.terms.weigh_violation(run, message);
         evidence.focus_on_values();
@@ -182,7 +168,7 @@ impl<'a> EvidenceSelector<'a> {
             let (line, changed) = match place {
                 Some(place) => (lines.of(event, place), Vec::new()),
                 None => {
-                    let changes: Vec<String> = self.describer.changes(event).collect();
+                    let changes: Vec<String> = self.describer.touched_fields(event).collect();
                     (triggering_line(self.run, lines, event), self.terms.read(&changes.join(" ")))
                 }
             };
@@ -231,78 +217,43 @@ impl<'a> EvidenceSelector<'a> {
         self.focus.move_to(&events);
     }
 
-    /// Returns the evidence in chronological order. `first_difference` is the first step that behaves differently with
-    /// the bug switched off.
+    /// Returns the evidence and the steps that it belongs to, both in chronological order. `first_difference` is the
+    /// first step that behaves differently with the bug switched off.
     pub(super) fn steps(
         &self,
         passing: &PassingRunCoverage,
         first_difference: Option<EventId>,
-    ) -> Vec<EvidenceStep> {
+    ) -> (Vec<EvidenceStep>, Vec<StepDetails>) {
         let mut chosen: Vec<(usize, &EvidenceRow)> =
             self.ranked(passing, first_difference).into_iter().enumerate().collect();
-        let restart =
-            chosen.iter().find(|(_, row)| row.is_restart(self.run)).map(|(rank, _)| *rank);
         chosen.sort_by_key(|(_, row)| (row.event, row.place));
-        let step = |(rank, row): (usize, &EvidenceRow)| {
-            let is_first_difference = Some(step_start(self.run, row.event)) == first_difference;
-            let changes = self.most_relevant_first(if Some(rank) == restart {
-                recovered_state::changes(self.run, row.event)
-            } else {
-                self.relevant_changes(row, is_first_difference)
-            });
-            let EvidenceRow { event, what, line, view, .. } = row.clone();
-            let own = line.filter(|line| source_locations::is_under_test(line));
+        let mut steps = BTreeMap::new();
+        let evidence = |(rank, row): (usize, &EvidenceRow)| {
+            let step = step_start(self.run, row.event);
+            let is_first_difference = Some(step) == first_difference;
+            let details = steps
+                .entry(step)
+                .or_insert_with(|| self.details(step, passing, is_first_difference));
+            details.include(rank, row);
+            let mut changes: Vec<&RankedText> =
+                details.changes.iter().flatten().filter(|_| row.place.is_none()).collect();
+            changes.sort_by_key(|change| change.rank);
+            let own = row.line.filter(|line| source_locations::is_under_test(line));
             EvidenceStep {
-                event: event.0,
-                time_ns: self.run.event(event).time.as_nanos(),
-                who: self.run.whose(event),
+                event: row.event.0,
+                time_ns: self.run.event(row.event).time.as_nanos(),
+                who: self.run.whose(row.event),
                 rank,
-                weights: self.terms.word_weights(&what),
-                what,
-                weights_of_change: self
-                    .terms
-                    .word_weights(changes.first().map_or("", String::as_str)),
-                changes,
-                line: own.map(|line| format!("{}:{}", line.file(), line.line())),
-                short: own.map(source_locations::short),
+                what: row.what.clone(),
+                changes: changes.into_iter().map(|change| change.text.clone()).collect(),
+                line: own.map(|line| SourcePosition::of(line).line),
                 is_only_here: own.is_some_and(|line| passing.lacks_line(line)),
-                step: step_start(self.run, event).0,
-                view,
+                step: step.0,
+                view: row.view.clone(),
                 is_first_difference,
             }
         };
-        chosen.into_iter().map(step).collect()
-    }
-
-    /// Returns the state changes to show for an input other than a restart. Changes are only shown for:
-    /// - the step that violated the property,
-    /// - the first step that behaves differently with the bug switched off, and
-    /// - a step that stores a value mentioned in the violation message, if none of the step's effects contains that
-    ///   value.
-    fn relevant_changes(&self, input: &EvidenceRow, is_first_difference: bool) -> Vec<String> {
-        let is_of_the_step = |row: &&EvidenceRow| {
-            row.event >= input.event && step_start(self.run, row.event) == input.event
-        };
-        let shown: BTreeSet<&TermId> =
-            self.rows.iter().filter(is_of_the_step).flat_map(|row| &row.terms).collect();
-        let is_hidden = |term: &TermId| {
-            self.terms.weight(*term) > 0.0 && self.terms.is_value(*term) && !shown.contains(term)
-        };
-        let is_violating = self.focus.violating_step(self.run) == Some(input.event);
-        let is_decisive = is_violating || is_first_difference;
-        if input.place.is_some() || !(is_decisive || input.changed.iter().any(is_hidden)) {
-            return Vec::new();
-        }
-        self.describer.changes(input.event).collect()
-    }
-
-    /// Sorts state changes by how closely they match the violation message, and keeps the best ones. The match is
-    /// measured per character, because the changes have to share one line.
-    fn most_relevant_first(&self, changes: Vec<String>) -> Vec<String> {
-        let weight =
-            |text: &str| self.terms.word_weights(text).into_iter().sum::<f64>() / text.len() as f64;
-        let mut changes: Vec<_> = changes.into_iter().map(|text| (weight(&text), text)).collect();
-        changes.sort_by(|one, other| other.0.total_cmp(&one.0));
-        changes.into_iter().take(MAX_CHANGES).map(|(_, text)| text).collect()
+        let evidence = chosen.into_iter().map(evidence).collect();
+        (evidence, steps.into_values().collect())
     }
 }

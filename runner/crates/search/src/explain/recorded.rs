@@ -10,6 +10,7 @@ use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::run::watch::{self, RunProgress};
 use sim_record::run_trace::{EffectSourceLocations, RunTrace};
+use sim_record::state::StateHistory;
 use sim_record::variation::RunVariation;
 
 /// Records a run with the current names, since an explanation quotes its events.
@@ -23,24 +24,37 @@ pub(super) fn trace(
     (run.with_current_names(scenario.renames()), lines)
 }
 
-/// The events of the failing run, and the source lines that it executed.
+/// The events of a run, the source lines that it executed, and the states of its processes.
 pub(super) struct RecordedRun {
     pub(super) run: RunTrace,
     pub(super) lines: EffectSourceLocations,
+    pub(super) states: StateHistory,
     /// Whether the trace includes the states of processes. They are left out if recording them would take too long.
     pub(super) has_states: bool,
 }
 
 impl RecordedRun {
+    pub(super) fn new(
+        scenario: &dyn PreparedScenario,
+        seed: u64,
+        variation: &RunVariation,
+        has_states: bool,
+    ) -> Self {
+        if !has_states {
+            let (run, lines) = trace(scenario, seed, variation, false);
+            return Self { run, lines, states: StateHistory::default(), has_states };
+        }
+        let (run, lines, states) = scenario.trace_with_states(seed, variation);
+        Self { run: run.with_current_names(scenario.renames()), lines, states, has_states }
+    }
+
     /// Records the failing run. Recording node states can make this a hundred times slower, so they are only included
     /// if that takes at most half of the remaining time. Events are always recorded, even if this exceeds the time
     /// budget, because every explanation needs them.
     pub(super) fn of(workers: &VariationRunner<'_>, outcome: &RunReport) -> Self {
         workers.progress.is_at(|| String::from("recording the events of the run"));
         let record = |has_states| {
-            let as_it_is = RunVariation::default();
-            let (run, lines) = trace(workers.scenario, workers.seed, &as_it_is, has_states);
-            Self { run, lines, has_states }
+            Self::new(workers.scenario, workers.seed, &RunVariation::default(), has_states)
         };
         let allowed = Duration::from_nanos(workers.deadline.left().as_nanos() / 2);
         let (clock, all) = (Stopwatch::start(), outcome.counters.events);

@@ -29,6 +29,7 @@ use crate::run::runnable::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
 use crate::run::{panics, watch};
 use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions, TraceRecorder};
+use crate::state::StateHistory;
 use crate::summary::{Expectations, SweepSummary};
 use crate::text_trace::{TextTrace, build_header};
 use crate::text_trace_options::TextTraceOptions;
@@ -287,6 +288,22 @@ impl PreparedScenario for RunnableScenario {
             &TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() },
         );
         record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
+    }
+
+    fn trace_with_states(
+        &self,
+        seed: u64,
+        variation: &RunVariation,
+    ) -> (RunTrace, EffectSourceLocations, StateHistory) {
+        let _seed_guard = panics::enter_seed(seed);
+        let _notes = log_capture::capture(self.log_level(false));
+        let mut recorder = recorder(self, seed, &TraceCaptureOptions::default());
+        recorder.states = Some(StateHistory::default());
+        let (outcome, mut recorder) =
+            self.run_observed(seed, |runner| runner.begin_variation(seed, variation), recorder);
+        let states = recorder.states.take().unwrap_or_default();
+        let (run, lines) = recorder.chronicle(outcome);
+        (run, lines, states)
     }
 
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {

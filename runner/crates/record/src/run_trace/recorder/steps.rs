@@ -137,6 +137,9 @@ impl TraceRecorder {
         let (role, state) = (process.role, &mut self.seats[seat.index()]);
         let printed = self.excerpt.has_states.then(|| self.environment.state(process));
         self.printed += printed.as_ref().map_or(0, String::len);
+        if let Some((states, now)) = self.states.as_mut().zip(self.now) {
+            states.record(seat, now, printed.as_deref());
+        }
         let mut changed = printed.map(|printed| state.state.becomes(printed));
         if let Some((changed, highlight)) = changed.as_mut().zip(self.highlight) {
             changed.extend(state.highlighted.update(highlight, process, &self.environment));

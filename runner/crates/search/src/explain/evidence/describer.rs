@@ -13,19 +13,19 @@ use sim_text::durations::rough;
 
 /// A message counts as late if it takes more than this many times the median latency.
 const LATE_FACTOR: u64 = 5;
-/// The maximum number of state changes to describe per step. When a step has more changes than this, it is usually just
+/// The maximum number of state changes to index per step. When a step has more changes than this, it is usually just
 /// because the items of a list moved.
-pub(super) const MAX_CHANGES: usize = 12;
+const MAX_CHANGES: usize = 12;
 
 /// Describes the steps of a run as text.
-pub(super) struct StepDescriber<'a> {
+pub(in crate::explain) struct StepDescriber<'a> {
     run: &'a RunTrace,
     /// The messages that were overtaken by a later message on the same link.
     overtaken: BTreeSet<MessageId>,
     /// The median latency of messages between nodes.
     median_latency: Duration,
-    /// Maps each step that waited for a disk sync to the event in which the step finished.
-    ended: BTreeMap<EventId, EventId>,
+    /// Maps each step that waited for a disk sync to the events in which it resumed.
+    resumed: BTreeMap<EventId, Vec<EventId>>,
 }
 
 /// The description of an input or an effect.
@@ -47,7 +47,7 @@ const EFFECT: f64 = 1.0;
 const MAJOR: f64 = 2.0;
 
 impl<'a> StepDescriber<'a> {
-    pub(super) fn of(run: &'a RunTrace) -> Self {
+    pub(in crate::explain) fn of(run: &'a RunTrace) -> Self {
         let mut overtaken = BTreeSet::new();
         let mut earliest: BTreeMap<(Endpoint, Endpoint), EventId> = BTreeMap::new();
         for (place, message) in run.messages.iter().enumerate().rev() {
@@ -69,8 +69,19 @@ impl<'a> StepDescriber<'a> {
         let median_latency = latencies.get(latencies.len() / 2).copied().unwrap_or(Duration::MAX);
         let events = (0..run.events.len()).map(EventId);
         let continued = events.filter(|id| matches!(run.event(*id).what, EventKind::Durable));
-        let ended = continued.map(|id| (step_start(run, id), id)).collect();
-        Self { run, overtaken, median_latency, ended }
+        let mut resumed = BTreeMap::<_, Vec<_>>::new();
+        continued.for_each(|id| resumed.entry(step_start(run, id)).or_default().push(id));
+        Self { run, overtaken, median_latency, resumed }
+    }
+
+    /// Returns the events of a step. There are several if it waited for the disk.
+    pub(in crate::explain) fn events(&self, step: EventId) -> impl Iterator<Item = EventId> + '_ {
+        std::iter::once(step).chain(self.resumed.get(&step).into_iter().flatten().copied())
+    }
+
+    /// Returns the last event of a step.
+    pub(in crate::explain) fn end(&self, step: EventId) -> EventId {
+        self.events(step).last().unwrap_or(step)
     }
 
     /// Describes the input of a step. A duplicated or late message is given a higher importance if its receiver acts on
@@ -113,18 +124,14 @@ impl<'a> StepDescriber<'a> {
         }
     }
 
-    /// Describes the state changes of a step, such as `term = 3` or `votes[1] removed`. Yields nothing for the event
-    /// that starts a node.
-    pub(super) fn changes(&self, id: EventId) -> impl Iterator<Item = String> + '_ {
+    /// Returns the paths and new values of the fields that a step touched, as text to search for the terms of the
+    /// violation. Yields nothing for the event that starts a node.
+    pub(super) fn touched_fields(&self, id: EventId) -> impl Iterator<Item = String> + '_ {
         let event = self.run.event(id);
         let most = if matches!(event.what, EventKind::Start { .. }) { 0 } else { MAX_CHANGES };
-        let end = self.ended.get(&id).map(|end| &self.run.event(*end).changed);
-        event.changed.iter().chain(end.into_iter().flatten()).take(most).map(
-            |StateFieldChange { path, is }| match is {
-                Some(is) => format!("{path} = {is}"),
-                None => format!("{path} removed"),
-            },
-        )
+        let fields = self.events(id).flat_map(|id| &self.run.event(id).changed).take(most);
+        fields
+            .map(|StateFieldChange { path, is }| format!("{path} {}", is.as_deref().unwrap_or("")))
     }
 
     /// Describes the effects of an event that are worth showing, each with its index.

@@ -61,6 +61,7 @@ mod tests {
     use std::path::Path;
 
     use super::*;
+    use crate::explain::recorded::RecordedRun;
     use sim_record::run::catalogue::Catalogue;
     use sim_record::variation::RunVariation;
     use sim_scenario::ScenarioSource;
@@ -72,8 +73,9 @@ mod tests {
         let scenarios = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../scenarios");
         let source = ScenarioSource::read(scenarios.join("raft/flaws/unsynced_tail.yaml")).unwrap();
         let scenario = Catalogue::from_iter(sim_protocols::engines()).prepare(&source).unwrap();
-        let (run, lines) = scenario.chronicle_with_lines(0, &RunVariation::default(), false);
-        let evidence = EvidenceSelector::of(&run, &lines, &run.past_of_violation()).unwrap();
+        let recorded = RecordedRun::new(&*scenario, 0, &RunVariation::default(), false);
+        let run = &recorded.run;
+        let evidence = EvidenceSelector::of(&recorded, &run.past_of_violation()).unwrap();
         let at_b = evidence.rows.iter().filter(|row| run.whose(row.event) == "B");
         let shown = evidence.restarts(&at_b.collect::<Vec<_>>());
         let shown: Vec<(String, &str)> =

@@ -26,7 +26,8 @@ pub(in crate::explain) fn shapes(run: &RunTrace) -> BTreeMap<EventId, String> {
     parts.into_iter().map(shape).collect()
 }
 
-fn kind_of_input(run: &RunTrace, step: EventId) -> String {
+/// Names the input of a step without its data.
+pub(in crate::explain) fn kind_of_input(run: &RunTrace, step: EventId) -> String {
     match &run.event(step).what {
         EventKind::Received(id) if run.message(*id).kind == "request" => {
             format!("request {}", first_word(&run.message(*id).text))

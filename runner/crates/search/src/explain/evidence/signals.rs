@@ -80,7 +80,7 @@ impl EvidenceSelector<'_> {
             let (event, shape) = (run.event(step), shapes.remove(&step).unwrap_or_default());
             let effects = || rows.iter().filter_map(|row| row.effect(run));
             let is_reply = |effect: &Effect| matches!(effect, Effect::Sent(id) if matches!(run.message(*id).to, Endpoint::Client(_)));
-            let changes_state = self.describer.changes(step).next().is_some();
+            let changes_state = self.describer.touched_fields(step).next().is_some();
             let mut own_lines =
                 rows.iter().filter(|row| row.place.is_some()).filter_map(|row| row.line);
             let occurrence = occurrences.entry(shape.clone()).or_default();

@@ -214,15 +214,8 @@ impl TermIndex {
         self.entries[term.0].weight
     }
 
-    /// Returns the weight of each space-separated word of a text.
-    pub(super) fn word_weights(&self, text: &str) -> Vec<f64> {
-        let weight = |text: &String| self.numbers.get(text).map_or(0.0, |term| self.weight(*term));
-        let parts: Vec<&str> = text.split(' ').collect();
-        let of_part = |place: usize| {
-            let with_previous = terms(&parts[place.saturating_sub(1)..=place].join(" "));
-            let previous = if place > 0 { terms(parts[place - 1]) } else { BTreeSet::new() };
-            with_previous.difference(&previous).map(weight).sum()
-        };
-        (0..parts.len()).map(of_part).collect()
+    /// Returns the total weight of the terms in a text.
+    pub(super) fn weight_of_text(&self, text: &str) -> f64 {
+        terms(text).iter().filter_map(|it| self.numbers.get(it)).map(|it| self.weight(*it)).sum()
     }
 }

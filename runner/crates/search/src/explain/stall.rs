@@ -1,0 +1,224 @@
+//! Describes a cluster that has stopped making progress. No single step violates a liveness property, so the best
+//! evidence is the state in which each node is stuck, and the inputs that keep failing to get it out.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Serialize;
+use sim_core::Time;
+use sim_core::history::Outcome;
+use sim_core::report::FailureKind;
+use sim_core::world::Endpoint;
+
+use super::evidence::{RankedText, StepDescriber, kind_of_input};
+use super::handlers::{HandlerPositions, SourcePosition};
+use super::recorded::RecordedRun;
+use sim_record::report::RunReport;
+use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
+use sim_record::state::outline;
+
+/// What a cluster was doing when it missed a deadline.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Stall {
+    /// The final state of each node.
+    pub nodes: Vec<FinalState>,
+    /// The start of the period in which repetitions were counted.
+    pub since_ns: u64,
+    /// The messages and timers that repeated in this period. Those that achieve the least come first.
+    pub repeated: Vec<RepeatedInput>,
+}
+
+/// The state of a node at the end of a run.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct FinalState {
+    /// The name of the node.
+    pub who: String,
+    /// The node's role, which is `down` if it is not running.
+    pub role: &'static str,
+    /// The fields, as `path = value`, except for those that have their initial value on every node. Short values
+    /// that few nodes share rank best.
+    pub fields: Vec<RankedText>,
+}
+
+/// A kind of message that a node or client keeps sending, or a timer that keeps firing without sending anything.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct RepeatedInput {
+    /// The sender of the message, or `None` for a timer.
+    pub from: Option<String>,
+    /// The nodes for which the input is meant.
+    pub to: Vec<String>,
+    /// The latest message, or the name of the timer.
+    pub what: String,
+    /// The least number of times that the input occurred for any of the nodes.
+    pub times: usize,
+    /// What the input achieved.
+    pub result: RepetitionResult,
+    /// The code that handles the input.
+    pub handler: Option<SourcePosition>,
+}
+
+/// What a repeated input achieves.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RepetitionResult {
+    /// The node neither sends a message nor changes its visible state.
+    Ignored,
+    /// The message does not arrive, for this reason.
+    Undelivered(&'static str),
+    /// The node sends these kinds of messages, and changes these fields.
+    Handled {
+        /// The paths of the fields that change, or `None` if the states were not recorded.
+        changes: Option<BTreeSet<String>>,
+        /// The kinds of messages that are sent.
+        sends: BTreeSet<&'static str>,
+    },
+}
+
+impl Stall {
+    /// Returns `None` unless the violation is a lack of progress.
+    pub(super) fn of(recorded: &RecordedRun, outcome: &RunReport) -> Option<Self> {
+        let is_stuck = match &outcome.violated()?.1.kind {
+            FailureKind::Liveness { .. } | FailureKind::LateReply => true,
+            FailureKind::Script { got, .. } => !matches!(got, Some(Outcome::Ok(_))),
+            _ => false,
+        };
+        is_stuck.then(|| {
+            let since = settled_at(&recorded.run, outcome.ended);
+            let (nodes, repeated) = (final_states(recorded), repeated_inputs(recorded, since));
+            Self { nodes, since_ns: since.as_nanos(), repeated }
+        })
+    }
+}
+
+/// Returns the middle of the time for which the cluster was undisturbed. What still repeats then is no longer part of a
+/// normal recovery.
+fn settled_at(run: &RunTrace, end: Time) -> Time {
+    let disturbances = run.events.iter().filter(|event| {
+        use EventKind::{FaultBegins, FaultEnds, Start};
+        event.time < end
+            && matches!(event.what, FaultBegins { .. } | FaultEnds { .. } | Start { .. })
+    });
+    let requests = run.operations.iter().filter(|it| it.is_blamed).map(|it| run.event(it.invoked));
+    let last = disturbances.chain(requests).map(|event| event.time.as_nanos()).max();
+    Time::from_nanos(last.unwrap_or(0).midpoint(end.as_nanos()))
+}
+
+fn final_states(RecordedRun { run, states, .. }: &RecordedRun) -> Vec<FinalState> {
+    let roles: BTreeMap<Endpoint, &str> =
+        run.events.iter().filter_map(|event| Some((event.place?, event.role))).collect();
+    let (mut nodes, mut changed) = (Vec::new(), BTreeSet::new());
+    let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
+    for (place, role) in roles {
+        let Endpoint::Seat(node) = place else { continue };
+        let known = states.first_and_last(node).filter(|_| role != "down");
+        let (first, last) = known.map(|it| (outline(it.0), outline(it.1))).unwrap_or_default();
+        let first = BTreeSet::from_iter(first);
+        for field in &last {
+            changed.extend((!first.contains(field)).then(|| field.0.clone()));
+            *holders.entry(field.clone()).or_default() += 1;
+        }
+        nodes.push((run.name(place), role, last));
+    }
+    let state = |(who, role, fields): (_, _, Vec<(String, String)>)| {
+        let fields = fields.iter().filter(|(path, _)| changed.contains(path)).map(|field| {
+            let (path, value) = field;
+            let text = if path.is_empty() { value.clone() } else { format!("{path} = {value}") };
+            RankedText { rank: holders[field] * text.len(), text, position: None }
+        });
+        FinalState { who, role, fields: fields.collect() }
+    };
+    nodes.into_iter().map(state).collect()
+}
+
+/// The occurrences of one kind of input at one node.
+#[derive(Default)]
+struct Occurrences {
+    times: usize,
+    latest: String,
+    /// The steps that handled the input.
+    steps: Vec<EventId>,
+    /// Why the latest message did not arrive.
+    trouble: Option<&'static str>,
+}
+
+/// Groups the messages and timers after `since` by sender, kind and receiving node. The contents are ignored, because a
+/// retry often has a new sequence number or timestamp.
+fn occurrences(
+    run: &RunTrace,
+    since: Time,
+) -> BTreeMap<(Option<Endpoint>, String, Endpoint), Occurrences> {
+    let mut found = BTreeMap::<_, Occurrences>::new();
+    for message in run.messages.iter().filter(|message| run.event(message.sent).time >= since) {
+        if message.end == DeliveryStatus::UnderWay || matches!(message.to, Endpoint::Client(_)) {
+            continue;
+        }
+        let input = found.entry((Some(message.from), message.kind.into(), message.to)).or_default();
+        input.times += 1;
+        (input.latest, input.trouble) = (run.said(message), message.end.trouble());
+        if let DeliveryStatus::Received(step) = message.end {
+            input.steps.push(step);
+        }
+    }
+    for (step, event) in (0..).map(EventId).zip(&run.events).filter(|(_, it)| it.time >= since) {
+        if let (EventKind::Timer(timer), Some(node)) = (&event.what, event.place) {
+            let input = found.entry((None, kind_of_input(run, step), node)).or_default();
+            (input.times, input.latest) = (input.times + 1, timer.to_string());
+            input.steps.push(step);
+        }
+    }
+    found.retain(|_, input| input.times > 1);
+    found
+}
+
+fn repeated_inputs(recorded: &RecordedRun, since: Time) -> Vec<RepeatedInput> {
+    let run = &recorded.run;
+    let (describer, handlers) = (StepDescriber::of(run), HandlerPositions::of(recorded));
+    let mut merged = BTreeMap::new();
+    for ((from, _, to), input) in occurrences(run, since) {
+        let result = result(recorded, &describer, &input);
+        // A timer that sends messages is represented by those messages.
+        if from.is_none()
+            && matches!(&result, RepetitionResult::Handled { sends, .. } if !sends.is_empty())
+        {
+            continue;
+        }
+        let key = (from.is_none(), result.clone(), from, input.latest.clone());
+        let repeated = merged.entry(key).or_insert_with(|| RepeatedInput {
+            from: from.map(|from| run.name(from)),
+            to: Vec::new(),
+            what: input.latest,
+            times: input.times,
+            result,
+            handler: input.steps.last().and_then(|step| handlers.get(*step)),
+        });
+        repeated.to.push(run.name(to));
+        repeated.times = repeated.times.min(input.times);
+    }
+    merged.into_values().collect()
+}
+
+fn result(
+    RecordedRun { run, states, .. }: &RecordedRun,
+    describer: &StepDescriber<'_>,
+    input: &Occurrences,
+) -> RepetitionResult {
+    if let Some(trouble) = input.trouble.filter(|_| input.steps.is_empty()) {
+        return RepetitionResult::Undelivered(trouble);
+    }
+    let steps = || input.steps.iter().copied();
+    let effects = steps().flat_map(|it| describer.events(it)).flat_map(|it| &run.event(it).effects);
+    let kind = |effect: &Effect| match effect {
+        Effect::Sent(id) => Some(run.message(*id).kind),
+        _ => None,
+    };
+    let sends: BTreeSet<&str> = effects.filter_map(kind).collect();
+    let changes: Option<Vec<_>> = steps().map(|it| states.changes(describer.end(it))).collect();
+    let changes: Option<BTreeSet<String>> =
+        changes.map(|changes| changes.iter().flatten().map(|it| it.field().to_owned()).collect());
+    match sends.is_empty() && changes.as_ref().is_some_and(BTreeSet::is_empty) {
+        true => RepetitionResult::Ignored,
+        false => RepetitionResult::Handled { changes, sends },
+    }
+}

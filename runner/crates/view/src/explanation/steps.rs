@@ -1,0 +1,104 @@
+//! Formats the most relevant steps of a run, and the faults between them:
+//!
+//! ```text
+//! 270.000ms B receives from A: RequestVote(term 1, last 0/0)       election.rs:120
+//!     state: vote none -> A
+//!     sends to A: Vote(term 1, granted)                            election.rs:131
+//! ```
+
+use std::collections::BTreeMap;
+
+use super::layout::{Detail, best, hanging, listed, more, with_position};
+use super::{beside, time};
+use sim_record::run_trace::RunTrace;
+use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails};
+
+/// The short explanation shows at least `MIN_STEPS` steps, and further ones while all fit in `MAX_LINES` lines.
+const MIN_STEPS: usize = 10;
+const MAX_LINES: usize = 60;
+/// The limits for one step of the short explanation: the number of effects, and the characters of state changes.
+const MAX_EFFECTS: usize = 4;
+const MAX_CHANGES: usize = 260;
+/// The short explanation shows the starts and ends of faults if there are at most this many.
+const MAX_FAULT_EVENTS: usize = 12;
+
+const BODY: &str = "    ";
+
+/// Formats the steps and faults in chronological order.
+pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
+    let limit = rank_limit(explanation, detail);
+    let steps = || explanation.steps.iter().filter(|step| step.rank < limit);
+    let faults = explanation.fault_events.iter();
+    let faults: Vec<_> = faults.filter(|it| it.time() <= time(explanation.broken_ns)).collect();
+    let shows_faults = faults.len() <= detail.limit(MAX_FAULT_EVENTS);
+    let mut events = BTreeMap::new();
+    for fault in faults.iter().filter(|_| shows_faults) {
+        let head = format!("{} {} ", fault.time(), RunTrace::place_label(&fault.who));
+        events.insert(fault.event, detail.limited(beside(&head, &fault.what)));
+    }
+    events.extend(steps().map(|it| (it.event, step(it, detail))));
+    let mut lines: Vec<String> = events.into_values().flatten().collect();
+    if !shows_faults {
+        lines.push(format!("({} starts and ends of faults are not shown.)", faults.len()));
+    }
+    let mut effects = steps().flat_map(|step| effects(step, detail));
+    if effects.any(|effect| effect.position.as_ref().is_some_and(|it| it.is_only_here)) {
+        lines.push(
+            "* This line of code is not executed in the most similar run that passes.".into(),
+        );
+    }
+    lines
+}
+
+/// Returns the rank of the best step that is not shown.
+pub(super) fn rank_limit(explanation: &Explanation, detail: Detail) -> usize {
+    let mut steps: Vec<&StepDetails> = explanation.steps.iter().collect();
+    steps.sort_by_key(|step| step.rank);
+    let mut lines = 0;
+    let omitted = steps.into_iter().enumerate().find(|(index, it)| {
+        lines += step(it, detail).len();
+        *index >= MIN_STEPS && lines > detail.limit(MAX_LINES)
+    });
+    omitted.map_or(explanation.evidence.len(), |(_, step)| step.rank)
+}
+
+fn effects(step: &StepDetails, detail: Detail) -> Vec<&RankedText> {
+    // Saying that one effect is missing would take as much room as showing it.
+    let most = MAX_EFFECTS + usize::from(step.effects.len() == MAX_EFFECTS + 1);
+    best(&step.effects, detail.limit(most), |_| 1)
+}
+
+fn step(step: &StepDetails, detail: Detail) -> Vec<String> {
+    let row = |head: &str, text: &str, position: Option<&SourcePosition>| {
+        with_position(detail.limited(beside(head, text)), position)
+    };
+    let head = format!("{} {} ", time(step.time_ns), RunTrace::place_label(&step.who));
+    let mut previous = step.handler.as_ref();
+    let mut lines = row(&head, &step.input, previous);
+    match step.changes.as_deref() {
+        Some([]) if step.is_restart => lines.push(format!("{BODY}state: as before the crash")),
+        Some([]) if step.effects.is_empty() => lines.push(format!("{BODY}no visible effect")),
+        Some(changes) => {
+            let head = format!("{BODY}state: ");
+            lines.extend(listed(&head, changes, detail.limit(MAX_CHANGES), "change"));
+        }
+        None => {}
+    }
+    let effects = effects(step, detail);
+    for effect in &effects {
+        let position = effect.position.as_ref();
+        lines.extend(row(BODY, &effect.text, position.filter(|_| position != previous)));
+        previous = position;
+    }
+    if effects.len() < step.effects.len() {
+        lines.push(format!("{BODY}{}", more(step.effects.len() - effects.len(), "effect")));
+    }
+    if let Some(view) = &step.view {
+        let text = format!("knows of {}: {}", view.of, view.parts.join("; "));
+        lines.extend(detail.limited(hanging(BODY, &text)));
+    }
+    if step.is_first_difference {
+        lines.push(format!("{BODY}^ this step differs when the bug is switched off"));
+    }
+    lines
+}
