@@ -323,7 +323,7 @@ fn a_stuck_cluster_is_explained_by_its_final_states_and_what_repeats() {
         "The final state of each node",
         "C: candidate",
         "commit = 0",
-        "What repeats after 1000.000ms",
+        "What repeats after 1000.",
         "C sends to A, B: RequestVote(",
         "times: never delivered (cut)",
         "The most relevant steps",

@@ -464,7 +464,11 @@ fn prepare(search: &mut Shrinker<'_>) {
     {
         search.try_candidate(patient);
     }
-    pins::resolve_traps(search);
+    if pins::resolve_traps(search) {
+        // One triggered fault may have occurred many times. Unless each occurrence counts, a search that removes most of
+        // them would seem to have made the scenario larger.
+        search.before.faults = search.before.faults.max(Counterexample::of(search).size.faults);
+    }
 }
 
 /// Removes all expectations except for the violated property. Otherwise, a smaller scenario might violate a different

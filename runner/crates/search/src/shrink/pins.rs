@@ -35,7 +35,7 @@ pub(super) fn resolve_traps(search: &mut Shrinker<'_>) -> bool {
     schedule.extend(explicit.tampered.iter().map(|entry| as_node(entry)));
     schedule.extend(explicit.trapped.iter().map(|(cut, lasting)| crash(cut, *lasting)));
     let explicit = best.with_list("faults", faults).with_list("schedule", schedule);
-    search.first_of(SeedPolicy::Own, &[explicit]).is_some()
+    search.try_candidate(explicit)
 }
 
 /// Replaces random mid-step crashes with scheduled crashes at the same steps.

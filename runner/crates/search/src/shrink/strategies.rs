@@ -3,7 +3,6 @@
 use super::nodes::NodeRemovalMode;
 use super::oracle::SeedPolicy;
 use super::search::Shrinker;
-use super::size::CounterexampleSize;
 use super::{
     Counterexample, coarse, lists, losses, nodes, pins, recovery, requests, settings, times, walk,
 };
@@ -66,8 +65,8 @@ pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
         if is_completed {
             if strategy.shortcut.is_none() {
                 remove_faults(search);
+                rearrange(search, strategy);
             }
-            rearrange(search, strategy);
             remove_parts(search, strategy, THOROUGH);
             pin_random_choices(search);
         }
@@ -87,50 +86,66 @@ pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
 
 /// Runs the strategy's shortcut, if it has one.
 ///
-/// Returns whether the result is worth shrinking further. If many requests remain, the failure depends on their exact
-/// timing, and it is better to start again with a different seed that fails sooner.
+/// Returns whether the result is worth shrinking further. If many requests or faults remain, the failure depends on their
+/// exact timing, and it is better to start again with a different seed that fails sooner.
 fn take_shortcut(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
     const FEW_REQUESTS: u64 = 6;
+    const MAX_FAULTS: u64 = 12;
     const MAX_QUICK_RUNS: u64 = 1_000;
+    let has_few_requests =
+        |search: &Shrinker<'_>| search.outcome.operations.count() <= FEW_REQUESTS;
     match strategy.shortcut {
-        None => return true,
+        None => true,
         Some(Shortcut::LargeCuts) => {
             coarse::remove_most(search);
-            if search.outage_limits.is_some() && has_many_faults(&Counterexample::of(search).size) {
+            let faults = Counterexample::of(search).size.faults;
+            if !has_few_requests(search) || (walk::is_worthwhile(search) && faults > MAX_FAULTS) {
                 return false;
             }
+            rearrange(search, strategy);
+            true
         }
         Some(Shortcut::FewSeeds) => {
             let has_fewer_faults = remove_faults(search);
             search.with_run_limit(MAX_QUICK_RUNS, |search| remove_parts(search, strategy, QUICK));
             search.seeds = SeedPolicy::Own;
-            if has_fewer_faults {
-                return true;
+            let is_promising = has_fewer_faults || has_few_requests(search);
+            if is_promising {
+                rearrange(search, strategy);
             }
+            is_promising
         }
     }
-    search.outcome.operations.count() <= FEW_REQUESTS
-}
-
-const fn has_many_faults(size: &CounterexampleSize) -> bool {
-    size.faults > walk::FEW_FAULTS
 }
 
 /// If the earlier strategies left many faults, searches for a run with fewer, and returns whether it found one. This
 /// comes before requests are removed, because a full workload triggers the bug with many more arrangements of faults.
 fn remove_faults(search: &mut Shrinker<'_>) -> bool {
+    const FIRST_TRY: u64 = 150;
     const PATIENCE: u64 = 400;
-    let is_needed = search.smallest.as_ref().is_some_and(|known| has_many_faults(&known.size));
+    let is_needed =
+        search.smallest.as_ref().is_some_and(|known| known.size.faults > walk::FEW_FAULTS);
     if !is_needed || !walk::is_worthwhile(search) {
         return false;
     }
-    times::end_sooner(search);
-    walk::search_again(search, PATIENCE)
+    times::trim_end(search);
+    let before = Counterexample::of(search).size.faults;
+    search.with_run_limit(FIRST_TRY, |search| _ = walk::search_again(search, PATIENCE));
+    // A rare failure is not found again on other seeds. It is then quicker to remove the faults that had no effect.
+    lists::drop_ranges(search, "faults");
+    walk::search_again(search, PATIENCE);
+    Counterexample::of(search).size.faults < before
 }
 
 /// Alternates between removing parts of the scenario and searching for an arrangement that needs fewer of them.
 fn rearrange(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
-    const PATIENCE: u64 = 1_500;
+    const PATIENCE: u64 = 1_000;
+    // A triggered fault that could not be resolved at first hides how often it occurs.
+    if search.outage_limits.is_some() {
+        search.seeds =
+            SeedPolicy::Any { from: strategy.others_from, others: THOROUGH.alternative_seeds };
+        pins::resolve_traps(search);
+    }
     while walk::is_worthwhile(search) && !search.is_over() {
         remove_parts(search, strategy, QUICK);
         if walk::is_worthwhile(search) {

@@ -19,10 +19,28 @@ pub(super) const FEW_FAULTS: u64 = 2;
 const FEW_REQUESTS: usize = 4;
 /// The number of candidates that are drawn at a time.
 const BATCH: usize = 8;
-/// The number of new seeds on which a smaller candidate is tried.
-const OTHER_SEEDS: u64 = 2;
 /// The search starts to rearrange the scenario after this many runs without progress.
 const STALLED: u64 = 50;
+
+/// What one round of the search tries.
+#[derive(Clone, Copy)]
+enum Move {
+    /// A smaller scenario, on the current seed and on this many new ones.
+    Reduce(u64),
+    /// A rearranged scenario, on the current seed.
+    Rearrange,
+    /// A rearranged scenario, on a new seed. This favours scenarios that fail on many seeds, and those are the most
+    /// likely to keep failing after a removal.
+    Reseed,
+}
+
+/// The most new seeds that a round uses.
+const MAX_SEEDS: u64 = BATCH as u64;
+const WHILE_SHRINKING: Move = Move::Reduce(2);
+const WHILE_STALLED: [Move; 8] = {
+    use Move::{Rearrange, Reduce, Reseed};
+    [Rearrange, Rearrange, Reduce(0), Reseed, Rearrange, Reduce(0), Reseed, Reduce(MAX_SEEDS)]
+};
 
 /// Whether the current scenario may be rearranged, and is large enough to justify it.
 pub(super) fn is_worthwhile(search: &Shrinker<'_>) -> bool {
@@ -39,24 +57,31 @@ fn size(search: &Shrinker<'_>) -> (u64, usize) {
 pub(super) fn search_again(search: &mut Shrinker<'_>, patience: u64) -> bool {
     let Some(limits) = search.outage_limits.clone() else { return false };
     let (start, key) = (size(search), RngKey::new(search.budget.spent()));
-    let (mut round, mut wasted) = (0, 0);
-    while wasted < patience && is_worthwhile(search) && !search.is_over() {
-        round += 1;
+    let mut wasted = 0;
+    for (round, if_stalled) in (0..).zip(WHILE_STALLED.into_iter().cycle()) {
+        if wasted >= patience || !is_worthwhile(search) || search.is_over() {
+            break;
+        }
         let (best, before, spent) = (search.best.clone(), size(search), search.budget.spent());
-        let is_stalled = wasted >= STALLED;
-        let reduces = !is_stalled || round % 4 == 0;
+        let (is_stalled, from) = (wasted >= STALLED, round * MAX_SEEDS);
+        let next = if is_stalled { if_stalled } else { WHILE_SHRINKING };
         let candidate = |number: usize| -> Option<CandidateScenario> {
             let rng = key.about_both(round, number as u64).draw();
             let mut mutator = Mutator { rng, limits: &limits };
-            if !reduces {
-                return mutator.rearrange(&best);
+            match next {
+                Move::Rearrange => mutator.rearrange(&best),
+                Move::Reseed => Some(mutator.rearrange(&best)?.with_seed(from + number as u64)),
+                Move::Reduce(_) => {
+                    let smaller = mutator.reduce(&best)?;
+                    let adjusts = is_stalled && number % 2 == 1;
+                    adjusts.then(|| mutator.rearrange(&smaller)).flatten().or(Some(smaller))
+                }
             }
-            let smaller = mutator.reduce(&best)?;
-            let adjusts = is_stalled && number % 2 == 1;
-            adjusts.then(|| mutator.rearrange(&smaller)).flatten().or(Some(smaller))
         };
-        let others = if reduces { OTHER_SEEDS } else { 0 };
-        let seeds = SeedPolicy::Any { from: round * OTHER_SEEDS, others };
+        let seeds = match next {
+            Move::Reduce(others) => SeedPolicy::Any { from, others },
+            Move::Rearrange | Move::Reseed => SeedPolicy::Own,
+        };
         search.first_on(seeds, BATCH, candidate);
         if size(search) < before {
             times::trim_end(search);

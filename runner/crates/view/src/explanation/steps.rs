@@ -17,9 +17,9 @@ use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails};
 const MIN_STEPS: usize = 10;
 const MAX_LINES: usize = 60;
 /// The limits for one step of the short explanation: the number of effects, and the characters of state changes.
-const MAX_EFFECTS: usize = 4;
-const MAX_CHANGES: usize = 260;
-/// The short explanation shows the starts and ends of faults if there are at most this many.
+const MAX_EFFECTS: usize = 5;
+const MAX_CHANGES: usize = 360;
+/// The short explanation shows this many of the latest starts and ends of faults.
 const MAX_FAULT_EVENTS: usize = 12;
 
 const BODY: &str = "    ";
@@ -30,16 +30,16 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
     let steps = || explanation.steps.iter().filter(|step| step.rank < limit);
     let faults = explanation.fault_events.iter();
     let faults: Vec<_> = faults.filter(|it| it.time() <= time(explanation.broken_ns)).collect();
-    let shows_faults = faults.len() <= detail.limit(MAX_FAULT_EVENTS);
+    let omitted = faults.len().saturating_sub(detail.limit(MAX_FAULT_EVENTS));
     let mut events = BTreeMap::new();
-    for fault in faults.iter().filter(|_| shows_faults) {
+    for fault in &faults[omitted..] {
         let head = format!("{} {} ", fault.time(), RunTrace::place_label(&fault.who));
         events.insert(fault.event, detail.limited(beside(&head, &fault.what)));
     }
     events.extend(steps().map(|it| (it.event, step(it, detail))));
     let mut lines: Vec<String> = events.into_values().flatten().collect();
-    if !shows_faults {
-        lines.push(format!("({} starts and ends of faults are not shown.)", faults.len()));
+    if let Some(last) = faults[..omitted].last() {
+        lines.insert(0, format!("(Faults up to {} are not shown.)", last.time()));
     }
     let mut effects = steps().flat_map(|step| effects(step, detail));
     if effects.any(|effect| effect.position.as_ref().is_some_and(|it| it.is_only_here)) {
