@@ -67,7 +67,8 @@ impl Generator {
             (Value::Set(members), 3..6) => _ = members.remove(&self.number()),
             (Value::Map(entries), 0..2) => drop(entries.remove(&self.number())),
             (Value::Map(entries), 2..6) => {
-                self.mutate(entries.entry(self.number()).or_insert(Value::Number(1)));
+                let key = self.number();
+                self.mutate(entries.entry(key).or_insert(Value::Number(1)));
             }
             (Value::Wrapper(inner), 0..6) => self.mutate(inner),
             (value, _) => *value = self.value(1),
@@ -123,6 +124,14 @@ fn apply(value: &mut Value, mut line: &str, removed: usize) {
     }
     match value {
         Value::Wrapper(inner) => apply(inner, line, removed),
+        // An empty set is printed like an empty map, which therefore represents both.
+        Value::Map(entries) if entries.is_empty() && eat(line, " member added: ") => {
+            *value = Value::Set([number(line)].into());
+        }
+        Value::Set(members) if members.len() == 1 && eat(line, " member removed: ") => {
+            assert!(members.contains(&number(line)));
+            *value = Value::Map(BTreeMap::new());
+        }
         Value::Set(members) if eat(line, " member added: ") => {
             assert!(members.insert(number(line)))
         }
