@@ -195,7 +195,7 @@ fn a_fault_strikes_the_node_that_has_a_role_at_its_time() {
                run: { for: 15s, seeds: 0..20 }\n\
                expect: { always: [one_leader_per_term], sometimes: [leader_deposed] }\n";
     sandbox.write("led.yaml", led);
-    let output = sandbox.sim(&["run", "led.yaml"]).assert_code(0);
+    let output = sandbox.sim(&["run", "led.yaml", "--verbose"]).assert_code(0);
     assert!(output.out.contains("20 partitions, 20 crashes"), "{}", output.out);
     let output = sandbox.sim(&["replay", "led.yaml", "--seed", "0", "--all"]).assert_code(0);
     let line = |part: &str| output.out.lines().position(|line| line.contains(part));

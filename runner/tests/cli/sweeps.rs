@@ -267,7 +267,7 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
         "expect={ always: [script] }",
     ]);
     let output = output.assert_code(0);
-    let rows = output.out.lines().filter(|line| line.contains("script expectations  ")).count();
+    let rows = output.out.lines().filter(|line| line.contains("script expectations")).count();
     assert_eq!(rows, 1, "{}", output.out);
 }
 
@@ -277,7 +277,11 @@ fn replaying_an_expected_violation_succeeds() {
     let lesson = ["--set", "config.flaw=keeps_a_copy", "--set", "expect={ violated: one_holder }"];
     let output =
         sandbox.ring(&[&["run", "scenarios/ring.yaml"][..], &lesson].concat()).assert_code(0);
-    assert!(output.out.contains("violated in 20 of 20 runs, as expected"), "{}", output.out);
+    assert!(
+        output.out.contains("as expected, one_holder was violated in 20 of 20"),
+        "{}",
+        output.out
+    );
     let replay = ["replay", "scenarios/ring.yaml", "--seed", "0"];
     let output = sandbox.ring(&[&replay[..], &lesson].concat()).assert_code(0);
     assert!(

@@ -168,7 +168,7 @@ fn a_time_limit_that_applies_to_no_request_is_not_checked() {
              run: {{ for: 3s, seeds: 0..1 }}\nexpect: {{ answered_within: 1s }}\n"
         )
     };
-    expect(sim(&with(""), "run", &[]), 0, "answered_within held");
+    expect(sim(&with(""), "run", &[]), 0, "held in 1 run: answered_within");
     expect(sim(&with(", expect: ok"), "run", &[]), 3, "answered_within was never checked");
 }
 
