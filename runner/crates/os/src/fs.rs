@@ -357,12 +357,17 @@ impl FileSystem {
 
     /// Reads up to `max_len` bytes from a file, starting at `offset`.
     pub fn read(&mut self, ino: InodeId, offset: u64, max_len: usize) -> Result<Vec<u8>> {
+        const SERVER_READ_FACTOR: u64 = 16;
         let length = self.metadata(ino).length.saturating_sub(offset).min(max_len as u64);
         if self.directory(ino).is_ok() {
             return Err(Errno::IsDir.into());
         }
         // Check the limit before allocating, because a sparse file can be larger than the host's memory.
-        self.journal.usage.add(ResourceLimit::ReadBytes, length)?;
+        self.journal.usage.check(ResourceLimit::ReadBytes, length)?;
+        // Servers may read more. MongoDB scans its preallocated logs of 100 MiB a dozen times when it starts.
+        let cost =
+            if self.journal.usage.is_server { length.div_ceil(SERVER_READ_FACTOR) } else { length };
+        self.journal.usage.add(ResourceLimit::ReadBytes, cost)?;
         match &self.inodes[&ino].body {
             _ if length == 0 => Ok(Vec::new()),
             InodeData::File(contents) => Ok(match self.shared.get(&ino) {

@@ -185,6 +185,18 @@ fn metadata_and_holes_survive_a_restart() {
 }
 
 #[test]
+fn a_server_may_read_more_than_a_program() {
+    let mut rig = Rig::new(Ext4);
+    rig.run(&[Append("log", "\0"), Truncate("log", 1_600)]);
+    rig.machine.charge(ResourceLimit::ReadBytes, ResourceLimit::ReadBytes.maximum() - 100).unwrap();
+    let fs = rig.machine.fs();
+    fs.equip_for_server();
+    let log = fs.resolve(InodeId::ROOT, "log", true).unwrap();
+    assert_eq!(fs.read(log, 0, 1_600), Ok(vec![0; 1_600]));
+    assert_eq!(fs.read(log, 0, 1), Err(ResourceLimit::ReadBytes.into()));
+}
+
+#[test]
 fn a_kill_loses_nothing_and_neither_does_a_crash_after_a_sync() {
     for (seed, model) in (0..60).zip([Ext4, Posix].into_iter().cycle()) {
         let (mut rig, mut draw) = (Rig::new(model), RngKey::new(seed).draw());
