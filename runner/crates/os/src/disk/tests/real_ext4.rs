@@ -68,6 +68,18 @@ fn perform(root: &Path, call: Call) -> io::Result<()> {
     }
 }
 
+/// Reads an image until it is the same twice. A busy host can write back pages at any time, and a read that overlaps
+/// with that could see a later block without an earlier one, which no power cut would leave.
+fn read_at_one_instant(image: &Path) -> io::Result<Vec<u8>> {
+    let mut previous = fs::read(image)?;
+    loop {
+        match fs::read(image)? {
+            current if current == previous => return Ok(current),
+            current => previous = current,
+        }
+    }
+}
+
 fn read_tree(directory: &Path, prefix: &str) -> Vec<(String, Option<Vec<u8>>)> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).unwrap().map(Result::unwrap) {
@@ -102,7 +114,7 @@ fn the_model_can_produce_every_state_that_ext4_leaves() -> io::Result<()> {
                 .concat();
         fs::create_dir(&root)?;
         calls.iter().try_for_each(|call| perform(&root, *call))?;
-        fs::copy(&image, &copy)?;
+        fs::write(&copy, read_at_one_instant(&image)?)?;
         assert_eq!(listing(read_tree(&root, "")), rig.tree(), "before the cut: {calls:?}");
         let found = listing(read_tree(&Mounted::new(&copy)?.0.join("files"), ""));
         lossy += u64::from(found != rig.tree());
