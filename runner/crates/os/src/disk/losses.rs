@@ -1,6 +1,6 @@
 //! Describes what a power cut or a failed sync has lost, for the trace and for a probe.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Time;
 use sim_core::files::model::{Completion, Losses};
@@ -19,6 +19,14 @@ impl Paths {
     /// Returns the path of an inode, after `root`.
     fn of(&self, ino: InodeId, root: &str) -> String {
         self.0.get(&ino).map_or_else(|| "an unlinked file".into(), |path| format!("{root}{path}"))
+    }
+
+    /// Whether a change only concerns a file that has been removed again, and whose name is not on the disk.
+    fn is_temporary(&self, change: &Change, surviving: &BTreeSet<InodeId>) -> bool {
+        // A rename can replace another file.
+        change.entries().count() < 2
+            && !self.0.contains_key(&change.ino())
+            && !surviving.contains(&change.ino())
     }
 
     /// Describes a change to metadata. Returns `None` for a write.
@@ -137,17 +145,21 @@ impl PageCache {
         let Some(first) = lines.first_mut() else { return };
         *first = format!("({model}) {first}");
         trace.extend(lines);
-        if let Some(history) = &self.history {
-            let metadata = lost.iter().filter_map(|(pending, _)| {
-                Some((history.time_of(pending.sequence), paths.describe(&pending.change, "/")?))
-            });
-            let (metadata, files) = (metadata.collect(), history.lost_files(&lost, paths));
-            history.probe.report(Observation::Loss(DiskLoss {
-                model,
-                is_power_cut,
-                metadata,
-                files,
-            }));
+        let Some(history) = &self.history else { return };
+        let surviving = self.durable.entries.values().copied().collect();
+        let lasting =
+            lost.iter().filter(|(pending, _)| !paths.is_temporary(&pending.change, &surviving));
+        let metadata = lasting.filter_map(|(pending, _)| {
+            Some((history.time_of(pending.sequence), paths.describe(&pending.change, "/")?))
+        });
+        let loss = DiskLoss {
+            model,
+            is_power_cut,
+            metadata: metadata.collect(),
+            files: history.lost_files(&lost, paths),
+        };
+        if !loss.metadata.is_empty() || !loss.files.is_empty() {
+            history.probe.report(Observation::Loss(loss));
         }
     }
 }
