@@ -53,6 +53,8 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes valgrind
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
+      - if: matrix.step == 'servers'
+        uses: mamba-org/setup-micromamba@v2
       - run: .ci/run nightly ${{ matrix.step }}
         env:
           SHARD: ${{ matrix.shard }}
