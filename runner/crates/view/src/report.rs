@@ -174,7 +174,7 @@ pub struct NondeterministicSeed {
 impl NondeterministicSeed {
     /// Explains why two runs of a Linux program can differ although all of its system calls are simulated.
     pub const PROCESSOR_HINT: &str = "The processor is a possible cause: sim cannot always intercept the \
-        instructions `rdrand`, `rdseed` and `cpuid`. For example, C++'s std::random_device uses them.";
+        instructions `rdrand`, `rdseed` and `cpuid`. It misses those in generated code.";
 
     /// Runs the scenario again with the same seed. If the new run's fingerprint differs from `fingerprint`, returns a
     /// description of the difference.
