@@ -65,7 +65,8 @@ impl Probe {
     /// Returns the probe of the node that is taking a step, if anyone is listening.
     #[must_use]
     pub fn current() -> Option<Self> {
-        CURRENT.with_borrow(Clone::clone)
+        // A service's destructors can use its files while the thread-locals are being destroyed.
+        CURRENT.try_with(|probe| probe.borrow().clone()).ok()?
     }
 
     /// Passes an observation to the listener.
@@ -77,7 +78,7 @@ impl Probe {
 /// Returns the simulated time of the current step, if anyone is listening. Unlike a node's clocks, it does not drift.
 #[must_use]
 pub fn now() -> Option<Time> {
-    CURRENT.with_borrow(|probe| probe.as_ref().map(|it| it.now))
+    Probe::current().map(|probe| probe.now)
 }
 
 /// Reports a line in the log called `name` of the node that is taking a step.
