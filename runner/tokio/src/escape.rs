@@ -1,5 +1,5 @@
-//! Detects *escapes*: calls that bypass the simulation by writing real files, using real sockets, starting threads or
-//! processes, or blocking. Detection needs Linux with glibc.
+//! Detects *escapes*: calls that bypass the simulation by writing real files, looking for simulated files on the real
+//! disk, using real sockets, starting threads or processes, or blocking. Detection needs Linux with glibc.
 //!
 //! If the `strict` feature is enabled, such a call fails and the run is reported as inconclusive. Otherwise, the call
 //! proceeds and a warning is added to the verdict. In that case, the run is only inconclusive if the call could have
@@ -28,7 +28,7 @@ pub(crate) use self::blocking::block_on;
 pub(crate) use self::message::SimulationEscapeKind;
 use crate::kernel::with;
 
-/// Allows this node to write to the real file or directory tree at `path`. The permission lasts until the node
+/// Allows this node to use the real file or directory tree at `path`. The permission lasts until the node
 /// restarts.
 ///
 /// Use it for output that the service never reads, such as a log. All runs share these files, and crashes do not affect
@@ -160,16 +160,34 @@ impl SimulationEscapeMonitor {
     }
 
     /// Reports that the node called the libc function `function`, and returns whether the call may proceed.
-    pub(crate) fn allows(&self, function: &str, escape: SimulationEscape<'_>) -> bool {
+    /// `is_simulated` says whether a path concerns the node's data on its simulated disk.
+    pub(crate) fn allows(
+        &self,
+        function: &str,
+        escape: SimulationEscape<'_>,
+        is_simulated: impl Fn(&Path) -> bool,
+    ) -> bool {
         let allows = |kind, target: &dyn fmt::Display| {
             self.allows_kind(kind, format_args!("`{function}`{target}"))
         };
         match escape {
+            SimulationEscape::Read(path)
+            | SimulationEscape::Lookup(path)
+            | SimulationEscape::Sync(path)
+                if !self.has_ended.get()
+                    && !self.is_exempt(&normalised(path))
+                    && is_simulated(path) =>
+            {
+                allows(SimulationEscapeKind::SimulatedFile, &format_args!(" for {path:?}"))
+            }
+            SimulationEscape::Lookup(_) => true,
             SimulationEscape::Read(path) => {
                 self.track(normalised(path), &self.run.read, &self.run.written);
                 true
             }
-            SimulationEscape::Write(path) => self.allows_write(function, path),
+            SimulationEscape::Write(path) | SimulationEscape::Sync(path) => {
+                self.allows_write(function, path)
+            }
             SimulationEscape::Bind(at @ RealSocketAddress::Internet(address))
                 if address.port() != 0 =>
             {
@@ -203,12 +221,17 @@ impl SimulationEscapeMonitor {
         !self.is_strict.get() && HAS_THREADS.load(Ordering::Relaxed)
     }
 
-    fn allows_write(&self, function: &str, path: &Path) -> bool {
-        let whole = normalised(path);
+    /// Whether the node may use the real file at this absolute path.
+    fn is_exempt(&self, whole: &Path) -> bool {
         let is_stream = ["/dev/null", "/dev/stdout", "/dev/stderr", "/dev/tty", "/dev/pts"]
             .iter()
             .any(|stream| whole.starts_with(stream));
-        if is_stream || self.allowed.borrow().iter().any(|allowed| whole.starts_with(allowed)) {
+        is_stream || self.allowed.borrow().iter().any(|allowed| whole.starts_with(allowed))
+    }
+
+    fn allows_write(&self, function: &str, path: &Path) -> bool {
+        let whole = normalised(path);
+        if self.is_exempt(&whole) {
             return true;
         }
         let is_allowed =
@@ -253,9 +276,13 @@ impl SimulationEscapeMonitor {
             self.run.first.borrow_mut().insert(kind, warning.text.clone());
             // Listening on a real port makes the verdict unreliable in both directions. It can hide a violation,
             // because simulated network faults do not affect the port. It can also cause a violation, because parallel
-            // runs compete for the port.
-            let is_port = kind == SimulationEscapeKind::Listener;
-            (warning.can_hide_violation, warning.can_cause_violation) = (is_port, is_port);
+            // runs compete for the port. Likewise, a node that misses its own files loses data, and skips its recovery.
+            let is_unreliable = matches!(
+                kind,
+                SimulationEscapeKind::Listener | SimulationEscapeKind::SimulatedFile
+            );
+            (warning.can_hide_violation, warning.can_cause_violation) =
+                (is_unreliable, is_unreliable);
             warning.can_wake_tasks = kind == SimulationEscapeKind::Thread;
             self.run.report(warning);
         }

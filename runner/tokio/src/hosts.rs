@@ -47,7 +47,6 @@ use sim_core::protocol::{Never, StorageFormat};
 use sim_core::report::collect_warnings;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{Cluster, MachineId, Simulation, SimulationSetup, Time};
-use sim_tokio_system::on_new_thread;
 
 use crate::net::Packet;
 
@@ -231,7 +230,7 @@ impl Sim {
         let mut run = Simulation::new(SimulationSetup::new(self.settings.seed, world, cluster));
         let mut result = Ok(Ok(()));
         let mut caveats = Vec::new();
-        on_new_thread(&mut || {
+        crate::system::run_on_new_thread(&mut || {
             let host =
                 HostEnvironment { seed: Some(self.settings.seed), ..HostEnvironment::default() };
             host.run(&mut || {

@@ -10,7 +10,7 @@ use sim_core::Time;
 use sim_core::process::give_threads;
 use sim_core::rng::RngKey;
 use sim_tokio_system::{
-    ClockKind, FatalCall, LibcCallHandler, SimulationEscape, answer_with, on_new_thread,
+    ClockKind, FatalCall, LibcCallHandler, SimulationEscape, answer_with, lend_to_new_thread,
 };
 
 use crate::kernel::{is_in_node, try_with};
@@ -51,7 +51,7 @@ pub(crate) struct LibcState {
 impl LibcState {
     pub(crate) fn new(salt: u64, now: (Time, Time)) -> Self {
         answer_with(&LibcInterceptor);
-        give_threads(on_new_thread);
+        give_threads(run_on_new_thread);
         Self { salt, start: now.1, now: Cell::new(now), ..Self::default() }
     }
 
@@ -140,7 +140,10 @@ impl LibcCallHandler for LibcInterceptor {
     }
 
     fn allows(&self, function: &'static str, escape: SimulationEscape<'_>) -> bool {
-        try_with(|kernel| kernel.escape_monitor.allows(function, escape)).unwrap_or(true)
+        try_with(|kernel| {
+            kernel.escape_monitor.allows(function, escape, |path| kernel.stores(path))
+        })
+        .unwrap_or(true)
     }
 
     fn skip(&self, time: Duration) {
@@ -158,6 +161,13 @@ impl LibcCallHandler for LibcInterceptor {
     fn fail(&self, call: FatalCall) {
         try_with(|kernel| kernel.escape_monitor.fail(call));
     }
+}
+
+/// Runs a whole simulation with fresh thread-local state.
+#[expect(unsafe_code, reason = "a simulation is not `Send`")]
+pub(crate) fn run_on_new_thread(simulation: &mut dyn FnMut()) {
+    // SAFETY: the engine holds no value that is tied to a thread, and the nodes' programs only start on the new one.
+    unsafe { lend_to_new_thread(simulation) }
 }
 
 /// Returns the `std` instant at which every run starts.

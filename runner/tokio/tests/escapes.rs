@@ -86,3 +86,59 @@ fn a_blocking_call_is_refused_only_if_it_has_to_wait() {
 fn a_node_has_four_processors() {
     run(|| assert_eq!(thread::available_parallelism().unwrap().get(), 4)).unwrap();
 }
+
+#[test]
+fn looking_for_simulated_files_on_the_real_disk_is_never_a_pass() {
+    let after_saving = |is_strict, call: fn() -> bool| {
+        let mut sim = Builder::new().build();
+        sim.client("node", async move {
+            escape::set_strict(is_strict);
+            sim_tokio::fs::write("values", "7").await?;
+            call();
+            Ok(())
+        });
+        sim.run()
+    };
+    let calls: [(&str, fn() -> bool); 4] = [
+        ("`statx` for \"values\"", || std::path::Path::new("values").exists()),
+        ("`open64` for \"values\"", || fs::read("values").is_ok()),
+        ("`opendir` for \".\"", || fs::read_dir(".").is_ok()),
+        ("`open64` for \".\"", || fs::File::open(".").is_ok()),
+    ];
+    for is_strict in [true, false] {
+        for (expected, call) in calls {
+            let error = after_saving(is_strict, call).unwrap_err().to_string();
+            assert!(error.contains("simulated files") && error.contains(expected), "{error}");
+        }
+        after_saving(is_strict, || fs::read("Cargo.toml").unwrap().is_empty()).unwrap();
+        after_saving(is_strict, || fs::exists("/tmp").unwrap()).unwrap();
+    }
+    assert_refused("`fsync`", || fs::File::open(".")?.sync_all());
+}
+
+#[test]
+#[expect(unsafe_code, reason = "the standard library does not call this function")]
+fn gettimeofday_is_simulated_when_it_asks_for_the_time_zone() {
+    run(|| {
+        let (mut now, mut zone) = (libc::timeval { tv_sec: 0, tv_usec: 0 }, [1, 1]);
+        // SAFETY: both pointers refer to local variables, and `struct timezone` is two `int`s.
+        unsafe { libc::gettimeofday(&raw mut now, (&raw mut zone).cast()) };
+        assert_eq!((now.tv_sec, zone), (1_767_225_600, [0, 0]));
+    })
+    .unwrap();
+}
+
+#[test]
+fn exit_outside_a_simulation_does_not_wait_for_standard_output() {
+    if std::env::var_os("IS_CHILD").is_none() {
+        let mut child = process::Command::new(std::env::current_exe().unwrap());
+        let output = child.arg("exit_outside").env("IS_CHILD", "1").output().unwrap();
+        return assert_eq!(output.status.code(), Some(7));
+    }
+    run(|| ()).unwrap();
+    let _held = std::io::stdout().lock();
+    thread::spawn(|| process::exit(7));
+    // If `exit` waits for the lock, end the child instead of hanging.
+    thread::sleep(Duration::from_secs(60));
+    process::abort();
+}

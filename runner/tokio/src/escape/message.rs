@@ -17,6 +17,7 @@ pub(super) const REAL_TOKIO: &str = "it uses the real tokio: either it uses `Uni
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum SimulationEscapeKind {
     File,
+    SimulatedFile,
     Listener,
     Socket,
     Thread,
@@ -35,6 +36,10 @@ impl SimulationEscapeKind {
             Self::File => (
                 "writes to the real disk",
                 "Use `tokio::fs`, or `sim_tokio::escape::allow_path` for a log",
+            ),
+            Self::SimulatedFile => (
+                "looks for its simulated files on the real disk",
+                "Use `tokio::fs`, or `sim_tokio::escape::allow_path` if you mean the real file",
             ),
             Self::Listener => ("opens a real port", "Use `tokio::net`"),
             Self::Socket => ("uses a real socket", "Use `tokio::net`"),

@@ -38,6 +38,26 @@ pub(super) fn nanos(date: SystemTime) -> u64 {
 }
 
 impl Kernel {
+    /// Whether `path` names something that the node has created on its simulated disk, or a directory that holds it.
+    pub(crate) fn stores(&self, path: &Path) -> bool {
+        // The path of an open file is absolute, and the real working directory corresponds to the simulated root.
+        let relative = std::env::current_dir().ok().and_then(|here| path.strip_prefix(here).ok());
+        let Ok(mut machine) = self.files.try_borrow_mut() else { return false };
+        let fs = machine.fs();
+        let temporary = fs.resolve(InodeId::ROOT, "tmp", true).ok();
+        [path].into_iter().chain(relative).any(|path| {
+            let Ok(ino) = fs.resolve(InodeId::ROOT, &format!("./{}", path.display()), true) else {
+                return false;
+            };
+            let initial: &[&str] = match ino {
+                _ if ino == InodeId::ROOT => &[".", "..", "tmp"],
+                _ if Some(ino) == temporary => &[".", ".."],
+                _ => return true,
+            };
+            fs.list(ino).is_ok_and(|entries| entries.iter().any(|it| !initial.contains(&&*it.name)))
+        })
+    }
+
     /// Runs a file system operation, and forwards the resulting writes to the disk.
     pub(super) fn files<T>(&self, operation: impl FnOnce(&mut Machine) -> T) -> T {
         let mut machine = self.files.borrow_mut();

@@ -39,3 +39,29 @@ impl Semaphore {
         unsafe { &*ptr::from_ref(real).cast() }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The layout of `Arc` is private, so this checks the cast with each compiler, also for a wide pointer.
+    #[test]
+    fn a_cast_arc_has_the_same_address_and_counts() {
+        #[repr(align(128))]
+        struct Aligned;
+        macro_rules! check {
+            ($lock:ty, $value:expr) => {
+                let original: Arc<$lock> = Arc::new($value);
+                let real = Arc::clone(&original).into_real();
+                let cast = Arc::clone(<$lock>::from_real_arc(&real));
+                assert!(ptr::eq(Arc::as_ptr(&cast), Arc::as_ptr(&original)));
+                assert_eq!((Arc::strong_count(&original), Arc::weak_count(&cast)), (3, 0));
+                drop((real, cast));
+                assert_eq!(Arc::strong_count(&original), 1);
+            };
+        }
+        check!(Mutex<[u8]>, Mutex::new([1, 2, 3]));
+        check!(RwLock<Aligned>, RwLock::new(Aligned));
+        check!(Semaphore, Semaphore::new(1));
+    }
+}

@@ -21,6 +21,10 @@ pub enum SimulationEscape<'a> {
     Process(Option<&'a Path>),
     /// Block the thread for a limited time. If the simulator does not allow the call, it times out immediately.
     Sleep,
+    /// Ask whether a path exists, read its metadata, or list a directory.
+    Lookup(&'a Path),
+    /// Sync an open file or directory.
+    Sync(&'a Path),
 }
 
 /// The address of a real socket.

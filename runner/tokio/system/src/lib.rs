@@ -13,7 +13,8 @@
 //! | `getaddrinfo` | `ToSocketAddrs`, HTTP clients | both |
 //!
 //! On Linux, the crate also reports each [`SimulationEscape`] to the [`LibcCallHandler`] before it happens, and
-//! intercepts standard output, `std::process::exit`, `time`, `gettimeofday` and the processor count.
+//! intercepts standard output, `std::process::exit`, `time`, `gettimeofday` and the processor count. To intercept
+//! `exit`, it overwrites that function's first instruction, unless the environment variable `SIM_NO_EXIT_PATCH` is set.
 //!
 //! On other platforms, and where `libc` is statically linked as with musl, [`answer_with`] has no effect. Processor
 //! instructions such as `rdtsc`, `rdrand` and a direct `syscall` cannot be intercepted.
@@ -28,10 +29,12 @@ use std::time::Duration;
 mod escape;
 #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
 mod libc_functions;
+mod seeded;
 
 pub use self::escape::{FatalCall, RealSocketAddress, SimulationEscape};
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 pub use self::libc_functions::linux::metadata;
+pub use self::seeded::with_random_words;
 
 /// Whether a [`SimulationEscape`] is detected on this platform.
 pub const DETECTS_ESCAPES: bool = cfg!(all(target_os = "linux", target_env = "gnu"));
@@ -133,6 +136,8 @@ static SYSTEM: OnceLock<&dyn LibcCallHandler> = OnceLock::new();
 pub fn answer_with(system: &'static dyn LibcCallHandler) {
     #[cfg(any(all(target_os = "linux", target_env = "gnu"), target_os = "macos"))]
     libc_functions::link();
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    libc_functions::linux::patch_std_exit();
     SYSTEM.get_or_init(|| system);
 }
 
@@ -182,8 +187,7 @@ fn with_system<T>(question: impl FnOnce(&dyn LibcCallHandler) -> Option<T>) -> O
 
 /// Runs a closure on a new thread and waits for it, so that a simulation starts with fresh thread-local state.
 ///
-/// The closure need not be `Send`, because the calling thread is blocked while it runs. However, some values must stay
-/// on their thread, so the closure must not release a lock that the calling thread holds.
+/// The closure need not be `Send`, because the calling thread is blocked while it runs.
 ///
 /// ```
 /// use std::cell::Cell;
@@ -192,14 +196,19 @@ fn with_system<T>(question: impl FnOnce(&dyn LibcCallHandler) -> Option<T>) -> O
 ///
 /// let here = thread::current().id();
 /// let there = Rc::new(Cell::new(here));
-/// sim_tokio_system::on_new_thread(&mut || there.set(thread::current().id()));
+/// // SAFETY: an `Rc` does not depend on the identity of its thread.
+/// unsafe { sim_tokio_system::lend_to_new_thread(&mut || there.set(thread::current().id())) };
 /// assert_ne!(there.get(), here);
 /// ```
 ///
 /// # Panics
 ///
 /// Panics if the closure panics, or if the thread cannot be spawned.
-pub fn on_new_thread(run: &mut dyn FnMut()) {
+///
+/// # Safety
+///
+/// No value that is tied to a thread, such as the guard of a lock, may pass into or out of the closure.
+pub unsafe fn lend_to_new_thread(run: &mut dyn FnMut()) {
     /// Lets a closure that is not `Send` be lent to another thread.
     struct AssertSendClosure<'a>(&'a mut dyn FnMut());
     // SAFETY: the calling thread is blocked until the new thread has finished, including its thread-local destructors.
@@ -220,6 +229,14 @@ pub fn on_new_thread(run: &mut dyn FnMut()) {
             resume_unwind(panic);
         }
     });
+}
+
+/// The former form of [`lend_to_new_thread`], kept for backward compatibility. It is unsound, because it has the same
+/// safety condition without being `unsafe`.
+#[doc(hidden)]
+pub fn on_new_thread(run: &mut dyn FnMut()) {
+    // SAFETY: this function has always documented that condition for its callers.
+    unsafe { lend_to_new_thread(run) }
 }
 
 /// The stack size of the thread on which a simulation runs. It matches the usual stack size of a main thread.

@@ -42,6 +42,7 @@ use std::ffi::{CStr, OsStr, c_char, c_int};
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
 
+pub(crate) use self::exit::patch_std_exit;
 pub use self::status::metadata;
 use crate::{SimulationEscape, with_system};
 

@@ -3,7 +3,7 @@
 use std::ffi::{c_int, c_void};
 
 use super::original::original;
-use crate::with_system;
+use crate::{seeded, with_system};
 
 /// Fills a buffer with simulated random bytes. Returns `false` if the call should go to the real system.
 ///
@@ -15,7 +15,8 @@ pub(super) unsafe fn fill(into: *mut c_void, length: usize) -> bool {
     // If the buffer is empty, no random bytes are drawn. Libraries pass an empty buffer to test whether the call is
     // supported, and this must not advance the simulated generator.
     while filled < length {
-        let Some(bytes) = with_system(|system| system.random()) else { return false };
+        let bytes = with_system(|system| system.random()).or_else(seeded::next_bytes);
+        let Some(bytes) = bytes else { return false };
         let count = bytes.len().min(length - filled);
         // SAFETY: `filled < length`, so the pointer stays within the buffer.
         let place = unsafe { into.add(filled) };

@@ -7,6 +7,10 @@ use crate::{FatalCall, with_system};
 
 pub(super) fn link() {
     std::hint::black_box([exit as *const (), abort as *const ()]);
+}
+
+/// Redirects `std::process::exit` to the handler, where that is possible and the user has not opted out.
+pub(crate) fn patch_std_exit() {
     #[cfg(all(target_arch = "x86_64", panic = "unwind"))]
     {
         static REDIRECTED: std::sync::Once = std::sync::Once::new();
@@ -40,7 +44,8 @@ fn report(call: FatalCall) {
 /// instruction with a jump to a replacement that has the same signature.
 #[cfg(all(target_arch = "x86_64", panic = "unwind"))]
 mod standard {
-    use std::io::Write as _;
+    use std::sync::atomic::{AtomicU64, Ordering};
+    use std::sync::{Mutex, PoisonError};
 
     use libc::{PROT_EXEC, PROT_READ, PROT_WRITE};
 
@@ -49,35 +54,52 @@ mod standard {
     const JUMP: u8 = 0xe9;
     const JUMP_LENGTH: usize = 5;
 
+    /// The first eight bytes of `std::process::exit`, while they are overwritten.
+    static ORIGINAL: Mutex<Option<u64>> = Mutex::new(None);
+
+    fn address(function: fn(i32) -> !) -> usize {
+        std::hint::black_box(function) as usize
+    }
+
     /// Patches `std::process::exit` so that it jumps to `replacement`. If patching fails, or if link-time optimisation
     /// has inlined the function, calls to it reach libc's `exit` and are reported as fatal.
     pub(super) fn redirect() {
-        let functions: [fn(i32) -> !; 2] = [std::process::exit, replacement];
-        let [from, to] = std::hint::black_box(functions).map(|function| function as usize);
-        let Ok(distance) = i32::try_from(to.wrapping_sub(from + JUMP_LENGTH).cast_signed()) else {
+        if std::env::var_os("SIM_NO_EXIT_PATCH").is_some() {
             return;
-        };
-        let [a, b, c, d] = distance.to_le_bytes();
-        let protect = |access| {
-            // SAFETY: the pages stay readable and executable, so other threads can keep running in them.
-            unsafe {
-                libc::mprotect((from - from % PAGE) as *mut _, from % PAGE + JUMP_LENGTH, access)
-                    == 0
-            }
-        };
-        if protect(PROT_READ | PROT_EXEC | PROT_WRITE) {
-            // SAFETY: `std::process::exit` contains two calls, so its code is longer than the jump that overwrites it.
-            // If another thread is executing that code right now, it is already terminating the process.
-            unsafe { (from as *mut [u8; JUMP_LENGTH]).write_volatile([JUMP, a, b, c, d]) };
-            protect(PROT_READ | PROT_EXEC);
         }
+        let distance = address(replacement).wrapping_sub(address(std::process::exit) + JUMP_LENGTH);
+        let Ok(distance) = i32::try_from(distance.cast_signed()) else { return };
+        let [a, b, c, d] = distance.to_le_bytes();
+        let mut original = ORIGINAL.lock().unwrap_or_else(PoisonError::into_inner);
+        *original = swap_code(u64::from_le_bytes([JUMP, a, b, c, d, 0, 0, 0]));
+    }
+
+    /// Replaces the first eight bytes of `std::process::exit` in one store, and returns the previous ones.
+    fn swap_code(code: u64) -> Option<u64> {
+        let start = address(std::process::exit);
+        // SAFETY: the page stays readable and executable, so other threads can keep running in it.
+        let protect =
+            |access| unsafe { libc::mprotect((start - start % PAGE) as *mut _, PAGE, access) == 0 };
+        if !start.is_multiple_of(8) || !protect(PROT_READ | PROT_EXEC | PROT_WRITE) {
+            return None;
+        }
+        // SAFETY: the address is aligned and writable. The function contains two calls, so it is longer than eight
+        // bytes. If another thread is executing the original code right now, it is already terminating the process.
+        let previous =
+            unsafe { AtomicU64::from_ptr(start as *mut u64) }.swap(code, Ordering::SeqCst);
+        protect(PROT_READ | PROT_EXEC);
+        Some(previous)
     }
 
     fn replacement(code: i32) -> ! {
-        match crate::SYSTEM.get().filter(|system| system.is_simulating()) {
-            Some(system) => system.exit(code),
-            None => drop(std::io::stdout().flush()),
+        if let Some(system) = crate::SYSTEM.get().filter(|system| system.is_simulating()) {
+            system.exit(code);
+            super::exit(code)
         }
-        super::exit(code)
+        // Only the original function can flush standard output without waiting for its lock.
+        let original = ORIGINAL.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_restored = original.and_then(swap_code).is_some();
+        drop(original);
+        if is_restored { std::process::exit(code) } else { super::exit(code) }
     }
 }

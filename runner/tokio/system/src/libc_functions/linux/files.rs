@@ -43,6 +43,13 @@ replace! {
         changes(NAME, old_base, old).or_else(|| changes(NAME, base, new))
     }
 
+    fn access(path: CStrArg, mode: c_int) -> c_int { looks_up(NAME, AT_FDCWD, path) }
+    fn faccessat(base: c_int, path: CStrArg, mode: c_int, flags: c_int) -> c_int { looks_up(NAME, base, path) }
+    fn opendir(path: CStrArg) -> *mut libc::DIR { looks_up(NAME, AT_FDCWD, path).map(|_| ptr::null_mut()) }
+    fn fsync | fdatasync | syncfs(file: c_int) -> c_int {
+        path_of(file).and_then(|path| refusal(NAME, SimulationEscape::Sync(&path)))
+    }
+
     // Intercept writes as well as `open`, because a file may have been opened before the node started, or through a
     // direct system call that bypassed libc.
     fn ftruncate(file: c_int, length: off_t) -> c_int { writes(NAME, file).map(|_| -1) }
@@ -81,6 +88,14 @@ fn opens(function: &'static str, path: &Path, flags: c_int) -> Option<c_int> {
         return Some(refused);
     }
     if access == libc::O_WRONLY { None } else { refusal(function, SimulationEscape::Read(path)) }
+}
+
+pub(super) fn looks_up(function: &'static str, base: c_int, path: CStrArg) -> Option<c_int> {
+    // An empty path refers to a descriptor, which was checked when it was opened.
+    if path.bytes().is_empty() {
+        return None;
+    }
+    refusal(function, SimulationEscape::Lookup(&resolve(base, path)))
 }
 
 fn changes(function: &'static str, base: c_int, path: CStrArg) -> Option<c_int> {

@@ -32,9 +32,15 @@ replace! {
         now
     }
     fn gettimeofday(into: *mut timeval, zone: *mut c_void) -> c_int {
-        with_system(|system| system.clock(ClockKind::Wall)).filter(|_| !into.is_null() && zone.is_null()).map(|now| {
-            // SAFETY: gettimeofday(2) requires a non-null pointer to be writable.
-            unsafe { into.write(timeval { tv_sec: now.as_secs() as _, tv_usec: now.subsec_micros() as _ }) };
+        with_system(|system| system.clock(ClockKind::Wall)).map(|now| {
+            if !into.is_null() {
+                // SAFETY: gettimeofday(2) requires a non-null pointer to be writable.
+                unsafe { into.write(timeval { tv_sec: now.as_secs() as _, tv_usec: now.subsec_micros() as _ }) };
+            }
+            if !zone.is_null() {
+                // SAFETY: a non-null `zone` points to a writable `struct timezone`, which is two `int`s. Zeros mean UTC.
+                unsafe { zone.cast::<[c_int; 2]>().write([0, 0]) };
+            }
             0
         })
     }

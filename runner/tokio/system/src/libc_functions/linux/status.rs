@@ -7,6 +7,7 @@ use std::time::Duration;
 use std::{fs, io};
 
 use super::CStrArg;
+use super::files::looks_up;
 
 thread_local! {
     /// The fake result that the next intercepted `statx` call on this thread will return. If this is `None`, the call
@@ -23,7 +24,7 @@ replace! {
             // SAFETY: statx(2) requires `into` to be writable.
             unsafe { into.write(status) };
             0
-        })
+        }).or_else(|| looks_up(NAME, base, path))
     }
 }
 
