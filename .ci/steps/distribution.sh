@@ -19,11 +19,31 @@ install_and_run() { # a name for the source, then the arguments of `cargo instal
     (cd "$root" && bin/sim show partition) | cmp - scenarios/partition.yaml
 }
 
+# Runs the test of docs/guides/libraries.md in a crate that has sim as one dev-dependency.
+test_existing_crate() { # a name for the source, the keys of the dependency, then further arguments of `cargo test`
+    local root=$scratch/existing/$1
+    mkdir -p "$root/tests"
+    cp protocols/libraries/tests/crdts.rs "$root/tests"
+    cp Cargo.lock "$root"
+    cat >"$root/Cargo.toml" <<EOF
+[workspace]
+[package]
+name = "existing"
+edition = "2024"
+[dev-dependencies]
+crdts = { version = "7", default-features = false, features = ["num"] }
+sim-runner = { package = "sim-runner-lib", $2, default-features = false, features = ["seed-hash-maps"] }
+EOF
+    (cd "$root" && show cargo test --quiet --target-dir "$release_target" "${@:3}")
+}
+
 step_install() {
     needs_release_build
     install_and_run packages --locked --path target/package/crates/sim-runner
     # Only Raft: the packages have shown that the other protocols build.
     install_and_run git --locked --no-default-features --git "file://$PWD" sim-runner
+    test_existing_crate git "git = \"file://$PWD\""
+    test_existing_crate packages 'version = "0.1"' --config "$PWD/target/package/crates/.cargo/config.toml"
     # A new crate depends on the URL and revision that `sim` was installed from.
     (
         revision=$(git rev-parse HEAD) url=file://$PWD

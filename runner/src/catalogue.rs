@@ -58,6 +58,14 @@ impl Catalogue {
         Self(self.0.with_engine(engine))
     }
 
+    /// Lets the seed decide the order of every `HashMap` in the protocols that have been added so far. See
+    /// [`Test::seed_hash_maps`](crate::Test::seed_hash_maps).
+    #[cfg(feature = "seed-hash-maps")]
+    #[must_use]
+    pub fn seed_hash_maps(self) -> Self {
+        Self(self.0.seed_hash_maps())
+    }
+
     /// Adds a custom model against which `sim check` can check histories.
     #[must_use]
     pub fn with_model<S: Specification>(self) -> Self {

@@ -1,4 +1,48 @@
-//! Runs protocols from scenario files, either sweeping thousands of seeds or replaying a single one.
+//! Tests a distributed protocol under simulated partitions, crashes and lost messages, from `cargo test`.
+//!
+//! A [`Test`] runs many seeds. If one fails, it shrinks and explains the failure, and saves it as a regression.
+//!
+//! ```no_run
+//! use sim_runner::prelude::*;
+//!
+//! /// Every node learns the highest of the nodes' numbers.
+//! #[derive(Debug, Subject)]
+//! #[subject(eventually = [all_agree])]
+//! struct Node(u32);
+//!
+//! impl Protocol for Node {
+//!     type Config = ();
+//!     type Message = u32;
+//!     type Timer = ();
+//!     type Request = Never;
+//!     type Reply = Never;
+//!     type Record = Never;
+//!
+//!     fn new(me: NodeId, _: &Cluster<()>) -> Self {
+//!         Self(me.0)
+//!     }
+//!     fn on_start(&mut self, cx: &mut Context<Self>) {
+//!         self.on_timer(cx, ());
+//!     }
+//!     fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
+//!         cx.broadcast(self.0);
+//!         cx.set_timer((), Duration::from_secs(1));
+//!     }
+//!     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, number: u32) {
+//!         self.0 = self.0.max(number);
+//!     }
+//! }
+//!
+//! fn all_agree(nodes: &RunningNodes<Node>) -> Result<(), String> {
+//!     let numbers: BTreeSet<u32> = nodes.iter().map(|(_, node)| node.0).collect();
+//!     if numbers.len() == 1 { Ok(()) } else { Err(format!("the nodes have {numbers:?}")) }
+//! }
+//!
+//! // In a `#[test]`:
+//! Test::of::<Node>().run();
+//! ```
+//!
+//! # The commands
 //!
 //! The simulation engine in `sim-core` does no I/O. This crate adds file access, threads, terminal output and
 //! wall-clock time on top of it. The protocols that it can run are listed in a [`Catalogue`], and each is a `Subject`

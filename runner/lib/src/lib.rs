@@ -1,8 +1,51 @@
-//! Implements the `sim` commands, without any built-in protocols or scenarios. The `sim-runner` crate adds the
-//! built-ins and documents the API.
+//! Tests a distributed protocol under simulated partitions, crashes and lost messages, from `cargo test`.
 //!
-//! If your program only runs its own protocol, it will build faster if you depend on this package instead, and rename
-//! it to `sim-runner` in `Cargo.toml`.
+//! A [`Test`] runs many seeds. If one fails, it shrinks and explains the failure, and saves it as a regression.
+//!
+//! ```
+//! # use sim_runner_lib as sim_runner;
+//! use sim_runner::prelude::*;
+//!
+//! /// Every node learns the highest of the nodes' numbers.
+//! #[derive(Debug, Subject)]
+//! #[subject(eventually = [all_agree])]
+//! struct Node(u32);
+//!
+//! impl Protocol for Node {
+//!     type Config = ();
+//!     type Message = u32;
+//!     type Timer = ();
+//!     type Request = Never;
+//!     type Reply = Never;
+//!     type Record = Never;
+//!
+//!     fn new(me: NodeId, _: &Cluster<()>) -> Self {
+//!         Self(me.0)
+//!     }
+//!     fn on_start(&mut self, cx: &mut Context<Self>) {
+//!         self.on_timer(cx, ());
+//!     }
+//!     fn on_timer(&mut self, cx: &mut Context<Self>, (): ()) {
+//!         cx.broadcast(self.0);
+//!         cx.set_timer((), Duration::from_secs(1));
+//!     }
+//!     fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, number: u32) {
+//!         self.0 = self.0.max(number);
+//!     }
+//! }
+//!
+//! fn all_agree(nodes: &RunningNodes<Node>) -> Result<(), String> {
+//!     let numbers: BTreeSet<u32> = nodes.iter().map(|(_, node)| node.0).collect();
+//!     if numbers.len() == 1 { Ok(()) } else { Err(format!("the nodes have {numbers:?}")) }
+//! }
+//!
+//! // In a `#[test]`:
+//! Test::of::<Node>().run();
+//! ```
+//!
+//! This package is the only dependency that you need. Rename it to `sim-runner` in `Cargo.toml`; the package of that
+//! name has the same API, and adds the built-in protocols and scenarios. To get the commands of `sim` for your own
+//! protocol, call [`main`].
 //!
 //! The commands are built on the internal crates in `runner/crates`. This file re-exports the items of those crates
 //! that belong to the stable API.
@@ -10,9 +53,12 @@
 #![forbid(unsafe_code)]
 
 pub use sim_histories::{Specification, Value};
+/// The former name of [`run_trace`], kept for backward compatibility.
+#[doc(hidden)]
+pub use sim_record::run_trace as chronicle;
 pub use sim_record::{
-    coverage, estimate, histogram, history, measure, outcome, report, run_trace,
-    run_trace as chronicle, signature, variation,
+    coverage, estimate, histogram, history, measure, outcome, report, run_trace, signature,
+    variation,
 };
 #[doc(hidden)]
 pub use sim_scenario::released::ship;
@@ -30,6 +76,10 @@ mod assets;
 #[cfg(not(target_family = "wasm"))]
 mod commands;
 #[cfg(not(target_family = "wasm"))]
+mod encoded;
+#[cfg(not(target_family = "wasm"))]
+pub mod prelude;
+#[cfg(not(target_family = "wasm"))]
 mod program;
 #[cfg(not(target_family = "wasm"))]
 mod released;
@@ -42,7 +92,14 @@ pub use self::{
     released::{ship_course, ship_service_starter, ship_starter},
 };
 #[cfg(not(target_family = "wasm"))]
-pub use self::{commands::assertion::assert_passes, program::main};
+pub use self::{
+    commands::assertion::assert_passes,
+    commands::test::{Test, TestError, TestErrorKind},
+    encoded::Encoded,
+    program::main,
+};
+#[cfg(not(target_family = "wasm"))]
+pub use {sim_core, sim_protocol_parts as parts, sim_workloads as workloads};
 
 /// Compiles a YAML scenario file into a runnable form, or reports all the errors in the file.
 pub mod scenario {

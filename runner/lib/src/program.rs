@@ -57,7 +57,7 @@ pub fn main_with(catalogue: &Catalogue, assets: Assets) -> ExitCode {
 /// A library cannot enable overflow checks itself, because Cargo reads that setting from the root manifest. Stable Rust
 /// also has no `cfg` option for detecting them, so this function deliberately overflows an integer and checks whether
 /// that panics.
-fn warn_without_overflow_checks(color: ColorMode) {
+pub(crate) fn warn_without_overflow_checks(color: ColorMode) {
     // Skip the check with `panic = "abort"`, where the deliberate overflow would kill the process.
     if cfg!(panic = "unwind") && !overflow_panics() {
         let warning = format!(

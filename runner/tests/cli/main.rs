@@ -12,6 +12,7 @@ mod explores;
 mod exports;
 mod fair_shrinks;
 mod faults;
+mod former_items;
 mod former_names;
 #[cfg(unix)]
 mod interactive;
@@ -44,6 +45,7 @@ mod signals;
 mod streams;
 mod suites;
 mod sweeps;
+mod test_api;
 mod usage;
 mod verdicts;
 mod zoo;

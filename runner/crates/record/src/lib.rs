@@ -5,7 +5,7 @@
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
-#![forbid(unsafe_code)]
+#![cfg_attr(not(feature = "seed-hash-maps"), forbid(unsafe_code))]
 
 pub(crate) mod availability;
 pub(crate) mod chained;

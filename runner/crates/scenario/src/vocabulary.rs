@@ -64,6 +64,7 @@ pub struct ProtocolVocabulary {
 }
 
 /// The former name of [`ProtocolVocabulary`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ProtocolVocabulary as Vocabulary;
 
 /// The built-in properties that are checked in every run, even if the scenario does not list them.

@@ -9,7 +9,7 @@ mod run;
 mod scenario;
 mod search;
 mod shell;
-mod values;
+pub(super) mod values;
 
 use clap::{Parser, Subcommand};
 

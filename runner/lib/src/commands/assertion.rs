@@ -15,6 +15,8 @@ use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, Ve
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.
 ///
+/// Prefer [`Test`](crate::Test), which also shrinks, explains and saves a failure.
+///
 /// The first seed is run twice and the two runs are compared. The assertion therefore also fails if the protocol is
 /// nondeterministic, for example because it iterates over a `HashMap`.
 ///

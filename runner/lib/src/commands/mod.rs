@@ -24,6 +24,7 @@ mod run;
 mod shard;
 mod shell;
 mod shrink;
+pub(crate) mod test;
 pub(crate) mod usage;
 mod zoo;
 

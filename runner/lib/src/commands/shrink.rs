@@ -95,6 +95,17 @@ pub(super) fn write(
     path: &Path,
     as_lesson: bool,
 ) -> anyhow::Result<()> {
+    let replay = CommandPrefix::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]);
+    files::write_atomically(path, &file_text(run, shrunk, &replay, as_lesson))
+}
+
+/// Returns the shrunk scenario with its header comment. `replay` is the command that runs it.
+pub(super) fn file_text(
+    run: &FailingRun,
+    shrunk: &ShrinkResult,
+    replay: &str,
+    as_lesson: bool,
+) -> String {
     let message = shrunk.outcome().violated().map_or(&run.message, |(_, evidence)| &evidence.text);
     let opening = ScenarioHeader {
         property: run.property,
@@ -104,10 +115,10 @@ pub(super) fn write(
         from: &paths::anywhere(&run.source.path),
         overrides: &run.source.overrides,
         origin: FailureOrigin::Seed(run.seed),
-        replay: &CommandPrefix::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]),
+        replay,
     };
     let body = shrunk.text(&opening.about(), run.is_lesson || as_lesson);
-    files::write_atomically(path, &format!("{}{body}", opening.comment(shrunk)))
+    format!("{}{body}", opening.comment(shrunk))
 }
 
 /// Runs the shrunk scenario that was written to `path`, and checks that it violates the same property as the original

@@ -50,6 +50,10 @@ impl Packet {
     pub const KINDS: &'static [&'static str] =
         &["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];
 
+    /// [`KINDS`](Self::KINDS), under the name that `#[subject(messages = Packet)]` uses.
+    #[doc(hidden)]
+    pub const NAMES: &'static [&'static str] = Self::KINDS;
+
     /// Returns the packet's type as an index into [`KINDS`](Self::KINDS).
     #[must_use]
     pub const fn kind(&self) -> MessageKindId {

@@ -35,7 +35,21 @@ impl Catalogue {
     /// Adds a protocol whose engine was instantiated in another crate.
     #[must_use]
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
-        self.entries.push(RegisteredProtocol { facts: engine.facts(), engine });
+        self.entries.push(RegisteredProtocol {
+            facts: engine.facts(),
+            engine,
+            seeds_hash_maps: false,
+        });
+        self
+    }
+
+    /// Lets the seed decide the order of every `HashMap`, and the random bytes from the operating system, in the
+    /// protocols that have been added so far. Each of their runs then starts a thread. This works on macOS and on Linux
+    /// with glibc, and needs the feature `seed-hash-maps`.
+    #[cfg(feature = "seed-hash-maps")]
+    #[must_use]
+    pub fn seed_hash_maps(mut self) -> Self {
+        self.entries.iter_mut().for_each(|entry| entry.seeds_hash_maps = true);
         self
     }
 
@@ -205,6 +219,7 @@ pub use self::CatalogueEntry as Entry;
 struct RegisteredProtocol {
     engine: Box<dyn Engine>,
     facts: ProtocolMetadata,
+    seeds_hash_maps: bool,
 }
 
 impl RegisteredProtocol {
@@ -214,7 +229,9 @@ impl RegisteredProtocol {
     ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let mut terms = self.engine.terms();
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
-        Ok(Box::new(RunnableScenario::new(scenario, terms, self.facts.clone())))
+        let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
+        runnable.seeds_hash_maps = self.seeds_hash_maps;
+        Ok(Box::new(runnable))
     }
 }
 

@@ -243,6 +243,7 @@ pub trait PreparedScenario: Send + Sync {
 }
 
 /// The former name of [`PreparedScenario`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::PreparedScenario as Prepared;
 
 /// Optional data for a worker to collect about each run.
@@ -256,6 +257,7 @@ pub struct WorkerOptions {
 }
 
 /// The former name of [`WorkerOptions`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::WorkerOptions as Notes;
 
 /// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
@@ -293,4 +295,5 @@ pub trait SimulationWorker {
 }
 
 /// The former name of [`SimulationWorker`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::SimulationWorker as Worker;

@@ -83,7 +83,7 @@ pub(crate) fn run_until(
 ) -> RunDiagnostics {
     let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
     let (mut place, mut warnings, mut caveats) = (None, Vec::new(), Vec::new());
-    let is_service = simulation.is_service();
+    let (is_service, hash_seed) = (simulation.is_service(), simulation.hash_seed());
     let mut run = || {
         (place, warnings) =
             collect_warnings(|| run_batches(simulation, watch.as_ref(), &pace, &is_enough));
@@ -103,12 +103,38 @@ pub(crate) fn run_until(
             };
             caveats = dispatcher::with_default(&notes, || host.run(&mut run));
         });
+    } else if let Some(seed) = hash_seed {
+        with_seeded_hash_maps(seed, &mut run);
     } else {
         run();
     }
     PACE.set(pace.get());
     warnings.extend(caveats.iter().map(warning_from_caveat));
     RunDiagnostics { place, warnings }
+}
+
+/// Calls `run` on a new thread, because the standard library draws the keys of hash maps once for each thread.
+#[cfg(feature = "seed-hash-maps")]
+#[expect(unsafe_code, reason = "a simulation is not `Send`")]
+fn with_seeded_hash_maps(seed: u64, run: &mut dyn FnMut()) {
+    let notes = dispatcher::get_default(Clone::clone);
+    let mut seeded = || {
+        let mut random = sim_core::rng::RngKey::new(seed).draw();
+        sim_tokio_system::with_random_words(
+            move || random.word(),
+            || {
+                dispatcher::with_default(&notes, &mut *run);
+            },
+        );
+    };
+    // SAFETY: no process exists before the first event, and the engine and its observers hold no lock or other value
+    // that is tied to a thread.
+    unsafe { sim_tokio_system::lend_to_new_thread(&mut seeded) }
+}
+
+#[cfg(not(feature = "seed-hash-maps"))]
+fn with_seeded_hash_maps(_: u64, _: &mut dyn FnMut()) {
+    unreachable!("only `Catalogue::seed_hash_maps` sets a hash seed");
 }
 
 fn run_batches(

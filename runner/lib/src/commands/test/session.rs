@@ -1,0 +1,229 @@
+//! Runs a test's regressions and seeds, and decides its verdict.
+
+use std::io::ErrorKind;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
+
+use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_scenario::{ScenarioSource, files_below};
+use sim_search::budget::TimeBudget;
+use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings, within};
+use sim_text::paths;
+use sim_text::words::{WIDTH, wrapped};
+use sim_view::report::{FinalVerdict, NondeterministicSeed, VerdictKind};
+use sim_view::terminal::{ColorMode, print_error};
+
+use super::location::TestLocation;
+use super::variables::TestVariables;
+use super::{Test, TestError, TestErrorKind};
+use crate::commands::cells;
+
+const DEFAULT_SEEDS: u64 = 100;
+/// The number of seeds that run twice, in addition to a failing one. One run may happen not to depend on a hash map.
+const REPEATED_SEEDS: u64 = 3;
+
+/// One execution of a [`Test`].
+pub(super) struct TestSession<'a> {
+    pub(super) test: &'a Test,
+    pub(super) location: TestLocation,
+    pub(super) variables: TestVariables,
+}
+
+/// The result of a sweep that stops at its first failure.
+enum SweepResult {
+    Violated(FailingSeed),
+    Finished { verdict: FinalVerdict, warnings: Vec<String> },
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct FailingSeed {
+    pub(super) seed: u64,
+    pub(super) property: &'static str,
+}
+
+impl TestSession<'_> {
+    pub(super) fn run(&self) -> Result<(), TestError> {
+        let scenarios = self.scenarios()?;
+        if self.variables.seed.is_none() {
+            for path in self.saved_regressions()? {
+                self.run_regression(&path).map_err(|error| in_regression(error, path))?;
+            }
+        }
+        let budget = TimeBudget::new(self.variables.budget);
+        for (index, (source, scenario)) in scenarios.iter().enumerate() {
+            let (seeds, budget) =
+                (self.seeds(source, &**scenario), budget.share(scenarios.len() - index));
+            match self.sweep(&**scenario, seeds, budget)? {
+                SweepResult::Violated(failure) => {
+                    return Err(self.diagnose_new(source, &**scenario, failure));
+                }
+                SweepResult::Finished { verdict, warnings } => {
+                    // These bypass the harness, which hides the output of a test that passes.
+                    let notice =
+                        |lines: Vec<String>| print_error(ColorMode::Never, &lines.join("\n"));
+                    for warning in warnings {
+                        notice(wrapped(
+                            &format!("warning: {}: {warning}", self.test.protocol),
+                            WIDTH,
+                        ));
+                    }
+                    if let Some(seed) = self.variables.seed {
+                        notice(self.show_passing(source, &**scenario, seed));
+                    }
+                    conclude(source, &verdict)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the property that the first failing seed violates.
+    pub(super) fn first_violation(&self) -> Result<Option<&'static str>, TestError> {
+        for (source, scenario) in self.scenarios()? {
+            match self.sweep(&*scenario, self.seeds(&source, &*scenario), TimeBudget::new(None))? {
+                SweepResult::Violated(failure) => return Ok(Some(failure.property)),
+                SweepResult::Finished { verdict, .. } => conclude(&source, &verdict)?,
+            }
+        }
+        Ok(None)
+    }
+
+    /// Prepares the test's scenario, or each configuration of its `matrix`.
+    fn scenarios(&self) -> Result<Vec<Configuration>, TestError> {
+        if self.test.seeds == Some(0) {
+            return Err(TestError::new(TestErrorKind::InvalidInput, "`seeds` must be at least 1"));
+        }
+        let prepare = |source| Ok(self.test.catalogue.prepare(&source).map(|it| (source, it))?);
+        cells(self.test.source()?)?.into_iter().map(prepare).collect()
+    }
+
+    fn saved_regressions(&self) -> Result<Vec<PathBuf>, TestError> {
+        let folder = &self.location.regressions;
+        files_below(folder).or_else(|error| match error.kind() {
+            ErrorKind::NotFound | ErrorKind::NotADirectory => Ok(Vec::new()),
+            _ => {
+                let report = format!("cannot read {}: {error}", folder.display());
+                Err(TestError::new(TestErrorKind::InvalidInput, report))
+            }
+        })
+    }
+
+    fn run_regression(&self, path: &Path) -> Result<(), TestError> {
+        let source = self.test.catalogue.read(path)?;
+        let scenario = self.test.catalogue.prepare(&source)?;
+        match self.sweep(&*scenario, scenario.seeds(), TimeBudget::new(None))? {
+            SweepResult::Violated(failure) => {
+                Err(self.diagnose_saved(&source, &*scenario, failure))
+            }
+            SweepResult::Finished { verdict, .. } => conclude(&source, &verdict),
+        }
+    }
+
+    fn seeds(&self, source: &ScenarioSource, scenario: &dyn PreparedScenario) -> Range<u64> {
+        let own = scenario.seeds();
+        let written = source.has(&["run", "seeds"]).then_some(own.end - own.start);
+        let first = |count| own.start..own.start.saturating_add(count);
+        match &self.variables {
+            TestVariables { seed: Some(seed), .. } => *seed..seed.saturating_add(1),
+            // A scenario with one seed, such as a shrunk one, describes a particular run.
+            _ if written == Some(1) && self.test.seeds.is_none() => first(1),
+            TestVariables { seeds: Some(seeds), .. } => seeds.starting_at(own.start),
+            TestVariables { budget: Some(_), .. } => first(u64::MAX),
+            _ => first(self.test.seeds.or(written).unwrap_or(DEFAULT_SEEDS)),
+        }
+    }
+
+    fn sweep(
+        &self,
+        scenario: &dyn PreparedScenario,
+        seeds: Range<u64>,
+        budget: TimeBudget,
+    ) -> Result<SweepResult, TestError> {
+        let settings = SweepSettings {
+            seeds,
+            jobs: self.variables.jobs,
+            fail_fast: true,
+            remembered: 1,
+            notes: WorkerOptions::default(),
+            stop: &AtomicBool::new(false),
+        };
+        let mut repeated = Vec::new();
+        let (summary, unfinished) =
+            within(budget, scenario, &settings, SummaryDetail::Totals, |summary, event| {
+                if let SweepEvent::Counted(run) = event
+                    && (summary.ran <= REPEATED_SEEDS || summary.has_failed())
+                {
+                    repeated.push((run.seed, run.fingerprint));
+                }
+            });
+        for (seed, fingerprint) in repeated {
+            if let Some(difference) =
+                NondeterministicSeed::on_repetition(scenario, seed, fingerprint)
+            {
+                return Err(nondeterminism(difference));
+            }
+        }
+        let counted = summary.failures.keys().filter_map(|&it| Some((summary.shown(it)?.seed, it)));
+        let failures = counted.chain(unfinished.uncounted());
+        Ok(match failures.filter(|(_, property)| !summary.is_lesson(property)).min() {
+            Some((seed, property)) => {
+                let property = summary.renames().property(property);
+                SweepResult::Violated(FailingSeed { seed, property })
+            }
+            None => SweepResult::Finished {
+                verdict: FinalVerdict::of(&summary, None, false),
+                warnings: summary.warnings().to_vec(),
+            },
+        })
+    }
+}
+
+type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
+
+/// Prints a passing verdict, or turns any other into an error.
+#[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]
+fn conclude(source: &ScenarioSource, verdict: &FinalVerdict) -> Result<(), TestError> {
+    let text = format!("{}: {}", verdict.word.name().to_uppercase(), verdict.why.join("; "));
+    let report = format!("{}\n{}", title(source), wrapped(&text, WIDTH).join("\n"));
+    match verdict.word {
+        VerdictKind::Passed => {
+            println!("{report}");
+            Ok(())
+        }
+        VerdictKind::Unmet => Err(TestError::new(TestErrorKind::Unmet, report)),
+        _ => Err(TestError::new(TestErrorKind::Inconclusive, report)),
+    }
+}
+
+/// Names a scenario and its overrides.
+pub(super) fn title(source: &ScenarioSource) -> String {
+    match &source.overrides[..] {
+        [] => paths::anywhere(&source.path),
+        overrides => format!("{} with {}", paths::anywhere(&source.path), overrides.join(", ")),
+    }
+}
+
+fn in_regression(error: TestError, path: PathBuf) -> TestError {
+    let report = format!(
+        "{}\n\nThis is a saved regression. Delete its file if it no longer applies, for example\n\
+         because the protocol does not claim to tolerate its faults.",
+        error.report
+    );
+    TestError { report, regression: Some(path), ..error }
+}
+
+fn nondeterminism(NondeterministicSeed { seed, parting }: NondeterministicSeed) -> TestError {
+    let mut lines = vec![format!("INCONCLUSIVE: two runs of seed {seed} differ")];
+    if let Some(parting) = parting {
+        lines.push(format!("They diverge at event {}:", parting.event));
+        for event in [parting.first, parting.second] {
+            lines.push(format!("  {}", event.as_deref().unwrap_or("(no more events)")));
+        }
+    }
+    let advice = "If the code iterates over a `HashMap` or takes random bytes from the operating \
+                  system, enable the feature `seed-hash-maps` and call `Test::seed_hash_maps`. \
+                  Otherwise, look for the real clock, a thread or a static variable.";
+    lines.extend(wrapped(advice, WIDTH));
+    TestError::new(TestErrorKind::Nondeterministic, lines.join("\n"))
+}

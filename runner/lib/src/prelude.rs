@@ -1,0 +1,20 @@
+//! Everything that a typical protocol and its test need. Import it with `use sim_runner::prelude::*`.
+//!
+//! This includes the name `sim_core`, through which the rest of the engine is available. The derives need it in scope.
+
+pub use sim_core;
+#[doc(no_inline)]
+pub use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+pub use sim_core::check::{Invariant, LivenessChecker, RunningNodes, Step, Unhashed};
+pub use sim_core::id::{ClientId, NodeSet};
+pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
+pub use sim_core::subject::{
+    Described, FaultClass, FaultModel, Flaws, Named, OperationTable, PermanentCrashTolerance,
+    Points, Property, Roles, Subject,
+};
+pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
+pub use sim_workloads::{Replica, StickyClient};
+
+#[doc(no_inline)]
+pub use crate::{Encoded, Test};
