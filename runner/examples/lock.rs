@@ -9,21 +9,18 @@
 //! a lease instead. Once the lease expires, the next node gets the lock, even if the previous holder is merely slow and
 //! is still using it.
 
-use std::collections::VecDeque;
 use std::process::ExitCode;
 
 use serde::Deserialize;
-use sim_core::check::{Invariant, Step};
-use sim_core::client::NoClient;
-use sim_core::protocol::{Cluster, MessageKindId, Never};
-use sim_core::subject::{self, CoveragePoint, Flaws, Named, Property, Subject};
-use sim_core::{Context, Duration, NodeId, Protocol};
 use sim_runner::Catalogue;
+use sim_runner::prelude::*;
 
 const SERVER: NodeId = NodeId(0);
 
-/// The state of a node.
-#[derive(Debug)]
+/// A lock with one holder at a time.
+#[derive(Debug, Subject)]
+#[subject(name = "lock", always = [one_holder])]
+#[subject(messages = Message, roles = Role, points = Point, flaws = Flaw)]
 struct LockNode {
     config: Config,
     /// The nodes that are waiting for the lock. This field and `lent_to` are only used on the server.
@@ -99,7 +96,7 @@ impl Protocol for LockNode {
     }
 
     fn role(&self) -> &'static str {
-        if self.holds { "holder" } else { "node" }
+        if self.holds { Role::Holder.name() } else { Role::Node.name() }
     }
 }
 
@@ -109,7 +106,7 @@ impl LockNode {
             && let Some(next) = self.queue.pop_front()
         {
             self.lent_to = Some(next);
-            cx.reached("lent");
+            cx.reached(Point::Lent.name());
             cx.send(next, Message::Lent);
             if self.config.flaw == Some(Flaw::Lease) {
                 cx.set_timer(Timer::Lease, ms(100));
@@ -146,42 +143,26 @@ const fn ms(length: u64) -> Duration {
     Duration::from_millis(length)
 }
 
-/// Checks that at most one node holds the lock. It observes every step, and remembers the current holder.
-#[derive(Clone, Default, Hash)]
-struct MutualExclusion(Option<NodeId>);
-
-impl Invariant<LockNode> for MutualExclusion {
-    fn observe(&mut self, step: &Step<'_, LockNode>) -> Result<(), String> {
-        let Some(state) = step.state else { return Ok(()) };
-        match self.0 {
-            Some(other) if state.holds && other != step.node => {
-                return Err(format!("{} and {other} both hold the lock", step.node));
-            }
-            Some(other) if other != step.node => {}
-            _ => self.0 = state.holds.then_some(step.node),
-        }
-        Ok(())
+fn one_holder(nodes: &RunningNodes<'_, LockNode>) -> Result<(), String> {
+    let mut holders = nodes.iter().filter(|(_, node)| node.holds);
+    match (holders.next(), holders.next()) {
+        (Some((one, _)), Some((other, _))) => Err(format!("{one} and {other} both hold the lock")),
+        _ => Ok(()),
     }
 }
 
-/// Describes the protocol to `sim`, including every name that a scenario can use.
-struct LockSubject;
+#[derive(Roles)]
+enum Role {
+    Node,
+    Holder,
+}
 
-impl Subject for LockSubject {
-    type Protocol = LockNode;
-    type Client = NoClient;
-
-    const NAME: &'static str = "lock";
-    const PROMISE: &'static str = "one holder at a time";
-    const MESSAGES: &'static [&'static str] = Message::NAMES;
-    const ROLES: &'static [&'static str] = &["node", "holder"];
-    const POINTS: &'static [CoveragePoint] =
-        &[CoveragePoint { name: "lent", about: "a node got the lock" }];
-    const PROPERTIES: &'static [Property<Self>] =
-        &[Property::always::<MutualExclusion>("one_holder", "at most one node has the lock")];
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
+#[derive(Points)]
+enum Point {
+    /// A node got the lock.
+    Lent,
 }
 
 fn main() -> ExitCode {
-    sim_runner::main(Catalogue::standard().with::<LockSubject>())
+    sim_runner::main(Catalogue::standard().with::<LockNode>())
 }

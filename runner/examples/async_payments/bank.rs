@@ -5,14 +5,11 @@
 //! receiver credits the first copy and confirms every copy.
 
 use std::cell::{Ref, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use serde::Deserialize;
-use sim_core::process::{Either, Node, Process, Program, Task, race};
-use sim_core::protocol::MessageKindId;
-use sim_core::subject::{Flaws, Named};
-use sim_core::{Duration, NodeId, RequestId};
+use sim_runner::prelude::*;
+use sim_runner::sim_core::process::{Either, Node, Process, Program, Task, race};
 
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
@@ -113,7 +110,7 @@ async fn resend(node: Node<BankProgram>, payment: Payment) {
     loop {
         node.send(RECEIVER, Message::Pay(payment));
         node.sleep(node.config().retry).await;
-        node.reached("sent_again");
+        node.reached(Point::SentAgain.name());
     }
 }
 
@@ -164,6 +161,13 @@ async fn credit(
 
 /// The duration of the simulated account lookup that [`Flaw::AwaitAfterCheck`] adds.
 const LOOKUP: Duration = Duration::from_millis(2);
+
+/// Interesting situations that the tests should exercise.
+#[derive(Points)]
+pub(crate) enum Point {
+    /// A payment was not confirmed in time.
+    SentAgain,
+}
 
 /// The keys that a scenario can set under `config:`.
 #[derive(Clone, Debug, Deserialize)]

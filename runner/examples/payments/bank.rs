@@ -4,12 +4,8 @@
 //! The sender stores each payment on disk and resends it until the receiver confirms it. The
 //! receiver credits the first copy and confirms every copy.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use serde::Deserialize;
-use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{Flaws, Named};
-use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
+use sim_runner::prelude::*;
 
 pub(crate) const SENDER: NodeId = NodeId(0);
 pub(crate) const RECEIVER: NodeId = NodeId(1);
@@ -128,7 +124,7 @@ impl Protocol for Bank {
 
     fn on_timer(&mut self, cx: &mut Context<Self>, Timer::Retry: Timer) {
         for payment in self.outbox.values() {
-            cx.reached("sent_again");
+            cx.reached(Point::SentAgain.name());
             cx.send(RECEIVER, Message::Pay(*payment));
         }
         cx.set_timer(Timer::Retry, self.config.retry);
@@ -153,6 +149,13 @@ impl Bank {
     fn is_new(&self, id: RequestId) -> bool {
         !self.known.contains(&id) || self.config.flaw == Some(Flaw::CreditsCopies)
     }
+}
+
+/// Interesting situations that the tests should exercise.
+#[derive(Points)]
+pub(crate) enum Point {
+    /// A payment was not confirmed in time.
+    SentAgain,
 }
 
 /// The keys that a scenario can set under `config:`.

@@ -29,23 +29,24 @@ fn catalogue() -> Catalogue {
 
 #[cfg(test)]
 mod tests {
+    use sim_runner::Test;
+
     use super::*;
 
     #[test]
     fn payments_arrive_once_on_a_lossy_network() {
-        sim_runner::assert_passes(&catalogue(), "lossy", &["run.seeds=0..200"]);
+        Test::of::<PaymentsSubject>().file("lossy").seeds(200).run();
     }
 
     #[test]
     fn payments_arrive_once_under_random_faults() {
-        sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..200"]);
+        Test::of::<PaymentsSubject>().file("swarm").seeds(200).run();
     }
 
     /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
-    #[should_panic = "all_credited was broken"]
     fn a_payment_that_is_confirmed_too_early_is_lost() {
-        let set = ["run.seeds=0..200", "config.flaw=early_ack"];
-        sim_runner::assert_passes(&catalogue(), "lossy", &set);
+        let test = Test::of::<PaymentsSubject>().file("lossy").set("config.flaw=early_ack");
+        test.assert_violates("all_credited");
     }
 }

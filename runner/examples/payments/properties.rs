@@ -1,55 +1,37 @@
 //! Defines the properties of the protocol, and declares the names that scenarios can use.
 
-use std::collections::BTreeSet;
+use sim_runner::prelude::*;
 
-use sim_core::check::{Invariant, LivenessChecker, Step};
-use sim_core::client::SingleReplyClient;
-use sim_core::subject::{
-    self, CoveragePoint, FaultClass, FaultModel, OperationTable, OperationsOf, Property, Subject,
-};
-use sim_core::{RequestId, Time};
+use super::bank::{Accepted, Bank, Flaw, Message, Point, RECEIVER, SENDER, ledger};
 
-use super::bank::{Bank, Flaw, Message, RECEIVER, SENDER, ledger};
-
-/// Describes the protocol to `sim`.
+/// Each accepted payment is credited exactly once.
+#[derive(Subject)]
+#[subject(name = "payments", protocol = Bank, operations = OPERATIONS, fault_model = FAULT_MODEL)]
+#[subject(invariants = [NoDuplicateCredits], liveness = [NoLostPayments])]
+#[subject(messages = Message, points = Point, flaws = Flaw)]
 pub(crate) struct PaymentsSubject;
 
-impl Subject for PaymentsSubject {
-    type Protocol = Bank;
-    type Client = SingleReplyClient<Bank>;
+const OPERATIONS: OperationTable<u64, u64, Accepted> = OperationTable {
+    names: &["pay"],
+    draw: |_, _, _, draw| 1 + draw.below(100),
+    // Accept a bare amount (`7`) as well as `pay 7`, because `sim shrink` writes requests in their `Debug` form.
+    parse: |text, _| {
+        let amount = text.strip_prefix("pay ").unwrap_or(text);
+        amount.parse().map_err(|_| "write `pay 7`".into())
+    },
+    ..OperationTable::NONE
+};
 
-    const NAME: &'static str = "payments";
-    const PROMISE: &'static str = "each accepted payment is credited exactly once";
-    const MESSAGES: &'static [&'static str] = Message::NAMES;
-    const OPERATIONS: OperationsOf<Self> = OperationTable {
-        names: &["pay"],
-        draw: |_, _, _, draw| 1 + draw.below(100),
-        // Accept a bare amount (`7`) as well as `pay 7`, because `sim shrink` writes requests in their `Debug` form.
-        parse: |text, _| {
-            let amount = text.strip_prefix("pay ").unwrap_or(text);
-            amount.parse().map_err(|_| "write `pay 7`".into())
-        },
-        ..OperationTable::NONE
-    };
-    const POINTS: &'static [CoveragePoint] =
-        &[CoveragePoint { name: "sent_again", about: "a payment was not confirmed in time" }];
-    const PROPERTIES: &'static [Property<Self>] = &[
-        Property::always::<NoDuplicateCredits>("credited_once", "no payment is credited twice"),
-        Property::eventually::<NoLostPayments>(
-            "all_credited",
-            "every accepted payment is credited",
-        ),
-    ];
-    // The faults that the protocol must tolerate. A scenario with `swarm: all` injects them at random.
-    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
-        .with(&[FaultClass::ClockJumps])
-        .cluster_sizes(&[2])
-        .varies(&[("retry", &["20ms", "500ms"])]);
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-}
+/// The faults that the protocol must tolerate. A scenario with `swarm: all` injects them at random.
+const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+    .with(&[FaultClass::ClockJumps])
+    .cluster_sizes(&[2])
+    .varies(&[("retry", &["20ms", "500ms"])]);
 
-/// An invariant, checked after every step: the receiver never credits a payment twice.
-#[derive(Clone, Default, Hash)]
+/// `credited_once`: no payment is credited twice.
+///
+/// This is an invariant, which is checked after every step.
+#[derive(Clone, Default, Hash, Described)]
 struct NoDuplicateCredits {
     /// The receiver's restart count. `seen` is cleared when this changes, because a restarted receiver reloads its
     /// payments from disk.
@@ -70,9 +52,10 @@ impl Invariant<Bank> for NoDuplicateCredits {
     }
 }
 
-/// A liveness property, which must hold once the faults have ended: the receiver has credited every
-/// payment that the sender accepted.
-#[derive(Default)]
+/// `all_credited`: every accepted payment is credited.
+///
+/// This is a liveness property, which must hold once the faults have ended.
+#[derive(Default, Described)]
 struct NoLostPayments {
     accepted: usize,
     credited: usize,

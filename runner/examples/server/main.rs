@@ -4,8 +4,8 @@
 use std::process::ExitCode;
 
 use sim_runner::Catalogue;
-use sim_workloads::prelude::*;
-use sim_workloads::register::{self, Reply, Request, StateMachine};
+use sim_runner::prelude::*;
+use sim_runner::workloads::register::{self, Reply, Request, StateMachine};
 
 const SERVER: NodeId = NodeId(0);
 
@@ -90,15 +90,11 @@ impl Node {
     }
 }
 
-fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<Node>()
-}
-
 fn main() -> ExitCode {
-    sim_runner::main(catalogue())
+    sim_runner::main(Catalogue::empty().with::<Node>())
 }
 
 #[test]
 fn the_guarantees_hold_under_random_faults() {
-    sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..100"]);
+    Test::of::<Node>().file("swarm").seeds(100).run();
 }

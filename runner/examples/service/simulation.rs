@@ -12,14 +12,12 @@ mod service;
 use std::process::ExitCode;
 
 use serde::Deserialize;
-use sim_core::NodeId;
-use sim_core::client::SingleReplyClient;
-use sim_core::files::FileOperation;
-use sim_core::process::{Node, Process, Program};
-use sim_core::protocol::{MessageKindId, StorageFormat};
-use sim_core::subject::{self, OperationsOf, Property, Subject};
-use sim_protocol_parts::kv::{self, Command, Kv, Output};
 use sim_runner::Catalogue;
+use sim_runner::prelude::*;
+use sim_runner::sim_core::files::FileOperation;
+use sim_runner::sim_core::process::{Node, Process, Program};
+use sim_runner::sim_core::protocol::StorageFormat;
+use sim_runner::workloads::kv;
 use sim_tokio::{Packet, clients};
 
 use crate::service::Flaw;
@@ -28,14 +26,17 @@ use crate::service::Flaw;
 const HOSTS: [&str; 2] = ["service", "client"];
 const CLIENT: NodeId = NodeId(1);
 
-/// The program that every node runs.
+/// A key-value service and its client.
+#[derive(Subject)]
+#[subject(name = "service", protocol = Process<Self>, messages = Packet, flaws = Flaw)]
+#[subject(workload = kv, guarantees = [linearizable])]
 struct ServiceSubject;
 
 impl Program for ServiceSubject {
     type Config = Config;
     type Message = Packet;
-    type Request = Command;
-    type Reply = Output;
+    type Request = kv::Request;
+    type Reply = kv::Reply;
     type Record = FileOperation;
     type State = ();
     const DISK: StorageFormat<FileOperation> = StorageFormat::FILES;
@@ -55,9 +56,10 @@ impl Program for ServiceSubject {
                 service::serve(node.config().flaw).await
             }
         };
-        sim_tokio::run(node.clone(), &HOSTS, program)
-            .await
-            .expect("the service runs until it crashes");
+        if let Err(error) = sim_tokio::run(node.clone(), &HOSTS, program).await {
+            // After a disk error, the service restarts. Any other error fails the run.
+            node.exit_with_error(error);
+        }
     }
 
     fn kind(packet: &Packet) -> MessageKindId {
@@ -72,28 +74,8 @@ struct Config {
     flaw: Option<Flaw>,
 }
 
-impl Subject for ServiceSubject {
-    type Protocol = Process<Self>;
-    type Client = SingleReplyClient<Process<Self>>;
-
-    const NAME: &'static str = "service";
-    const PROMISE: &'static str =
-        "every operation takes effect atomically between its request and its reply";
-    const MESSAGES: &'static [&'static str] = Packet::KINDS;
-    const TIMERS: &'static [&'static str] = &["Sleep"];
-    const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
-    const PROPERTIES: &'static [Property<Self>] =
-        &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
-    const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-}
-
-/// The services that this program can run.
-fn catalogue() -> Catalogue {
-    Catalogue::empty().with::<ServiceSubject>()
-}
-
 fn main() -> ExitCode {
-    sim_runner::main(catalogue())
+    sim_runner::main(Catalogue::empty().with::<ServiceSubject>())
 }
 
 #[cfg(test)]
@@ -102,20 +84,19 @@ mod tests {
 
     #[test]
     fn replies_are_right_under_planned_faults() {
-        sim_runner::assert_passes(&catalogue(), "faults", &["run.seeds=0..50"]);
+        Test::of::<ServiceSubject>().file("faults").seeds(50).run();
     }
 
     #[test]
     fn replies_are_right_under_random_faults() {
-        sim_runner::assert_passes(&catalogue(), "swarm", &["run.seeds=0..50"]);
+        Test::of::<ServiceSubject>().file("swarm").seeds(50).run();
     }
 
     /// Enables a deliberate bug, to verify that the scenario is able to detect it.
     #[test]
-    #[should_panic = "linearizable was broken"]
     fn a_race_is_found() {
         // The race also makes requests fail, so `reply` would end the runs before their histories are checked.
-        let set = ["run.seeds=0..50", "config.flaw=races", "expect.eventually=~"];
-        sim_runner::assert_passes(&catalogue(), "faults", &set);
+        let test = Test::of::<ServiceSubject>().file("faults").set("expect.eventually=~");
+        test.set("config.flaw=races").assert_violates("linearizable");
     }
 }

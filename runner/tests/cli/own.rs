@@ -84,7 +84,7 @@ fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
     let sandbox = Sandbox::new();
     sandbox.sim(&["new", "here", "--workload", "set"]).assert_code(0);
     let manifest = sandbox.read("here/Cargo.toml");
-    assert!(manifest.contains("/protocols/workloads\" }") && !manifest.contains("git ="));
+    assert!(manifest.contains("/runner/lib\", ") && !manifest.contains("git ="));
     assert!(
         sandbox.read("here/src/main.rs").contains("workload = set, guarantees = [fresh_reads]")
     );
@@ -92,9 +92,7 @@ fn a_new_crate_depends_on_the_source_of_this_build_unless_another_is_named() {
         .sim(&["new", "there", "--git", "https://example.com/sim", "--rev", "1a"])
         .assert_code(0);
     let source = "git = \"https://example.com/sim\", rev = \"1a\"";
-    assert_eq!(sandbox.read("there/Cargo.toml").matches(source).count(), 3);
-    assert!(manifest.contains("\nsim-workloads"));
-    assert!(sandbox.read("there/Cargo.toml").contains("\n# sim-workloads"));
+    assert_eq!(sandbox.read("there/Cargo.toml").matches(source).count(), 1);
 }
 
 /// The starters of all workloads come from one template, so every workload must define the names that it imports.
@@ -104,11 +102,11 @@ fn the_crate_of_every_workload_imports_names_that_exist() {
     macro_rules! check {
         ($($workload:ident),+) => {$({
             #[expect(unused_imports, reason = "the compiler checks that these names exist")]
-            use sim_workloads::$workload::{Reply, Request, StateMachine};
+            use sim_runner::workloads::$workload::{Reply, Request, StateMachine};
             let name = stringify!($workload);
             sandbox.sim(&["new", name, "--workload", name]).assert_code(0);
             let main = sandbox.read(&format!("{name}/src/main.rs"));
-            let import = format!("use sim_workloads::{name}::{{self, Reply, Request, StateMachine}};");
+            let import = format!("use sim_runner::workloads::{name}::{{self, Reply, Request, StateMachine}};");
             assert!(main.contains(&import), "{main}");
         })+};
     }

@@ -2,8 +2,7 @@
 //! `docs/guides/own-protocol.md` quotes this file.
 
 use sim_core::check::linearizable::{Model, judge};
-use sim_core::subject::OperationTable;
-use sim_workloads::prelude::*;
+use sim_runner::prelude::*;
 
 const LEADER: NodeId = NodeId(0);
 

@@ -65,10 +65,6 @@ fn payments(assets: &Assets, is_async: bool, name: &str) -> Option<Files> {
     let adapted =
         |&file: &File| match if is_async && file.0 == in_async.0 { in_async } else { file } {
             (path @ "README.md", text) => (path, text.replacen(EXAMPLE, name, 1)),
-            // This starter does not use the ready-made workloads, so it need not wait for them to compile.
-            (path @ "Cargo.toml", text) => {
-                (path, text.replacen("\nsim-workloads", "\n# sim-workloads", 1))
-            }
             (path, text) => (path, text.to_owned()),
         };
     Some(files.iter().map(adapted).collect())

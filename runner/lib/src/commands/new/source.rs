@@ -68,12 +68,12 @@ impl DependencySource {
     }
 
     /// Fills in a `Cargo.toml` template, replacing the `git` key of each `sim` dependency so that it points to this
-    /// location. That includes dependencies that are commented out.
+    /// location.
     pub(super) fn fill_in(&self, manifest: &str) -> String {
         let filled = |line: &str| {
             let name = match line.split_once("package = \"") {
                 Some((_, renamed)) => renamed.split('"').next(),
-                None => line.trim_start_matches("# ").split(' ').next(),
+                None => line.split(' ').next(),
             };
             let (_, folder) = CRATES.iter().find(|(known, _)| Some(*known) == name)?;
             let (before, rest) = line.split_once("git = \"")?;
