@@ -211,12 +211,10 @@ impl Model for KvStoreModel {
         request: &Self::Operation,
         reply: Option<&Self::Result>,
     ) -> Option<RegisterAccess<Option<u64>>> {
-        match (request, reply) {
-            (Request::Command(command), None) => Kv::register_access(command, None),
-            (Request::Command(command), Some(Reply::Applied(output))) => {
-                Kv::register_access(command, Some(output))
-            }
-            _ => None,
+        let Request::Command(command) = request else { return None };
+        match reply {
+            None => Kv::register_access(command, None),
+            Some(reply) => Kv::register_access(command, Some(reply.output()?)),
         }
     }
 }
@@ -255,6 +253,15 @@ mod tests {
         assert_eq!(parsed("transfer E"), Err("unknown node `E`".into()));
         assert!(parsed("put x").expect_err("half a command").starts_with("write `put x 1`"));
         assert!(parsed("resign").expect_err("the command is unknown").ends_with("or `transfer B`"));
+    }
+
+    #[test]
+    fn a_read_is_a_register_access_whether_or_not_it_went_through_the_log() {
+        let get = parse("get x", &node).expect("the request is valid");
+        for reply in [Reply::Applied(Output::Value(1)), Reply::Read(Output::Value(1))] {
+            let access = KvStoreModel::register_access(&get, Some(&reply));
+            assert_eq!(access, Some(RegisterAccess::Read(Some(1))));
+        }
     }
 
     #[test]
