@@ -27,7 +27,7 @@ impl Subject for PercolatorSubject {
         "atomic transactions across many nodes, each reading from a single snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS;
+    const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS_ON_FRESH_KEYS;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -49,8 +49,8 @@ impl Subject for PercolatorSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            // A slow transaction is only aborted if another one meets its locks, so some can outlast `patience`.
-            let timeout = Duration::from_nanos(config.patience.as_nanos().saturating_mul(4));
+            // A lock must last for two round trips, in which the client gets a commit timestamp and then commits.
+            let timeout = Duration::from_nanos(config.patience.as_nanos() / 2);
             model.times_out_after(timeout).waits_for(config.patience)
         })
     }

@@ -74,6 +74,10 @@ const OPERATIONS: OperationsOf<LegacySharedTextSubject> = OperationTable {
     ..OperationTable::NONE
 };
 
+/// After this many requests, a client erases at least a word at a time. Every read returns the whole text, so the history
+/// of a text that kept growing would be quadratic in the length of the run.
+const REQUESTS_WHILE_GROWING: u32 = 1_000;
+
 /// Generates a random command of the given kind.
 ///
 /// Each typed word is unique, because it consists of a letter that identifies the client followed by the request
@@ -85,6 +89,10 @@ fn draw(operation: usize, scope: ArgumentLimits, id: RequestId, draw: &mut Keyed
         "type" => {
             let letter = char::from(b'a' + u8::try_from(id.client.0 % 26).expect("below 26"));
             Command::Type { word: format!("{letter}{}", id.number), at }
+        }
+        "erase" if id.number > REQUESTS_WHILE_GROWING => {
+            let word_length = id.number.ilog10() + 2;
+            Command::Erase { letters: word_length + id.number % 3, at }
         }
         "erase" => Command::Erase { letters: 1 + id.number % 3, at },
         _ => Command::Read,
@@ -148,7 +156,23 @@ const fn properties<C: NodeConfig, S: Subject<Protocol = SharedTextNode<C>>>() -
 
 #[cfg(test)]
 mod tests {
+    use sim_core::rng::RngKey;
+    use sim_protocol_parts::testing::request;
+
     use super::*;
+
+    #[test]
+    fn late_in_a_run_erasing_keeps_up_with_typing() {
+        let (scope, mut rng) = (ArgumentLimits { keys: 5, nodes: 1 }, RngKey::new(1).draw());
+        for (number, keeps_up) in [(1_000, false), (1_002, true), (300_000, true)] {
+            let commands =
+                [0, 1].map(|operation| draw(operation, scope, request(number), &mut rng));
+            let [Command::Type { word, .. }, Command::Erase { letters, .. }] = commands else {
+                panic!("the first two operations are `type` and `erase`");
+            };
+            assert_eq!(letters as usize >= word.len(), keeps_up, "{number}");
+        }
+    }
 
     #[test]
     fn commands_print_as_they_are_parsed() {

@@ -28,7 +28,7 @@ impl Subject for TableCommitsSubject {
     const ROLES: &'static [&'static str] = &["catalogue", "store", "engine"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: transactions::OPERATIONS.names.split_at(2).0,
-        ..transactions::OPERATIONS
+        ..transactions::OPERATIONS_ON_FRESH_KEYS
     };
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;

@@ -47,6 +47,15 @@ pub const OPERATIONS: OperationTable<Transaction, Transaction, ReadResults> = Op
     ..OperationTable::NONE
 };
 
+/// Like [`OPERATIONS`], but each client moves on to fresh keys after every 1,000 requests, so the protocol must accept any
+/// key.
+///
+/// Every transaction returns whole lists. Unless keys are retired, the history is therefore quadratic in the length of a run.
+pub const OPERATIONS_ON_FRESH_KEYS: OperationTable<Transaction, Transaction, ReadResults> =
+    OperationTable { draw: draw_on_fresh_keys, ..OPERATIONS };
+
+const REQUESTS_PER_KEY_SET: u32 = 1_000;
+
 /// Creates a checker for an isolation level. `required_order` adds a constraint on the order of transactions, such as
 /// real-time order.
 #[must_use]
@@ -85,6 +94,20 @@ fn draw(operation: usize, scope: ArgumentLimits, _: RequestId, draw: &mut KeyedR
         _ => {}
     }
     Transaction { appends, reads, locks: OPERATIONS.names[operation] == "append_locking" }
+}
+
+fn draw_on_fresh_keys(
+    operation: usize,
+    scope: ArgumentLimits,
+    id: RequestId,
+    rng: &mut KeyedRng,
+) -> Transaction {
+    let retired = (id.number.saturating_sub(1) / REQUESTS_PER_KEY_SET).wrapping_mul(scope.keys);
+    let mut transaction = draw(operation, scope, id, rng);
+    for key in transaction.appends.iter_mut().chain(&mut transaction.reads) {
+        key.0 = key.0.wrapping_add(retired);
+    }
+    transaction
 }
 
 /// Parses a transaction as it is written in a scenario's script, such as `append x reading y`.
@@ -188,6 +211,8 @@ pub use self::ReadResults as Found;
 
 #[cfg(test)]
 mod tests {
+    use sim_core::rng::RngKey;
+
     use super::*;
     use crate::testing::request;
 
@@ -202,6 +227,18 @@ mod tests {
         for text in ["x", "x c1#1", "x [c0#1]", "x [7]"] {
             assert!(parse_told(text).is_err(), "{text}");
         }
+    }
+
+    #[test]
+    fn clients_move_on_to_fresh_keys() {
+        let keys = |numbers: std::ops::RangeInclusive<u32>| {
+            let (scope, mut rng) = (ArgumentLimits { keys: 2, nodes: 1 }, RngKey::new(1).draw());
+            let drawn =
+                numbers.map(|number| draw_on_fresh_keys(1, scope, request(number), &mut rng));
+            drawn.flat_map(|it| [it.appends, it.reads].concat()).collect::<BTreeSet<_>>()
+        };
+        assert_eq!(keys(1..=1_000), [Key(0), Key(1)].into());
+        assert_eq!(keys(1_001..=2_000), [Key(2), Key(3)].into());
     }
 
     #[test]
