@@ -85,6 +85,8 @@ fn the_verdict_names_what_is_left_out_or_replaced() {
         ("raft", "clients.timeout=100ms", "clients.timeout"),
         ("raft", "network.loss=20%", "never ends"),
         ("raft", "network.processing=30ms", "a round trip"),
+        ("percolator", "faults=[{ crash: A, at: 1s }]", "needs every node to return"),
+        ("raft", "expect={ always: [linearizable], core: A }", "`core` has no effect"),
         ("raft", "run.calm=1s", "20s is used"),
         ("cache", "config.level=eventual", "linearizable"),
     ] {

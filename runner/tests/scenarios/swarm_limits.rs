@@ -125,10 +125,13 @@ fn liveness_is_checked_only_if_a_round_trip_beats_the_timeouts() {
 }
 
 #[test]
-fn a_round_trip_must_beat_the_timeouts_that_the_preset_varies() {
-    let overrides = ["disk.fsync=300ms", "config.lease=1s"];
-    let checks_liveness = |given| count(&written(&source("regions", given), 1), "eventually:") > 0;
-    assert!(checks_liveness(&overrides[..]) && !checks_liveness(&overrides[..1]));
+fn the_preset_draws_no_timeout_that_a_written_round_trip_exceeds() {
+    let slow = source("percolator", &["network.latency=20ms..40ms"]);
+    let runs = written(&slow, 20);
+    assert_eq!(count(&runs, "lock_ttl: 50ms"), 0);
+    assert!(count(&runs, "lock_ttl: 1s") > 0 && count(&runs, "eventually:") > 0);
+    assert!(!sweep(&slow, 17).has_failed());
+    assert!(count(&written(&source("percolator", &[]), 20), "lock_ttl: 50ms") > 0);
 }
 
 #[test]

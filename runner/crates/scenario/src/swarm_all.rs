@@ -32,7 +32,7 @@ use self::properties::DefaultProperties;
 use self::ranges::DefaultRanges;
 use self::section::{Section, key};
 pub(crate) use self::settings::configured;
-use self::timing::Timing;
+use self::timing::{Timing, excessive_round_trip, has_written_delays};
 use crate::compile::section;
 use crate::error::ScenarioDiagnostic;
 use crate::schema::{ClientsSpec, NodesSpec, PercentOrWeight, RunSpec, ScenarioDocument};
@@ -86,8 +86,21 @@ impl Preset {
         let remaining = RefCell::new(std::mem::take(problems));
         let root = &mut Section::new(document, written, span, &remaining);
         let mut model = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
-        let pinned_settings = settings::vary(tree, written, &model.faults, facts.renames, span);
-        // A model's time limits allow for its own variations, but a written network or disk may be too slow for them.
+        // A model's time limits allow for its own variations, but a written network or disk may be too slow for some.
+        let is_slow =
+            |model: &ConfiguredModel| excessive_round_trip(original, &model.faults).is_some();
+        let may_time_out = has_written_delays(original) && !is_slow(&model);
+        let times_out = |candidate: &Node| {
+            may_time_out
+                && is_slow(&ConfiguredModel::new(
+                    original,
+                    &configs(candidate, terms),
+                    facts,
+                    terms,
+                ))
+        };
+        let pinned_settings =
+            settings::vary(tree, written, &model.faults, facts.renames, span, times_out);
         let varied = ConfiguredModel::new(original, &configs(tree, terms), facts, terms);
         model.faults = model.faults.times_out_after(varied.faults.shortest_timeout);
         let inputs = Inputs {
@@ -117,7 +130,7 @@ impl Preset {
         ];
         pinned.extend(notes.into_iter().filter(|it| it.0).map(|it| it.1.to_owned()));
         let mut warnings = properties.warnings;
-        warnings.extend(pitfalls::warnings(&inputs, &timing, !properties.liveness.is_empty()));
+        warnings.extend(pitfalls::warnings(&inputs, &timing));
         warnings.extend(fill_run(&mut root.section(key!(run)), &timing));
         *problems = remaining.into_inner();
 

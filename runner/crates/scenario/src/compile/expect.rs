@@ -61,6 +61,10 @@ pub(super) fn expect(
         names(diagnostics, vocabulary, &spec.sometimes, "sometimes", &vocabulary.points);
     expect.often = often(diagnostics, vocabulary, &spec.often);
     expect.eventually = liveness_properties(diagnostics, vocabulary, &spec.eventually, calm);
+    if let Some(core) = spec.core.as_ref().filter(|_| spec.eventually.is_none()) {
+        let help = "add a property under `eventually`, or remove `core`";
+        diagnostics.warn(&core.span, "`core` has no effect without a liveness property", help);
+    }
     let has_requests = document.clients.is_some() || document.script.is_some();
     let reply = reply(document).map(|(name, _)| (&name.span, builtin::REPLY));
     let answered = spec.answered_within.as_ref().map(|at| (&at.span, builtin::ANSWERED_WITHIN));

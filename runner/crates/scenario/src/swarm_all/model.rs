@@ -22,6 +22,8 @@ pub(super) struct ConfiguredModel {
     pub(super) undone_by_requests: Vec<&'static str>,
     /// Whether the smallest cluster has no node for one of the protocol's roles.
     pub(super) lacks_role: bool,
+    /// Whether the scenario crashes a node forever, although the protocol only guarantees progress if all nodes return.
+    pub(super) loses_needed_node: bool,
     /// The model of each cluster. This is never empty.
     each: Vec<FaultModel>,
 }
@@ -71,7 +73,12 @@ impl ConfiguredModel {
         };
         let names = facts.properties.iter().map(|property| property.name);
         let mut faults = each.iter().fold(each[0], |common, model| common.shared_with(model));
-        if may_lose_nodes(document) {
+        let endless = endless_faults(document);
+        // A `restart` may end the crash. In doubt, liveness stays checked.
+        let loses_needed_node = faults.deaths == PermanentCrashTolerance::None
+            && endless.contains(&FaultCategory::Crash)
+            && !endless.contains(&FaultCategory::Restart);
+        if endless.iter().any(loses_node) {
             // Any further loss could leave too few nodes to make progress.
             faults = faults
                 .survives(PermanentCrashTolerance::None)
@@ -90,6 +97,7 @@ impl ConfiguredModel {
             faults,
             sizes,
             lacks_role,
+            loses_needed_node,
             undone_by_requests: names.filter(is_undone).collect(),
             each,
         }
@@ -117,20 +125,21 @@ impl ConfiguredModel {
     }
 }
 
-/// Whether one of the scenario's own faults takes a node or its data away, and has no end.
-fn may_lose_nodes(document: &ScenarioDocument) -> bool {
-    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Leave, Partition, Pause};
+/// Returns the kinds of the scenario's own faults that have no end.
+fn endless_faults(document: &ScenarioDocument) -> Vec<FaultCategory> {
     let entries = section(&document.faults).into_iter().flatten();
     entries
         .filter_map(|entry| entry.value.as_ref())
         .filter(|fault| fault.keys.until.is_none() && fault.keys.lasting.is_none())
         .flat_map(|fault| &fault.kinds)
-        .any(|it| {
-            matches!(
-                it.kind.family,
-                Crash | Cut | DiskForgets | DiskRots | Leave | Partition | Pause
-            )
-        })
+        .map(|it| it.kind.family)
+        .collect()
+}
+
+/// Whether a fault of this kind takes a node or its data away.
+const fn loses_node(kind: &FaultCategory) -> bool {
+    use FaultCategory::{Crash, Cut, DiskForgets, DiskRots, Leave, Partition, Pause};
+    matches!(kind, Crash | Cut | DiskForgets | DiskRots | Leave | Partition | Pause)
 }
 
 /// Returns the model's cluster sizes. None is smaller than `least`, because the scenario may refer to any of its nodes.

@@ -111,6 +111,10 @@ impl DefaultProperties {
         if model.lacks_role {
             self.leave_out(|_| true, "the cluster is too small to make progress");
         }
+        if model.loses_needed_node {
+            let reason = "a crash under `faults` has no `until`, but the protocol needs every node to return";
+            self.leave_out(|_| true, reason);
+        }
         // A protocol that assumes reliable links keeps its properties, so that the run shows what the loss breaks.
         if written_loss(document) > MAX_LASTING_LOSS
             && model.faults.tolerates(FaultClass::MessageLoss)

@@ -32,13 +32,15 @@ pub(crate) fn configured(
     Some(tree)
 }
 
-/// Adds the model's variations to `swarm.config` in `tree`, and returns those that `written` pins.
+/// Adds the model's variations to `swarm.config` in `tree`, and returns those that `written` pins. A value is left out
+/// if `times_out` holds for the scenario that has it in `config`.
 pub(super) fn vary(
     tree: &mut Node,
     written: &Node,
     model: &FaultModel,
     renames: Renames,
     span: &Range<usize>,
+    mut times_out: impl FnMut(&Node) -> bool,
 ) -> Vec<String> {
     let mut combinations = ConfigVariations::of(written).combinations();
     let (mut varied, mut pinned) = (Vec::new(), Vec::new());
@@ -64,7 +66,19 @@ pub(super) fn vary(
             }
             (Some(_), _) => {}
         }
-        varied.push((key, list(values.iter().copied().map(scalar).collect())));
+        let (left_out, kept): (Vec<&str>, Vec<&str>) = values.iter().partition(|&&value| {
+            let mut candidate = tree.clone();
+            overlay(&mut candidate, &map([("config", map([(key, scalar(value))]))]));
+            range.is_none() && times_out(&candidate)
+        });
+        if !left_out.is_empty() {
+            let values = left_out.join(" or ");
+            pinned
+                .push(format!("config.{name} (never {values}, since a round trip would time out)"));
+        }
+        if !kept.is_empty() {
+            varied.push((key, list(kept.into_iter().map(scalar).collect())));
+        }
     }
     overlay(tree, &with_span(map([("swarm", map([("config", map(varied))]))]), span));
     pinned

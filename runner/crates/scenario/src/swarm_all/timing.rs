@@ -144,6 +144,11 @@ fn unit(document: &ScenarioDocument, model: &FaultModel) -> Duration {
     lasting.chain(drawn).chain(timers.into_iter().flatten()).fold(model.latency, Duration::max)
 }
 
+/// Whether the scenario has any of the keys that can slow down a round trip.
+pub(super) fn has_written_delays(document: &ScenarioDocument) -> bool {
+    document.network.is_some() || written_fsync(document).is_some()
+}
+
 /// Returns the time of a round trip with a sync at each end, if the scenario makes it too slow for the protocol's timeouts.
 pub(super) fn excessive_round_trip(
     document: &ScenarioDocument,
