@@ -100,8 +100,11 @@ impl SweepSummary {
     /// The name and explanation of each unmet expectation.
     #[doc(hidden)]
     pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
-        let unmet = rows.iter().filter(|row| matches!(row.status, CheckStatus::Unmet(_)));
-        unmet.map(|row| (row.property, self.why_unmet(row))).collect()
+        let unmet = rows.iter().filter_map(|row| match &row.status {
+            CheckStatus::Unmet(why) => Some((row.property, why.clone())),
+            _ => None,
+        });
+        unmet.collect()
     }
 
     pub(crate) fn why_unmet(&self, row: &PropertyResult) -> String {
