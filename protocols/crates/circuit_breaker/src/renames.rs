@@ -10,6 +10,7 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::property("backs_off", "exponential_backoff"),
     Rename::property("outcome_is_true", "reply_matches_outcome"),
     Rename::property("recovers", "circuits_eventually_close"),
+    Rename::flaw("floods_half_open", "unlimited_half_open_probes"),
     Rename::flaw("never_forgives", "failure_count_never_resets"),
     Rename::flaw("counts_stragglers", "late_reply_closes_circuit"),
     Rename::flaw("tries_once", "probe_not_retried"),

@@ -9,6 +9,7 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::property("changes_once", "at_most_once_ring_changes"),
     Rename::property("changes_are_kept", "ring_changes_durable"),
     Rename::property("reply_fits", "reply_matches_state"),
+    Rename::flaw("hashes_modulo", "modulo_n_hashing"),
     Rename::flaw("counts_virtual_nodes", "replicas_share_server"),
     Rename::flaw("overlooks_new_copies", "undercounts_moved_keys"),
     Rename::flaw("repeats_old_changes", "retry_not_deduplicated"),

@@ -11,7 +11,7 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::flaw("ring_unwritten", "ring_not_durable"),
     Rename::flaw("parcel_unwritten", "transfer_not_durable"),
     Rename::flaw("leaves_sessions_behind", "sessions_not_transferred"),
-    Rename::flaw("spreads_by_remainder", "hashes_modulo"),
+    Rename::flaw("spreads_by_remainder", "modulo_n_hashing"),
     Rename::flaw("ends_at_the_top", "no_ring_wraparound"),
     Rename::point("moved", "rebalanced"),
     Rename::point("busy", "change_during_transfer"),

@@ -6,6 +6,7 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::property("answered_is_held", "acknowledged_writes_on_quorum"),
     Rename::property("answers_never_regress", "no_stale_versions_returned"),
     Rename::property("same_copies", "replicas_converge"),
+    Rename::flaw("ack_not_durable", "acknowledges_before_sync"),
     Rename::flaw("half_quorum_of_even", "half_counts_as_majority"),
     Rename::flaw("copied_acks_counted", "duplicate_acks_counted"),
     Rename::flaw("tells_before_it_stores", "sends_before_sync"),

@@ -7,6 +7,7 @@ pub(crate) const RENAMES: Renames = Renames::new(&[
     Rename::property("counts_its_own_term", "no_stale_acks_counted"),
     Rename::property("snapshot_is_the_prefix", "snapshot_matches_log"),
     Rename::property("no_change_pending", "reconfiguration_completes"),
+    Rename::flaw("snapshot_of_unapplied", "snapshot_index_too_high"),
     Rename::flaw("commits_own_tail", "follower_commits_stale_entries"),
     Rename::flaw("half_quorum_of_even", "half_counts_as_majority"),
     Rename::flaw("lease_from_answer", "lease_timed_from_reply"),

@@ -11,7 +11,7 @@ script:
   - { at: 7100ms, through: n0, do: write 1 1, expect: ok }
   - { at: 7200ms, through: n0, do: read 0 }
 swarm:
-  keep_each: 80%
+  enable_chance: 80%
   network: { latency: 5ms..40ms, loss: 0%..20% }
   faults:
     partition: { every: 100ms..600ms, lasting: 200ms..1200ms, shape: [one_alone, one_way] }

@@ -11,7 +11,7 @@ script:
   - { at: 3200ms, through: n1, do: get 0 finally, expect: ok }
   - { at: 3200ms, through: n2, do: get 0 finally, expect: ok }
 swarm:
-  keep_each: 80%
+  enable_chance: 80%
   network: { latency: 1ms..50ms, loss: 0%..20%, duplicate: 0%..20% }
   faults:
     partition: { every: 100ms..600ms, lasting: 200ms..1200ms, shape: [one_alone, one_way] }

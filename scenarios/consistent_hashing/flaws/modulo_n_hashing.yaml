@@ -1,17 +1,17 @@
-# minimal_key_movement does not hold under the flaw hashes_modulo: key_0 moved from server6 to
+# minimal_key_movement does not hold under the flaw modulo_n_hashing: key_0 moved from server6 to
 # server5, although neither server was added or removed.
 # Shrunk (stopped early) from seed 2 of scenarios/consistent_hashing/churn.yaml with
-# config.flaw=hashes_modulo:
+# config.flaw=modulo_n_hashing:
 #   from 0 faults, 9 requests, 1 node, 174ms, 33 events
 #   to   0 faults, 3 requests, 1 node, 3.99ms, 9 events
 # Some choices are random: other seeds may pass.
-#   sim replay scenarios/consistent_hashing/flaws/hashes_modulo.yaml --seed 8
+#   sim replay scenarios/consistent_hashing/flaws/modulo_n_hashing.yaml --seed 8
 about: >-
   Reproduces a known bug: keys are placed by hash modulo the number of virtual nodes, so any change
   moves most keys. This violates the `minimal_key_movement` property.
 protocol: consistent_hashing
 nodes: [Ring]
-config: { flaw: hashes_modulo, virtual_nodes: 1, replicas: 1 }
+config: { flaw: modulo_n_hashing, virtual_nodes: 1, replicas: 1 }
 network: { latency: 1ms }
 script:
   - { at: 0s, through: Ring, do: add server5 }
