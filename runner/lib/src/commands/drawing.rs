@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use anyhow::Context as _;
+use sim_core::Time;
 
 use sim_record::run_trace::RunTrace;
 use sim_search::explain::Explanation;
@@ -24,7 +25,10 @@ pub(super) fn draw(
     let explanation = explanation.map(|explanation| explanation as &dyn erased_serde::Serialize);
     files::write_atomically_with(file, |file| page::write(run, &about, explanation, file))
         .with_context(|| format!("cannot write {}", file.display()))?;
-    Ok(format!("{}: {}", file.display(), many(run.events.len() as u64, "event")))
+    // A whole run has the same count as in its page and its text trace, which includes events that are not drawn.
+    let is_whole = origin.excerpt.from == Time::ZERO && origin.excerpt.until >= run.outcome.ended;
+    let events = if is_whole { run.outcome.counters.events } else { run.events.len() as u64 };
+    Ok(format!("{}: {}", file.display(), many(events, "event")))
 }
 
 /// Repeats the run in order to record its "highlights", which are the state fields that the protocol chooses to show on

@@ -240,6 +240,14 @@ fn summary(
         lines.push(String::from("requests    not shrunk: they cannot be written as a script"));
     }
     lines.push(format!("file        {file}"));
+    if run.renames.property(run.property) != run.property
+        && file.contains(&format!("{}-", run.property))
+    {
+        lines.push(format!(
+            "            (paths keep the property's former name, `{}`)",
+            run.property
+        ));
+    }
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
         StopReason::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
