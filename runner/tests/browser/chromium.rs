@@ -343,7 +343,9 @@ impl Chromium {
             Some("Network.requestWillBeSent") => {
                 let url = about["request"]["url"].as_str().unwrap_or_default();
                 let is_own = !self.site.is_empty() && url.starts_with(&self.site);
-                if !url.starts_with("file:") && !url.starts_with("data:") && !is_own {
+                let is_local =
+                    ["file:", "data:", "blob:"].iter().any(|scheme| url.starts_with(scheme));
+                if !is_local && !is_own {
                     self.errors.push_back(format!("unexpected request for {url}"));
                 }
             }

@@ -45,7 +45,12 @@ impl HtmlPage {
             "run" => vec![format!("--format=html={html}"), format!("--out={results}")],
             _ => vec![format!("--html={html}")],
         };
-        let sim = Command::new(env!("CARGO_BIN_EXE_sim"))
+        let mut sim = Command::new(env!("CARGO_BIN_EXE_sim"));
+        // The commands in a screenshot should be those of an installed `sim`.
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::arg0(&mut sim, "sim");
+        let sim = sim
+            .env_remove("CARGO")
             .arg(command)
             .args(arguments)
             .args(output)

@@ -35,9 +35,7 @@ fn the_overview_explains_outages_and_links_to_them() {
     );
     assert_eq!(browser.texts(".band"), json!(["partition A,B | C"]));
     assert_eq!(browser.texts(".track-name"), json!(["A", "B", "C"]));
-    assert!(
-        browser.is("document.querySelector('.segment.down').title === 'B: down from 5s to 8s'")
-    );
+    assert!(browser.is("document.querySelector('.roles .down').title === 'B: down from 5s to 8s'"));
     assert_eq!(browser.number("document.querySelectorAll('#tracks canvas').length"), 3.0);
     // The charts and the per-node bars must line up horizontally, because they share a time axis.
     assert!(browser.is(
