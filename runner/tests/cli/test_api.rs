@@ -22,6 +22,11 @@ struct Lock {
     holds: bool,
 }
 
+/// The same protocol without any property.
+#[derive(Subject)]
+#[subject(protocol = Lock)]
+struct OnlyAssertions;
+
 #[derive(Clone, Default, Debug, serde::Deserialize)]
 struct Config {
     bug: Option<Bug>,
@@ -135,6 +140,12 @@ fn a_function_of_the_running_nodes_sees_paused_nodes_but_not_crashed_ones() {
     try_run(lock("faults=[{ crash: A, at: 500ms }]")).unwrap();
     lock("faults=[{ pause: A, at: 500ms, until: 3s }]").assert_violates("one_holder");
     lock("faults=[{ crash: B, at: 3s }]").assert_violates("has_holder");
+}
+
+#[test]
+fn a_protocol_may_rely_on_assertions_alone() {
+    try_run(Test::of::<OnlyAssertions>().seeds(10)).unwrap();
+    Test::of::<OnlyAssertions>().scenario("config: { bug: Panic }").assert_violates("no_panic");
 }
 
 #[test]

@@ -89,7 +89,13 @@ pub(super) fn expect(
     let is_measured = spec.measured.is_some();
     let empty =
         expect == ExpectedProperties::default() && !is_measured && diagnostics.problems.is_empty();
-    if (nothing || empty) && !scripted {
+    let is_all = section(&spec.always).is_some_and(
+        |names| matches!(&names.0[..], [only] if only.value.as_deref() == Some("all")),
+    );
+    if empty && is_all && !scripted {
+        // A protocol without properties relies on its assertions.
+        expect.always.push(builtin::NO_PANIC);
+    } else if (nothing || empty) && !scripted {
         let help = set("always", "all")
             .or("list a property under `always`, `eventually`, `sometimes`, `often` or \
              `violated`");
