@@ -266,6 +266,7 @@ use sim_runner::scenario::{
 use sim_runner::signature::Signature as _;
 use sim_runner::story::{States as _, StoryOptions as _};
 use sim_runner::summary::{Failures as _, Reached as _, Summary as _, Undecided as _, Way as _};
+use sim_runner::sweep::Plan as _;
 use sim_runner::variation::{Decision as _, Variation as _};
 use sim_runner::vocabulary::Vocabulary as _;
 use sim_workloads::prelude::{DiskDone as _, Goal as _, Kind as _, Recovered as _};
