@@ -168,7 +168,7 @@ pub enum StopReason {
 /// smallest scenario found.
 pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
     let mut search = Shrinker::of(options);
-    prepare(&mut search);
+    prepare(&mut search, options.has_drawn_faults);
     if servers::are_used_by(&search.best) {
         servers::shrink(&mut search);
         return search.end(Counterexample::of(&search));
@@ -457,16 +457,16 @@ impl ShrinkResult {
 }
 
 /// Applies the initial simplifications that all strategies share.
-fn prepare(search: &mut Shrinker<'_>) {
+fn prepare(search: &mut Shrinker<'_>, has_drawn_faults: bool) {
     expect_only_the_property(search);
     if search.oracle.preconditions.are_enforced
         && let Some(patient) = preconditions::with_longer_client_timeout(&search.best)
     {
         search.try_candidate(patient);
     }
-    if pins::resolve_traps(search) {
-        // One triggered fault may have occurred many times. Unless each occurrence counts, a search that removes most of
-        // them would seem to have made the scenario larger.
+    if pins::resolve_traps(search) && has_drawn_faults {
+        // A swarm's triggered fault may have occurred many times. Unless each occurrence counts, a search that removes
+        // most of them would seem to have made the scenario larger.
         search.before.faults = search.before.faults.max(Counterexample::of(search).size.faults);
     }
 }

@@ -134,7 +134,7 @@ impl Mutator<'_> {
             self.limits.between([&one, &other], self.rng.below(2) == 0, span)?
         };
         faults.splice(range, [outage]);
-        Some(draft.with_list("faults", faults))
+        Some(draft.with_list("faults", faults)).filter(|changed| self.limits.allow(changed))
     }
 
     /// Moves the start or the end of a fault.
@@ -152,7 +152,7 @@ impl Mutator<'_> {
         } else {
             return None;
         }
-        Some(draft.with_list("faults", faults))
+        Some(draft.with_list("faults", faults)).filter(|changed| self.limits.allow(changed))
     }
 
     /// Picks a request that the workload generated. The user's own requests have a note of their pause.

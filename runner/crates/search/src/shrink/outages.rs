@@ -48,22 +48,33 @@ fn links(outage: &Node) -> Vec<(String, String)> {
     links
 }
 
+/// The longest time for which some outage is in force without a break, in nanoseconds.
+fn longest_disruption(draft: &CandidateScenario) -> u64 {
+    let outages = draft.list("faults").iter().filter(|fault| is_outage(fault));
+    let mut spans: Vec<_> = outages.filter_map(|fault| span(fault, draft)).collect();
+    spans.sort_by_key(|span| span.start);
+    let (mut joined, mut longest) = (0..0, 0);
+    for span in spans {
+        joined =
+            if span.start > joined.end { span } else { joined.start..joined.end.max(span.end) };
+        longest = longest.max(joined.end.saturating_sub(joined.start));
+    }
+    longest
+}
+
 impl OutageLimits {
     pub(super) fn of(original: &CandidateScenario) -> Self {
         let outages = || original.list("faults").iter().filter(|fault| is_outage(fault));
-        let mut spans: Vec<_> = outages().filter_map(|fault| span(fault, original)).collect();
-        spans.sort_by_key(|span| span.start);
-        let (mut joined, mut longest) = (0..0, 0);
-        for span in spans {
-            joined =
-                if span.start > joined.end { span } else { joined.start..joined.end.max(span.end) };
-            longest = longest.max(joined.end.saturating_sub(joined.start));
-        }
         Self {
             links: outages().flat_map(links).collect(),
-            longest,
+            longest: longest_disruption(original),
             has_one_way_cuts: outages().any(|fault| kind(fault) == Some("cut")),
         }
+    }
+
+    /// Whether the outages of a scenario are also short enough where they adjoin or overlap.
+    pub(super) fn allow(&self, draft: &CandidateScenario) -> bool {
+        longest_disruption(draft) <= self.longest
     }
 
     /// Returns a fault that separates two groups of nodes, if the limits allow it.
@@ -116,6 +127,8 @@ faults:
         };
         assert_eq!(kind(&between("C", "A", 0..30).unwrap()), Some("partition"));
         assert!(between("C", "A", 0..31).is_none(), "no disruption was this long");
+        let longer = CandidateScenario::new(&text.replace("at: 10ns", "at: 9ns"), 0);
+        assert!(limits.allow(&original) && !limits.allow(&longer), "adjoining outages add up");
         assert!(between("B", "C", 0..30).is_none(), "this link was never cut");
         assert!(limits.during(&original.list("faults")[2], 0..30).is_none(), "a crash stays");
     }
