@@ -89,6 +89,13 @@ impl TutorialSession {
         assert_eq!(ran.status.code(), Some(i32::from(shows_violation)), "{report}");
         assert_eq!(first_missing(&example.expected, &out), None, "{report}");
         assert!(!err.contains("warning"), "{report}");
+        if words.contains(&"shrink") {
+            let after = |row: &str| -> u64 {
+                let size = out.lines().find_map(|line| line.strip_prefix(row)?.rsplit(' ').next());
+                size.and_then(|size| size.parse().ok()).expect("the table has this row")
+            };
+            assert!(after("faults ") <= 3 && after("requests ") <= 4, "{report}");
+        }
         let after_option = out.split_once(" --seed ").map(|(_, rest)| rest);
         self.seed = after_option.and_then(|rest| rest.split_whitespace().next()).map(String::from);
     }
