@@ -173,7 +173,10 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
         servers::shrink(&mut search);
         return search.end(Counterexample::of(&search));
     }
-    if options.has_drawn_faults && !search.oracle.preconditions.keeps_times() {
+    if options.has_drawn_faults
+        && options.runs >= walk::MIN_BUDGET
+        && !search.oracle.preconditions.keeps_times()
+    {
         search.outage_limits = Some(OutageLimits::of(&search.best));
     }
     let found = strategies::try_each(&mut search);

@@ -44,7 +44,7 @@ pub(super) struct Shrinker<'a> {
     /// comparison.
     pub(super) is_control_unsuitable: bool,
     /// The limits within which network faults may be rearranged. `None` if nothing may be rearranged, because the user
-    /// chose the faults or their times.
+    /// chose the faults or their times, or because the budget is too small.
     pub(super) outage_limits: Option<OutageLimits>,
 }
 

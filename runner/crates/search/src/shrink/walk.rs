@@ -14,6 +14,8 @@ use super::search::Shrinker;
 use super::size::CounterexampleSize;
 use super::times;
 
+/// With fewer runs than this in all, plain removals give better results.
+pub(super) const MIN_BUDGET: u64 = 2_000;
 /// The number of faults and requests that is not worth a search.
 pub(super) const FEW_FAULTS: u64 = 2;
 const FEW_REQUESTS: usize = 4;
