@@ -83,7 +83,7 @@ fn it_begins_with_the_evidence() {
     for part in ["B and D", "becomes leader", "election.rs:", "from C: Vote(term 1, granted)"] {
         assert!(brief.contains(part), "{part}: {brief}");
     }
-    assert!(brief.lines().count() <= 80, "{brief}");
+    assert!(brief.lines().count() <= 100, "{brief}");
     let steps = &explained(&sandbox, &of_stale())["evidence"];
     let output = steps.to_string();
     for operation in ["c1#21", "c4#26"] {

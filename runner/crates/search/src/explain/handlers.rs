@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::evidence::{kind_of_input, step_start};
 use super::recorded::RecordedRun;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
-use sim_record::run_trace::{EventId, RunTrace};
+use sim_record::run_trace::{EventId, EventKind, RunTrace};
 
 /// A position in the code under test.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
@@ -64,5 +64,13 @@ impl<'a> HandlerPositions<'a> {
 }
 
 fn input(run: &RunTrace, step: EventId) -> (&'static str, String) {
-    (run.event(step).role, kind_of_input(run, step))
+    // One kind of message may wrap those of an embedded protocol, as in `Broker(Fetch(…))`.
+    let mut kind = kind_of_input(run, step);
+    if let EventKind::Received(id) = run.event(step).what {
+        let names = run.message(id).text.split_inclusive('(');
+        kind.extend(
+            names.take_while(|name| name.trim_end_matches('(').chars().all(char::is_alphabetic)),
+        );
+    }
+    (run.event(step).role, kind)
 }

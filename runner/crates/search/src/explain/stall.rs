@@ -184,14 +184,16 @@ fn repeated_inputs(recorded: &RecordedRun, since: Time) -> Vec<RepeatedInput> {
         {
             continue;
         }
-        let key = (from.is_none(), result.clone(), from, input.latest.clone());
+        let handler = input.steps.last().and_then(|step| handlers.get(*step));
+        let line = handler.as_ref().map(|handler| handler.line.clone());
+        let key = (from.is_none(), result.clone(), from, input.latest.clone(), line);
         let repeated = merged.entry(key).or_insert_with(|| RepeatedInput {
             from: from.map(|from| run.name(from)),
             to: Vec::new(),
             what: input.latest,
             times: input.times,
             result,
-            handler: input.steps.last().and_then(|step| handlers.get(*step)),
+            handler,
         });
         repeated.to.push(run.name(to));
         repeated.times = repeated.times.min(input.times);

@@ -58,7 +58,7 @@ fn repeated(input: &RepeatedInput, detail: Detail) -> Vec<String> {
             let changes = match changes {
                 None => String::new(),
                 Some(fields) if fields.is_empty() => String::from("no visible change, and "),
-                Some(fields) => format!("changes {}, and ", joined(fields, "the state")),
+                Some(fields) => format!("changes state ({}), and ", joined(fields, "as a whole")),
             };
             format!("{changes}{} is sent", joined(sends, "nothing"))
         }

@@ -19,6 +19,9 @@ const MAX_LINES: usize = 60;
 /// The limits for one step of the short explanation: the number of effects, and the characters of state changes.
 const MAX_EFFECTS: usize = 5;
 const MAX_CHANGES: usize = 360;
+/// The step that violates the property or differs from the control shows more effects, since the bug may be that one is
+/// missing.
+const MAX_DECISIVE_EFFECTS: usize = 15;
 /// The short explanation shows this many of the latest starts and ends of faults.
 const MAX_FAULT_EVENTS: usize = 12;
 
@@ -63,8 +66,10 @@ pub(super) fn rank_limit(explanation: &Explanation, detail: Detail) -> usize {
 }
 
 fn effects(step: &StepDetails, detail: Detail) -> Vec<&RankedText> {
+    let is_decisive = step.is_violating || step.is_first_difference;
+    let most = if is_decisive { MAX_DECISIVE_EFFECTS } else { MAX_EFFECTS };
     // Saying that one effect is missing would take as much room as showing it.
-    let most = MAX_EFFECTS + usize::from(step.effects.len() == MAX_EFFECTS + 1);
+    let most = most + usize::from(step.effects.len() == most + 1);
     best(&step.effects, detail.limit(most), |_| 1)
 }
 

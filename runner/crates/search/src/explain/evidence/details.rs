@@ -28,6 +28,8 @@ pub struct StepDetails {
     pub changes: Option<Vec<RankedText>>,
     /// Whether the step is a restart, whose `changes` are relative to the state before the crash.
     pub is_restart: bool,
+    /// Whether the violation was detected in this step.
+    pub is_violating: bool,
     /// The effects, in order.
     pub effects: Vec<RankedText>,
     /// The parts of the node's final state that refer to a peer, if one of the two is lagging.
@@ -53,8 +55,9 @@ pub struct RankedText {
 
 /// The ranks of effects.
 const EVIDENCE: usize = 0;
-const ORDINARY: usize = 1;
-const ROUTINE: usize = 2;
+const SENT: usize = 1;
+const ORDINARY: usize = 2;
+const ROUTINE: usize = 3;
 
 impl StepDetails {
     /// Notes that `row`, which belongs to this step, was selected as evidence.
@@ -93,6 +96,7 @@ impl EvidenceSelector<'_> {
             changes: changes.map(|changes| self.ranked_changes(&changes)),
             is_restart: matches!(event.what, EventKind::Start { found: Some(_) }),
             effects: events.flat_map(|event| self.effects(event, passing)).collect(),
+            is_violating: self.focus.violating_step(run) == Some(step),
             view: None,
             is_first_difference,
         }
@@ -109,6 +113,7 @@ impl EvidenceSelector<'_> {
                 Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Note(_) => {
                     (described.remove(&place)?.what, ROUTINE)
                 }
+                Effect::Sent(_) => (described.remove(&place)?.what, SENT),
                 _ => (described.remove(&place)?.what, ORDINARY),
             };
             let line = self.recorded.lines.of(event, place);

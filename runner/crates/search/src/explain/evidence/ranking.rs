@@ -9,6 +9,10 @@ use sim_record::run_trace::{Effect, EventId, EventKind};
 const MAX_ROWS: usize = 24;
 /// Only this many of the highest-scoring steps are considered for an explanation.
 const MAX_STEPS: usize = 200;
+/// If the cluster is stuck, at most this many similar steps are considered.
+const MAX_REPETITIONS: usize = 2;
+/// If a run has at most this many restarts, all of them are shown. Shrinking has kept them, so they probably matter.
+const FEW_RESTARTS: usize = 3;
 /// How much a step's score is reduced each time one of its rows is selected. This stops a single step from dominating
 /// the explanation.
 const PER_ROW_SHOWN: f64 = 5.0;
@@ -30,6 +34,15 @@ impl EvidenceSelector<'_> {
         let mut steps: Vec<_> =
             scored.iter().filter(|(id, _)| !self.focus.is_too_late(**id)).collect();
         steps.sort_by(|(_, one), (_, other)| other.score.total_cmp(&one.score));
+        if self.focus.lacks_progress {
+            // A stuck cluster repeats the same few steps, which the explanation summarises separately.
+            let mut counts = BTreeMap::<&str, usize>::new();
+            steps.retain(|&(_, step)| {
+                let count = counts.entry(&step.shape).or_default();
+                *count += 1;
+                *count <= MAX_REPETITIONS
+            });
+        }
         steps.truncate(MAX_STEPS);
 
         let mut required: Vec<&EvidenceRow> =
@@ -43,6 +56,14 @@ impl EvidenceSelector<'_> {
             && required.iter().all(|row| step_start(self.run, row.event) != sender)
         {
             required.extend(scored.get(&sender).map(|step| step.rows[0]));
+        }
+        let restarts: Vec<&EvidenceRow> = self
+            .rows
+            .iter()
+            .filter(|row| row.is_restart(self.run) && !self.focus.is_too_late(row.event))
+            .collect();
+        if restarts.len() <= FEW_RESTARTS {
+            required.extend(restarts);
         }
         let mut chosen: Vec<&EvidenceRow> = Vec::new();
         for row in required {
