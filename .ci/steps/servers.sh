@@ -117,6 +117,7 @@ step_servers() {
     recovers mariadb mariadb-server python3-pymysql
     recovers zookeeper zookeeper python3-kazoo
     recovers rocksdb rocksdb-tools python3
+    recovers rabbitmq rabbitmq-server python3-pika
     if micromamba create --quiet --yes --prefix "$scratch/conda/mongodb" --channel conda-forge mongodb=8.0 >/dev/null 2>&1; then
         recovers mongodb python3-pymongo
     else
