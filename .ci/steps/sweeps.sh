@@ -66,6 +66,8 @@ step_sweeps() {
         sweep_sample --seeds "$first..$((first + seeds))" <<<"$(scenario_files -L; default_swarms)"
         # Each cell of a grid is a sweep of its own.
         sweep_sample --seeds "$first..$((first + 2))" <<<"$(scenario_files -l)"
+        # One of these cells is only just overloaded, which a few seeds do not show.
+        sweep <<<scenarios/raft/leader_capacity.yaml
         SHARD=1/20 one_step single_steps
     fi
 }

@@ -77,7 +77,7 @@ pub(super) fn calm_from(run: &dyn Simulator) -> Time {
 /// How many runs recovered, and how many did not.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct RecoveryEvidence {
-    has_faults: bool,
+    pub(super) has_faults: bool,
     has_answer_after_faults: bool,
     /// One entry for each of [`GROUPS`].
     groups: [RunGroup; GROUPS.len()],

@@ -16,7 +16,7 @@ pub(crate) struct EvidenceRule {
     /// The kinds of requests that the protocol may refuse or leave unanswered.
     pub(crate) unanswered: Vec<&'static str>,
     pub(crate) recovery: RecoveryRule,
-    /// If requests arrive at a fixed rate, the median latency from which the system counts as overloaded. Queues then grow
+    /// If requests arrive at a fixed rate, the latency from which the system counts as overloaded. Queues then grow
     /// until every request times out, even in a correct system. One that hangs answers quickly until it stops.
     pub(crate) overload_latency: Option<Duration>,
 }
@@ -100,14 +100,16 @@ impl SweepEvidence {
         self.runs == runs
     }
 
-    /// Returns everything that the runs have failed to show.
+    /// Returns everything that the runs have failed to show. `latency_at` returns a quantile, given in permille.
     pub(crate) fn gaps(
         &self,
         rule: &EvidenceRule,
-        median_latency: Option<Duration>,
+        latency_at: impl FnOnce(u64) -> Option<Duration>,
     ) -> Vec<EvidenceGap> {
-        let is_overloaded =
-            rule.overload_latency.is_some_and(|limit| median_latency >= Some(limit));
+        // Near capacity, the queues grow so slowly that most answers are still quick. A slow minority only shows overload
+        // if there is no fault to explain it.
+        let latency = latency_at(if self.recovery.has_faults { 500 } else { 900 });
+        let is_overloaded = rule.overload_latency.is_some_and(|limit| latency >= Some(limit));
         let mut gaps = self.requests.gaps_except(&rule.unanswered);
         if !gaps.iter().any(EvidenceGap::prevents_pass) {
             gaps.extend(self.recovery.gap(&self.requests).map(|gap| match gap {

@@ -13,7 +13,7 @@ impl SweepSummary {
     pub fn evidence_gaps(&self) -> Vec<EvidenceGap> {
         match self.conditions.evidence.as_ref().filter(|_| self.broken_runs() == 0) {
             Some(rule) if self.evidence.covers(self.ran) => {
-                self.evidence.gaps(rule, self.latencies.permille(500))
+                self.evidence.gaps(rule, |quantile| self.latencies.permille(quantile))
             }
             Some(_) => vec![EvidenceGap::NotCollected],
             None => Vec::new(),
