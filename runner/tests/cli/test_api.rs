@@ -136,6 +136,21 @@ fn a_failure_is_saved_runs_first_and_passes_after_the_fix() {
 }
 
 #[test]
+fn a_swarm_that_delivers_no_message_does_not_pass() {
+    let test = Test::of::<OnlyAssertions>().set("network.loss=100%").seeds(3);
+    assert_eq!(try_run(test).unwrap_err().kind(), TestErrorKind::Inconclusive);
+}
+
+#[test]
+fn an_invalid_scenario_is_not_blamed_on_the_defaults() {
+    let error = try_run(Test::of::<Lock>().scenario("nodes:3")).unwrap_err();
+    assert!(
+        error.kind() == TestErrorKind::InvalidInput && !error.to_string().contains("--set"),
+        "{error}"
+    );
+}
+
+#[test]
 fn a_function_of_the_running_nodes_sees_paused_nodes_but_not_crashed_ones() {
     try_run(lock("faults=[{ crash: A, at: 500ms }]")).unwrap();
     lock("faults=[{ pause: A, at: 500ms, until: 3s }]").assert_violates("one_holder");

@@ -169,7 +169,11 @@ impl Test {
         if !has_plan && !source.has(&["run", "for"]) {
             defaults.push("swarm=all".into());
         }
-        let source = ScenarioSource { overrides: Vec::new(), ..source.with_overrides(&defaults)? };
+        // The user did not write the defaults, so prefer an error about the text itself.
+        let completed = source.clone().with_overrides(&defaults);
+        let completed =
+            completed.map_err(|errors| self.catalogue.prepare(&source).err().unwrap_or(errors))?;
+        let source = ScenarioSource { overrides: Vec::new(), ..completed };
         self.catalogue.overridden(source, &self.overrides)
     }
 }
