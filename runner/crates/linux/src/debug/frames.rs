@@ -61,7 +61,9 @@ impl fmt::Display for Frame {
 
 /// Formats all frames, each after a line break.
 pub(super) fn complete(stack: &[Frame]) -> String {
-    stack.iter().map(|frame| format!("\n  {frame}")).collect()
+    let may_be_cut = stack.len() >= super::unwind::MAX_FRAMES;
+    let remark = may_be_cut.then(|| "\n  (any further frames are only in the core file)".into());
+    stack.iter().map(|frame| format!("\n  {frame}")).chain(remark).collect()
 }
 
 /// Like [`complete`], but with only the innermost frames of the program itself, and the library function that it called.

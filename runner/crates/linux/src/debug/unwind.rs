@@ -18,7 +18,7 @@ use crate::thread::Thread;
 use crate::tracee::{Mapping, Registers, Tracee};
 
 /// The depth at which a walk ends, as it must after a stack overflow.
-const MAX_FRAMES: usize = 200;
+pub(super) const MAX_FRAMES: usize = 200;
 
 /// Returns the frames of each thread, innermost first, or nothing if the process no longer exists.
 pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {

@@ -63,7 +63,11 @@ fn repeated(input: &RepeatedInput, detail: Detail) -> Vec<String> {
             format!("{changes}{} is sent", joined(sends, "nothing"))
         }
     };
-    let result = detail.limited(hanging(BODY, &format!("{} times: {result}", input.times)));
+    let times = match input.to.len() {
+        1 => format!("{} times", input.times),
+        _ => format!("at least {} times each", input.times),
+    };
+    let result = detail.limited(hanging(BODY, &format!("{times}: {result}")));
     [detail.limited(hanging(INDENT, &title)), with_position(result, input.handler.as_ref())]
         .concat()
 }
