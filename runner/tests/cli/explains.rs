@@ -325,7 +325,7 @@ fn a_stuck_cluster_is_explained_by_its_final_states_and_what_repeats() {
         "commit = 0",
         "What repeats after 1000.",
         "C sends to A, B: RequestVote(",
-        "times: never delivered (cut)",
+        "times each: never delivered (cut)",
         "The most relevant steps",
     ] {
         rest = rest.split_once(part).unwrap_or_else(|| panic!("{part}: {brief}")).1;

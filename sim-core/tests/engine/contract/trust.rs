@@ -178,7 +178,9 @@ fn rule_10_the_engine_uses_no_file_thread_or_clock() {
             }
             files += 1;
             let text = fs::read_to_string(&path).unwrap();
-            let found = forbidden.iter().find(|word| text.contains(**word));
+            // The orphan rule keeps these conversions beside `Time`. Only protocols call them.
+            let allowed = if path.ends_with("values/std_time.rs") { "std::time" } else { "" };
+            let found = forbidden.iter().find(|word| **word != allowed && text.contains(**word));
             assert_eq!(found, None, "{}", path.display());
         }
     }
