@@ -90,7 +90,9 @@ impl Subject for RegionsSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.times_out_after(config.lease).waits_for(config.lease)
+            // A lease counts from when it is requested, so it must cover that round trip and the one that renews it.
+            let round_trip = Duration::from_nanos(config.lease.as_nanos() / 2);
+            model.times_out_after(round_trip).waits_for(config.lease)
         })
     }
 }
