@@ -371,7 +371,7 @@ fn a_restart_shows_the_state_that_it_lost() {
     let after_restart = output.out.lines().skip_while(|line| !line.contains("restarts")).nth(1);
     assert!(
         after_restart
-            .is_some_and(|line| line.contains("state: vote ") && line.contains(" -> none")),
+            .is_some_and(|line| line.contains("state: ") && line.ends_with("vote A -> none")),
         "{}",
         output.out
     );
