@@ -207,6 +207,7 @@ impl fmt::Debug for ReadResults {
 }
 
 /// The former name of [`ReadResults`], kept for backward compatibility.
+#[doc(hidden)]
 pub use self::ReadResults as Found;
 
 #[cfg(test)]
