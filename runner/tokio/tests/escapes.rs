@@ -99,7 +99,8 @@ fn looking_for_simulated_files_on_the_real_disk_is_never_a_pass() {
         });
         sim.run()
     };
-    let calls: [(&str, fn() -> bool); 4] = [
+    type Call = fn() -> bool;
+    let calls: [(&str, Call); 4] = [
         ("`statx` for \"values\"", || std::path::Path::new("values").exists()),
         ("`open64` for \"values\"", || fs::read("values").is_ok()),
         ("`opendir` for \".\"", || fs::read_dir(".").is_ok()),
