@@ -160,6 +160,15 @@ impl Executable {
         Self { command: vec!["/bin/sh".into(), "-ec".into()], ..self.clone() }
     }
 
+    /// Returns this program with its standard input redirected from a file in the guest.
+    #[must_use]
+    pub fn with_input(&self, path: &str) -> Self {
+        let mut shell = self.shell();
+        shell.command.extend([r#"exec "$@" <"$0""#.into(), path.into()]);
+        shell.command.extend_from_slice(&self.command);
+        shell
+    }
+
     /// Builds the image of host files that the guest can read. It contains the files that the program needs, plus
     /// `paths`. An absolute path appears at the same location in the guest, and a relative path is resolved from the
     /// program's folder.

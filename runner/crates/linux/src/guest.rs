@@ -201,6 +201,19 @@ impl Guest {
         self.signal_from_kernel(job.0, libc::SIGTERM);
     }
 
+    /// Sends `SIGINT` to a job's main process if it is still running.
+    pub fn interrupt(&mut self, job: JobId) {
+        self.signal_from_kernel(job.0, libc::SIGINT);
+    }
+
+    /// Freezes the processes of a job. The kernel still accepts their connections and data.
+    pub fn pause(&mut self, job: JobId, until: Time) {
+        let members: Vec<Tid> = self.members(job).map(|process| process.pid).collect();
+        for thread in self.threads.values_mut().filter(|thread| members.contains(&thread.pid)) {
+            thread.paused_until = thread.paused_until.max(until.as_nanos());
+        }
+    }
+
     /// Returns the guest's simulated operating system, through which the caller supplies input and collects output.
     pub const fn machine(&mut self) -> &mut Machine {
         &mut self.machine

@@ -56,6 +56,24 @@ impl HostFileSystemView {
         self.system.dedup();
     }
 
+    /// Adds the program of another image to `/app`. Returns `false` if that already shows another folder.
+    pub fn add_program(&mut self, other: &Self) -> bool {
+        if other.program.is_empty() || self.folder != other.folder {
+            return other.program.is_empty();
+        }
+        self.included.extend(other.included.iter().chain([&other.program]).cloned());
+        if self.extensions.is_empty() {
+            self.extensions = other.extensions;
+        }
+        true
+    }
+
+    /// Whether `/app` shows a folder.
+    #[must_use]
+    pub const fn has_program(&self) -> bool {
+        !self.program.is_empty()
+    }
+
     /// Maps a guest path to a host path.
     pub(crate) fn host_path(&self, path: &str) -> Option<PathBuf> {
         match below(APP, path) {

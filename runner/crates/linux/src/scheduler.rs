@@ -247,7 +247,8 @@ impl Guest {
             }
             Some(WaitCondition::Vfork(_)) => false,
         };
-        if is_over { Some(thread.not_before) } else { thread.call.deadline }
+        let ready = if is_over { Some(thread.not_before) } else { thread.call.deadline };
+        ready.map(|at| at.max(thread.paused_until))
     }
 
     fn choose_thread(&mut self) -> Option<Tid> {

@@ -23,6 +23,8 @@ pub(crate) struct Thread {
     pub(crate) call: SyscallState,
     /// The thread does not run before this time, as if the host had descheduled it.
     pub(crate) not_before: u64,
+    /// Until this time, not even a timeout wakes the thread.
+    pub(crate) paused_until: u64,
     pub(crate) backoff: BusyWaitBackoff,
     /// The time that the thread has spent in system calls and busy waiting. Computing takes no time.
     pub(crate) cpu_time: u64,
@@ -43,6 +45,7 @@ impl Thread {
             extended: Vec::new(),
             call: SyscallState::default(),
             not_before: 0,
+            paused_until: 0,
             backoff: BusyWaitBackoff::default(),
             cpu_time: 0,
             exit_futex: 0,

@@ -1,5 +1,7 @@
 //! Buffers a program's standard output and standard error, and passes them to the simulation one line at a time.
 
+use std::collections::BTreeMap;
+
 use crate::ResourceLimit;
 use crate::journal::{Effect, EffectLog};
 
@@ -8,16 +10,17 @@ use crate::journal::{Effect, EffectLog};
 const LONGEST_LINE: usize = 1 << 24;
 
 /// An output stream.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum OutputStream {
     Output,
     Log,
     ServerLog,
+    Channel(u8),
 }
 
 /// Buffers the text written to each output stream since its last newline.
 #[derive(Default)]
-pub(crate) struct ConsoleLineBuffers([Vec<u8>; 3]);
+pub(crate) struct ConsoleLineBuffers(BTreeMap<OutputStream, Vec<u8>>);
 
 impl ConsoleLineBuffers {
     pub(crate) fn write(
@@ -28,13 +31,13 @@ impl ConsoleLineBuffers {
     ) -> Result<(), ResourceLimit> {
         let (lines, size) = match stream {
             OutputStream::Output => (ResourceLimit::Messages, ResourceLimit::MessageBytes),
-            OutputStream::Log | OutputStream::ServerLog => {
+            OutputStream::Log | OutputStream::ServerLog | OutputStream::Channel(_) => {
                 (ResourceLimit::LogLines, ResourceLimit::LogBytes)
             }
         };
         journal.usage.add(size, bytes.len() as u64)?;
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
-            let line = &mut self.0[stream as usize];
+            let line = self.0.entry(stream).or_default();
             line.extend(part);
             if part.ends_with(b"\n") || line.len() > LONGEST_LINE {
                 journal.usage.add(lines, 1)?;
@@ -46,19 +49,20 @@ impl ConsoleLineBuffers {
 
     /// Emits the stream's buffered line, unless it is empty.
     pub(crate) fn flush(&mut self, stream: OutputStream, journal: &mut EffectLog) {
-        let line = &mut self.0[stream as usize];
+        let line = self.0.entry(stream).or_default();
         if !line.is_empty() {
             journal.effects.push(match stream {
                 OutputStream::Output => Effect::Output(text(line)),
                 OutputStream::Log => Effect::Log(text(line)),
                 OutputStream::ServerLog => Effect::ServerLog(text(line)),
+                OutputStream::Channel(number) => Effect::Channel(number, text(line)),
             });
             line.clear();
         }
     }
 
     pub(crate) fn incomplete_line(&self, stream: OutputStream) -> String {
-        text(&self.0[stream as usize])
+        self.0.get(&stream).map(|line| text(line)).unwrap_or_default()
     }
 }
 

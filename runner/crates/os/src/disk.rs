@@ -71,6 +71,8 @@ pub(crate) struct State {
     /// The contents of `/dev/shm` when the last process was killed.
     pub(crate) shared_memory: Snapshot,
     kernel_memory: Option<Box<dyn Any + Send>>,
+    notes: Option<Box<dyn Any + Send>>,
+    has_rotted: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -166,6 +168,23 @@ impl Disk {
     #[must_use]
     pub fn take_from_memory<T: Any>(&self) -> Option<T> {
         self.state().kernel_memory.take()?.downcast().ok().map(|value| *value)
+    }
+
+    /// Gives access to what a supervisor records about this machine. Programs cannot see it, and it survives power cuts.
+    ///
+    /// # Panics
+    ///
+    /// Panics if an earlier call used another type.
+    pub fn with_notes<T: Any + Send + Default, R>(&self, access: impl FnOnce(&mut T) -> R) -> R {
+        let mut state = self.state();
+        let notes = state.notes.get_or_insert_with(|| Box::new(T::default()));
+        access(notes.downcast_mut().expect("a machine has one supervisor"))
+    }
+
+    /// Whether a fault has corrupted a sector.
+    #[must_use]
+    pub fn has_rotted(&self) -> bool {
+        self.state().has_rotted
     }
 
     pub(crate) fn state(&self) -> MutexGuard<'_, State> {
@@ -288,7 +307,10 @@ impl FileSystemModel for SharedState {
     }
 
     fn rot(&self, sector: usize) -> bool {
-        self.lock().cache.rot(sector)
+        let mut state = self.lock();
+        let has_rotted = state.cache.rot(sector);
+        state.has_rotted |= has_rotted;
+        has_rotted
     }
 }
 

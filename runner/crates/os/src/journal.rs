@@ -14,6 +14,8 @@ pub enum Effect {
     Log(String),
     /// A [server](crate::DescriptorTable::of_server) wrote a line to standard output or standard error.
     ServerLog(String),
+    /// A line written to the [channel](crate::Device::Channel) with this number.
+    Channel(u8, String),
     /// A change to the disk.
     Disk(FileOperation),
     /// The program waits for all preceding syncs to complete. The simulation reports the result through

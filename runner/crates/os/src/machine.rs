@@ -389,6 +389,10 @@ impl Machine {
                 self.set_position(handle, offset + bytes.len() as u64);
                 Ok(bytes.len())
             }
+            &mut KernelObject::Device(Device::Channel(number)) => {
+                self.console.write(OutputStream::Channel(number), bytes, &mut self.fs.journal)?;
+                Ok(bytes.len())
+            }
             KernelObject::Device(_) => Ok(bytes.len()),
             &mut KernelObject::Console(stream) => {
                 self.console.write(stream, bytes, &mut self.fs.journal)?;
@@ -455,6 +459,10 @@ impl Machine {
 
     /// Changes the length of a file.
     pub fn truncate(&mut self, handle: FileHandle, length: u64) -> Result<()> {
+        // A channel takes the place of an output file, which a program may empty first.
+        if matches!(self.description(handle).object, KernelObject::Device(Device::Channel(_))) {
+            return Ok(());
+        }
         let ino = self.ino(handle).filter(|_| self.flags(handle).write).ok_or(Errno::Inval)?;
         self.fs.truncate(ino, length)
     }

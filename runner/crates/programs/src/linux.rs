@@ -113,7 +113,9 @@ impl RunningProgram for LinuxProcess {
         let effects = self.guest.machine().take_effects();
         for effect in &effects {
             match effect {
-                Effect::Log(line) | Effect::ServerLog(line) => self.log.add(line),
+                Effect::Log(line) | Effect::ServerLog(line) | Effect::Channel(_, line) => {
+                    self.log.add(line)
+                }
                 // The program sent a message, so any error that it logged earlier was not fatal. Merely taking another
                 // step would not prove this, because a failing program takes several steps to exit.
                 Effect::Output(_) => {

@@ -303,7 +303,7 @@ impl Node {
     fn apply(&mut self, cx: &mut Context<Self>, effect: Effect) {
         match effect {
             Effect::Output(line) => self.route(cx, &line),
-            Effect::Log(line) | Effect::ServerLog(line) => {
+            Effect::Log(line) | Effect::ServerLog(line) | Effect::Channel(_, line) => {
                 probe::log("stderr", &line);
                 tracing::info!(target: "stderr", "{line}")
             }

@@ -82,7 +82,10 @@ impl TestProgram {
                 match effect {
                     Effect::Output(line) => lines.push(line),
                     Effect::Barrier(ticket) => guest.machine().complete_sync(ticket, true),
-                    Effect::Log(_) | Effect::ServerLog(_) | Effect::Disk(_) => {}
+                    Effect::Log(_)
+                    | Effect::ServerLog(_)
+                    | Effect::Channel(..)
+                    | Effect::Disk(_) => {}
                 }
             }
             if let Err(end) | Ok(Some(sim_linux::JobExit { end, .. })) = result {

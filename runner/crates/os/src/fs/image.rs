@@ -82,6 +82,8 @@ pub enum Device {
     Zero,
     /// `/dev/urandom`.
     Random,
+    /// Passes each line to the simulation as an [`Effect::Channel`](crate::Effect::Channel) with this number.
+    Channel(u8),
 }
 
 impl FileSystem {

@@ -240,7 +240,7 @@ impl Host {
         match effect {
             Effect::Disk(call) => self.events.push(HostOutput::Write(call)),
             Effect::Barrier(ticket) => self.events.push(HostOutput::Sync(ticket)),
-            Effect::ServerLog(line) => self.on_server_log(&line),
+            Effect::ServerLog(line) | Effect::Channel(_, line) => self.on_server_log(&line),
             Effect::Log(line) => {
                 probe::log("client", &line);
                 self.client_log.add(&line);
