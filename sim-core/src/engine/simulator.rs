@@ -18,7 +18,7 @@ use crate::run::counters::RunCounters;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Simulation, SimulationSetup, Workload};
 use crate::subject::{
-    ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, RequestSlot, Subject, TaskOf,
 };
 use crate::values::id::{MachineId, RequestId};
 use crate::values::report::PropertyResult;
@@ -278,6 +278,29 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         setup
     }
 
+    /// Returns the random workload of a protocol that has an extension.
+    fn extended_workload(
+        &self,
+        on_draw: Option<ScriptLineCallback>,
+        world: &EnvironmentSettings,
+    ) -> Option<Rc<Workload<TaskOf<S>>>> {
+        let (extension, declared) = (S::EXTENSION?, self.terms.declared.clone());
+        let names = declared.all_operations(S::OPERATIONS.names);
+        let mix = OperationWeights::new(&world.clients.mix);
+        let limits = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
+        let kinds = Rc::clone(&self.kinds);
+        Some(Rc::new(move |id, draw| {
+            let (kind, position) = (mix.draw(draw), kinds.borrow().len());
+            kinds.borrow_mut().push(kind);
+            let slot = RequestSlot { operation: names[kind], id, position, limits };
+            let task = extension.draw(&slot, &declared, draw);
+            if let Some(on_draw) = &on_draw {
+                on_draw(format!("{task:?}"));
+            }
+            task
+        }))
+    }
+
     fn workload(
         &self,
         load: TaskSource,
@@ -294,6 +317,9 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
                 Rc::new(move |id, _| tasks[id.client.index()][id.number as usize - 1].clone())
             }
             TaskSource::Drawn if world.clients.count == 0 => return None,
+            TaskSource::Drawn if const { S::EXTENSION.is_some() } => {
+                self.extended_workload(on_draw, world)?
+            }
             TaskSource::Drawn => {
                 let mix = OperationWeights::new(&world.clients.mix);
                 let scope = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };

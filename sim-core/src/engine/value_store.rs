@@ -12,8 +12,8 @@ use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::EnvironmentSettings;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
 use crate::subject::{
-    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, FaultModel,
-    NodeByName, ResultOf, Subject, TaskOf,
+    ArgumentLimits, CheckerFactory, ConfigDiagnostic, ConfigDiagnostics, ConfigOf, Declarations,
+    FaultModel, NodeByName, ResultOf, Subject, TaskOf,
 };
 use crate::values::id::NodeId;
 use crate::values::rng::RngKey;
@@ -34,6 +34,12 @@ pub trait ValueStore {
     fn is_service(&self) -> bool {
         false
     }
+    /// Returns what the stored configs declare, or `None` if the protocol has no [`Subject::EXTENSION`].
+    #[doc(hidden)]
+    fn declarations(&self) -> Option<&Declarations> {
+        None
+    }
+
     /// Stores the default config and returns its ID.
     fn usual_config(&mut self) -> ConfigId;
     /// Deserializes and stores a config.
@@ -135,11 +141,18 @@ pub struct TypedValueStore<S: Subject> {
     mutants: Vec<(ConfigId, &'static str)>,
     tasks: Vec<TaskOf<S>>,
     results: Vec<ResultOf<S>>,
+    pub(super) declared: Declarations,
 }
 
 impl<S: Subject> Default for TypedValueStore<S> {
     fn default() -> Self {
-        Self { configs: Vec::new(), mutants: Vec::new(), tasks: Vec::new(), results: Vec::new() }
+        Self {
+            configs: Vec::new(),
+            mutants: Vec::new(),
+            tasks: Vec::new(),
+            results: Vec::new(),
+            declared: Declarations::default(),
+        }
     }
 }
 
@@ -196,6 +209,13 @@ impl<S: Subject> TypedValueStore<S> {
         ScriptedTask { at: line.at, through: line.through, task, expect }
     }
 
+    fn parse(&self, text: &str, node: NodeByName<'_>) -> Result<TaskOf<S>, String> {
+        match S::EXTENSION {
+            Some(extension) => extension.parse(text, &self.declared),
+            None => (S::OPERATIONS.parse)(text, node),
+        }
+    }
+
     pub(super) fn cluster(&self, cluster: &Cluster<ConfigId>) -> Cluster<ConfigOf<S>> {
         let configs = cluster.configs().iter().map(|config| self.config_of(*config).clone());
         let mut translated = Cluster::new(configs.collect()).with_regions(cluster.regions());
@@ -217,6 +237,10 @@ where
         S::Protocol::IS_SERVICE
     }
 
+    fn declarations(&self) -> Option<&Declarations> {
+        S::EXTENSION.map(|_| &self.declared)
+    }
+
     fn usual_config(&mut self) -> ConfigId {
         keep(&mut self.configs, ConfigOf::<S>::default(), ConfigId)
     }
@@ -226,6 +250,9 @@ where
         written: &mut dyn Deserializer<'_>,
     ) -> Result<ConfigId, erased_serde::Error> {
         let config = erased_serde::deserialize(written)?;
+        if let Some(extension) = S::EXTENSION {
+            extension.declare(&config, &mut self.declared);
+        }
         Ok(keep(&mut self.configs, config, ConfigId))
     }
 
@@ -239,7 +266,7 @@ where
 
     fn task(&mut self, text: &str, node: NodeByName<'_>) -> Result<TaskId, String> {
         let task = RequestGeneratorArgs::repeat(text, &S::OPERATIONS)
-            .unwrap_or_else(|| (S::OPERATIONS.parse)(text, node))?;
+            .unwrap_or_else(|| self.parse(text, node))?;
         Ok(keep(&mut self.tasks, task, TaskId))
     }
 
@@ -256,7 +283,7 @@ where
     }
 
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String> {
-        let task = (S::OPERATIONS.parse)(text, node).ok()?;
+        let task = self.parse(text, node).ok()?;
         Some(format!("{task:?}"))
     }
 

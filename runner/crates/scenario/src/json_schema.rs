@@ -13,7 +13,7 @@ use super::schema::ScenarioDocument;
 use super::shape::{InferredSchema, shape_of, shape_read_by};
 use super::spelling::keys_at;
 use super::swarm_all;
-use super::vocabulary::{ALWAYS_CHECKED, COMMON};
+use super::vocabulary::{ALWAYS_CHECKED, COMMON, runs_programs};
 
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
@@ -88,6 +88,9 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     let measured = [&quantities[..], &points].concat();
     let named = |what: &str| format!("{}.{what}", facts.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
+    // A config with the key `points` declares names of its own.
+    let is_open = config["properties"].get("points").is_some_and(|_| runs_programs(facts.name));
+    let point_keys = |names: &[NameAndDescription]| if is_open { json!({}) } else { keys(names) };
     let timed = json!({ "const": builtin::ANSWERED_WITHIN });
     let all = json!({ "const": "all", "description": "every invariant of the protocol" });
     let but = json!({ "type": "string", "pattern": "^not " });
@@ -95,7 +98,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
         NAMED: {
             named("always"): one_of(&always),
             named("eventually"): one_of(&eventually),
-            named("points"): one_of(&points),
+            named("points"): if is_open { json!({ "type": "string" }) } else { one_of(&points) },
             named("quantities"): one_of(&quantities),
         },
         "if": { "properties": { "protocol": { "const": facts.name } }, "required": ["protocol"] },
@@ -108,8 +111,8 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
                 "always": one_or_more(&[one("always"), all, but]),
                 "eventually": keys(&eventually),
                 "sometimes": one_or_more(&[one("points")]),
-                "often": keys(&points),
-                "measured": keys(&measured),
+                "often": point_keys(&points),
+                "measured": point_keys(&measured),
                 "violated": one_or_more(&[one("always"), one("eventually"), timed]),
             } },
         } },

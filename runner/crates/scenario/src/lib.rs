@@ -8,6 +8,7 @@
 
 #![forbid(unsafe_code)]
 
+mod actions;
 mod added_entries;
 mod built_in;
 mod common_mistakes;
@@ -17,6 +18,7 @@ mod config_variations;
 mod corrected;
 mod counterexample;
 mod de;
+mod declared;
 mod error;
 mod explicit;
 mod fault_spec;
@@ -79,6 +81,7 @@ pub use self::config_variations::Knobs;
 #[doc(hidden)]
 pub use self::corrected::{corrected, messages};
 pub use self::counterexample::counterexample_scenario;
+pub use self::declared::with_declared_names;
 pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
@@ -161,6 +164,7 @@ pub struct CompiledScenario {
     /// The limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
     pub(crate) kills_and_jumps: KillsAndJumps,
+    pub(crate) actions: actions::Actions,
     /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
     pub(crate) tactics: Option<SwarmRandomizer>,
     /// The defaults of `swarm: all`, if the scenario uses it.
@@ -373,14 +377,22 @@ impl CompiledScenario {
         if let Some(swarm) = &self.outline.swarm {
             self.kills_and_jumps.add(swarm, base, &mut world, &keys);
         }
+        let (actions_end, is_damaged) = self.disruption(&world, seed);
+        world.chaos = world.chaos.max(actions_end);
+        world.safety_only |= is_damaged;
         world.seat_twins();
         world
     }
 
     /// Returns the requests that a seed adds to the script, each with its text. `world` is the seed's environment.
-    pub fn final_reads(&self, world: &EnvironmentSettings, seed: u64) -> Vec<GeneratedRequest<'_>> {
+    pub fn generated_requests(
+        &self,
+        world: &EnvironmentSettings,
+        seed: u64,
+    ) -> Vec<GeneratedRequest<'_>> {
         let tactics = self.tactics.as_ref();
-        tactics.map_or_else(Vec::new, |tactics| tactics.script(&self.outline.world, world, seed))
+        let reads = tactics.into_iter().flat_map(|it| it.script(&self.outline.world, world, seed));
+        self.random_actions(world, seed).chain(reads).collect()
     }
 
     /// Whether only some seeds check liveness, as under `swarm: all`.
@@ -388,9 +400,10 @@ impl CompiledScenario {
         self.tactics.is_some()
     }
 
-    /// Whether some seeds have [final reads](Self::final_reads).
-    pub fn has_final_reads(&self) -> bool {
-        self.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
+    /// Whether some seeds have [generated requests](Self::generated_requests).
+    pub fn generates_requests(&self) -> bool {
+        !self.actions.random.is_empty()
+            || self.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
     }
 
     /// Returns the keys that `swarm: all` would vary if the scenario did not set them.

@@ -341,6 +341,15 @@ pub(super) struct RandomFaultsSpec {
     pub(super) buggify: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) corrupt: OptionalField<ByzantineFaultSpec>,
     pub(super) traps: OptionalField<TriggeredFaultsSpec>,
+    pub(super) actions: OptionalField<MapEntries<RandomActionSpec>>,
+}
+
+/// The settings for an operator's action that runs at random times.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct RandomActionSpec {
+    pub(super) every: OptionalField<InclusiveRange<Duration>>,
+    pub(super) target: OptionalField<String>,
 }
 
 /// The settings for randomly injected disk slowdowns (`disk_slow`).

@@ -9,6 +9,7 @@
 pub mod durations;
 pub mod files;
 pub mod inputs;
+pub mod intern;
 pub mod names;
 pub mod outputs;
 pub mod paths;

@@ -16,6 +16,10 @@ use sim_core::files::SparseFileContents;
 /// The topic of the warning that a disk has lost data. Runs without a violation discard it.
 pub const DISK_MODEL_TOPIC: &str = "disk model";
 
+/// The prefix of a warning's topic, before the name of a coverage point. A sweep drops the warning if any run reaches
+/// that point.
+pub const UNREACHED_TOPIC: &str = "unreached:";
+
 thread_local! {
     /// The probe of the node that is taking a step.
     static CURRENT: RefCell<Option<Probe>> = const { RefCell::new(None) };

@@ -8,13 +8,16 @@ use super::{Evidence, PropertyResult, Reason};
 #[derive(Clone)]
 pub(crate) enum RunStop {
     Violated(Evidence),
+    Assertion(Evidence),
     Inconclusive(Reason),
 }
 
 impl RunStop {
     pub(crate) fn text(&self) -> &str {
         match self {
-            Self::Violated(Evidence { text, .. }) | Self::Inconclusive(Reason { text, .. }) => text,
+            Self::Violated(Evidence { text, .. })
+            | Self::Assertion(Evidence { text, .. })
+            | Self::Inconclusive(Reason { text, .. }) => text,
         }
     }
 }
@@ -22,7 +25,7 @@ impl RunStop {
 impl From<RunStop> for PropertyResult {
     fn from(stop: RunStop) -> Self {
         match stop {
-            RunStop::Violated(evidence) => Self::Violated(evidence),
+            RunStop::Violated(evidence) | RunStop::Assertion(evidence) => Self::Violated(evidence),
             RunStop::Inconclusive(reason) => Self::NotChecked(reason),
         }
     }

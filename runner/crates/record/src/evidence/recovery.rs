@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use sim_core::check::builtin::FILE_DAMAGED;
 use sim_core::engine::{OperationView, Simulator};
 use sim_core::fault::FaultCategory;
 use sim_core::history::Outcome;
@@ -113,6 +114,7 @@ impl RecoveryEvidence {
         // A correct system may refuse to serve once too much of its data has been destroyed.
         let must_answer = (rule.keeps_quorum || !run.has_lasting_fault())
             && !had(FaultCategory::DiskRots)
+            && run.counters().reached.iter().all(|(point, _)| *point != FILE_DAMAGED)
             && !had(FaultCategory::DiskForgets);
         let silent_from = calm_from(run).max(last_answer);
         let is_silent = last_unanswered >= silent_from.saturating_add(rule.silence);

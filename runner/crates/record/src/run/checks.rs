@@ -73,7 +73,7 @@ impl<'a> PropertyChecks<'a> {
         let mut run = CheckedRun::default();
         for property in self.held_during_run(simulation) {
             let reached = &simulation.counters().reached;
-            let result = match required_point(self.scenario.facts.name, property) {
+            let result = match self.required_point(property) {
                 Some(point) if reached.iter().all(|(name, _)| *name != point) => {
                     PropertyResult::not_checked(
                         ReasonKind::NothingToCheck,
@@ -121,6 +121,14 @@ impl<'a> PropertyChecks<'a> {
             }
         }
         run
+    }
+
+    /// Returns the coverage point without which a run has not checked `property`.
+    fn required_point(&self, property: &str) -> Option<&'static str> {
+        match self.scenario.terms.declarations() {
+            Some(declared) if property == builtin::ASSERTIONS => declared.assertion_point,
+            _ => required_point(self.scenario.facts.name, property),
+        }
     }
 
     fn liveness(&self) -> impl Iterator<Item = &'static str> {

@@ -5,8 +5,7 @@
 //! sweep's fingerprint and its floating-point sums cannot, because they depend on the order in which runs are added.
 //! They are recomputed from each run's [`PerRunData`] instead.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
+use std::collections::BTreeMap;
 
 use anyhow::Context as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -232,6 +231,7 @@ impl ShardSummary {
                 ),
             );
         }
+        summary.drop_refuted_warnings();
         for (InternedName(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;
@@ -341,13 +341,7 @@ impl StoredFailureGroupKey {
 
 impl InternedName {
     fn new(text: &str) -> Self {
-        static KNOWN: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
-        let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-        Self(known.get(text).copied().unwrap_or_else(|| {
-            let name: &'static str = Box::leak(text.into());
-            known.insert(name);
-            name
-        }))
+        Self(sim_text::intern::intern(text))
     }
 }
 

@@ -439,7 +439,7 @@ fn timing<T>(
 
 /// Compiles the interval between faults. Tiny intervals are rejected, because generating that many faults would exhaust
 /// memory.
-fn interval<T>(
+pub(super) fn interval<T>(
     diagnostics: &mut Diagnostics<'_>,
     what: &str,
     at: &Spanned<T>,

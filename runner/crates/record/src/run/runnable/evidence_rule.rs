@@ -17,7 +17,10 @@ impl RunnableScenario {
     /// be meant to fail.
     pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
         let (scenario, outline) = (&self.scenario, self.outline());
-        let properties: Vec<_> = self.checked_properties(PropertyKind::History).collect();
+        let assertions = Some(builtin::ASSERTIONS)
+            .filter(|it| outline.expect.judges(it) && self.terms.declarations().is_some());
+        let properties: Vec<_> =
+            self.checked_properties(PropertyKind::History).chain(assertions).collect();
         let has_workload = outline.world.clients.count > 0 && scenario.asks.is_empty();
         let is_exempt = scenario.is_evidence_optional
             || !has_workload
