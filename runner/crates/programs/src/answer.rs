@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use serde_json::Value;
 use sim_core::client::ErrorReply;
 
-use crate::operation::Operation;
+use crate::operation::{Operation, ServerOperation};
 use crate::wide;
 
 /// The result of an operation.
@@ -76,6 +76,13 @@ impl OperationResult {
         }
         let (field, is_valid): (Option<&str>, fn(&Value) -> bool) = match operation {
             Operation::Echo(_) | Operation::EchoText(_) => (Some("echo"), |_| true),
+            Operation::Server(ServerOperation::Declared(..)) => {
+                return ReplyOutcome::Done(Self::Value(fields.remove("value").unwrap_or_default()));
+            }
+            Operation::Server(operation) => match operation.value_format() {
+                Some(is_valid) => (Some("value"), is_valid),
+                None => (None, |_| true),
+            },
             Operation::Generate => (Some("id"), |_| true),
             Operation::Messages(_) => (Some("messages"), is_list),
             Operation::Elements(_) => (Some("value"), is_list),
@@ -140,6 +147,11 @@ fn error_reply(operation: &Operation, code: u64, text: Option<&str>) -> ErrorRep
             | Operation::ReadExisting(_)
             | Operation::Get(..)
             | Operation::Acquire
+            | Operation::Server(
+                ServerOperation::Transfer(..)
+                    | ServerOperation::Dequeue
+                    | ServerOperation::Declared(..)
+            )
             | Operation::Release
     );
     match text {

@@ -5,6 +5,7 @@ mod events;
 mod finals;
 mod leases;
 mod missed_write;
+mod queue;
 mod refused_cas;
 mod siblings;
 mod slots;
@@ -23,7 +24,7 @@ use crate::invariants::{
     AgreementInvariant, ElectionSafety, MonotonicityInvariant, ReplicaConvergence, StableLeader,
 };
 use crate::operation::Operation;
-use crate::servers::{NoUnexpectedExit, RealServerSubject};
+use crate::servers::{NoUnexpectedExit, RealServerSubject, ReportedAssertions};
 
 /// Expands to the properties of all workloads, followed by the given extra properties.
 macro_rules! with_workloads {
@@ -122,8 +123,20 @@ macro_rules! with_workloads {
 }
 
 /// The properties that can be checked when nodes run real servers.
-pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] =
-    with_workloads![Property::invariant::<NoUnexpectedExit>()];
+pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] = with_workloads![
+    Property::of_the_history(
+        "balanced",
+        "no money is created or lost, and no account is overdrawn (for `transfer` requests)",
+        || check(workloads::bank)
+    ),
+    Property::of_the_history(
+        "no_lost_messages",
+        "every acknowledged element is dequeued or drained (for `enqueue` requests)",
+        || final_state(queue::no_lost_messages)
+    ),
+    Property::invariant::<NoUnexpectedExit>(),
+    Property::invariant::<ReportedAssertions>(),
+];
 
 /// The properties that can be checked when nodes run Maelstrom programs, including properties of the state that the
 /// programs report to the simulator.
@@ -282,7 +295,7 @@ mod tests {
             };
             HistoryEntry {
                 id: RequestId { client: ClientId(words[0].parse().unwrap()), number },
-                asked: (Operation::OPERATIONS.parse)(words[3], &|_| None).unwrap(),
+                asked: crate::servers::parse(words[3], &Default::default()).unwrap(),
                 invoked: moment(words[1]),
                 ended: Some(moment(words[2])),
                 outcome: match result {

@@ -14,6 +14,7 @@ pub(crate) fn of(operation: &Operation, result: Option<&OperationResult>) -> Dat
     };
     let write = DataFlow::write(value.is_some());
     match operation {
+        Operation::Server(operation) => operation.data_flow(value),
         Operation::Cas(..) if value.is_some() => write | DataFlow::read(true),
         Operation::Broadcast(_)
         | Operation::Insert(_)

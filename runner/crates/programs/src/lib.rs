@@ -67,7 +67,7 @@ pub use self::config::{CheckedStateFields, Config, Topology, Workload};
 pub use self::flaw::Flaw;
 pub use self::guest::Runtime;
 pub use self::node::{Message, Node, Request, Wake};
-pub use self::operation::{Access, Operation, ReadPhase};
+pub use self::operation::{Access, Operation, ReadPhase, ServerOperation};
 pub use self::program::Program;
 pub use self::service::ServiceKind;
 

@@ -2,6 +2,8 @@
 //! (<https://github.com/jepsen-io/maelstrom/blob/main/doc/workloads.md>), and of three additional workloads: a lock, a
 //! store with siblings, and per-slot consensus.
 
+mod server;
+
 use std::fmt;
 
 use serde_json::{Value, json};
@@ -9,6 +11,8 @@ use sim_core::rng::KeyedRng;
 use sim_core::subject::{ArgumentLimits, OperationTable};
 use sim_core::{Duration, RequestId};
 
+pub(crate) use self::server::ACTION;
+pub use self::server::ServerOperation;
 use crate::answer::OperationResult;
 use crate::wide;
 
@@ -72,6 +76,8 @@ pub enum Operation {
     /// Like [`Read`](Self::Read), but fails if the key does not exist. This is how reads behaved in failures saved with
     /// schema version 3 or earlier.
     ReadExisting(u32),
+    /// An operation that only real servers have.
+    Server(ServerOperation),
 }
 
 /// Whether a read is an ordinary read or a final read.
@@ -163,13 +169,19 @@ impl Operation {
                 | Self::Read(_)
                 | Self::ReadExisting(_)
                 | Self::Get(..)
+                | Self::Server(ServerOperation::Balances)
         )
     }
 }
 
+/// Returns a value that no other request writes.
+pub(crate) fn unique_value(id: RequestId) -> u64 {
+    u64::from(id.client.0 + 1) * 1_000_000 + u64::from(id.number)
+}
+
 /// Generates a random operation of the given kind. Values are unique where Jepsen's checkers require it.
 fn draw(kind: usize, scope: ArgumentLimits, id: RequestId, draw: &mut KeyedRng) -> Operation {
-    let value = u64::from(id.client.0 + 1) * 1_000_000 + u64::from(id.number);
+    let value = unique_value(id);
     let key = |draw: &mut KeyedRng| {
         u32::try_from(draw.below(u64::from(scope.keys))).expect("the key count is a u32")
     };
@@ -312,6 +324,7 @@ impl fmt::Debug for Operation {
                 let accesses: Vec<Value> = accesses.iter().map(|access| access.json()).collect();
                 write!(f, "txn {}", Value::from(accesses))
             }
+            Self::Server(operation) => operation.fmt(f),
             Self::Acquire => f.write_str("acquire"),
             Self::Release => f.write_str("release"),
             Self::Get(key, it) => write!(f, "get {key}{}", when(it)),
@@ -357,6 +370,7 @@ impl From<&Operation> for Value {
             Operation::Acquire => {
                 json!({ "type": "acquire", "lease_ms": LEASE.as_nanos() / 1_000_000 })
             }
+            Operation::Server(operation) => operation.request(),
             Operation::Release => json!({ "type": "release" }),
             Operation::Get(key, _) => json!({ "type": "get", "key": key }),
             Operation::Put(key, value) => json!({ "type": "put", "key": key, "value": value }),

@@ -49,6 +49,7 @@ fn invocation(operation: &Operation) -> Option<(&'static str, Json)> {
         Operation::Write(key, value) => ("write", json!([key, value])),
         Operation::Cas(key, from, to) => ("cas", json!([key, [from, to]])),
         Operation::Txn(_) => ("txn", request["txn"].clone()),
+        Operation::Server(operation) => operation.invocation()?,
         Operation::Commit
         | Operation::Acquire
         | Operation::Release
@@ -63,7 +64,7 @@ fn completion(function: &str, given: &Json, reply: &Json) -> Json {
     match function {
         "echo" => json!({ "type": "echo_ok", "echo": reply }),
         "read" if given.is_array() => json!([given[0], reply]),
-        "read" | "final-read" | "generate" | "txn" => reply.clone(),
+        "read" | "final-read" | "generate" | "txn" | "dequeue" | "drain" => reply.clone(),
         "send" => json!([["send", given[0][1], [reply, given[0][2]]]]),
         "poll" => json!([["poll", reply]]),
         _ => given.clone(),

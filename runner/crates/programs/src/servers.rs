@@ -5,20 +5,24 @@
 //! repeating slow steps such as `initdb` for each seed. It also means that a server that cannot start is reported as a
 //! scenario error rather than as a failing seed.
 
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), allow(dead_code))]
 mod config;
+mod extension;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "servers/unavailable.rs")]
 mod node;
 
-use sim_core::check::{Invariant, Step};
+use sim_core::check::{Invariant, Step, Subscription};
 use sim_core::history::DataFlow;
 use sim_core::subject::{
-    ConfigDiagnostics, CoveragePoint, Described, FaultClass, FaultModel, OperationsOf, Property,
-    Subject,
+    ConfigDiagnostics, CoveragePoint, Described, Extension, FaultClass, FaultModel, OperationsOf,
+    Property, Subject,
 };
 use sim_core::{Duration, RequestId};
 use sim_os::net::Packet;
 
 use self::config::Config;
+#[cfg(test)]
+pub(crate) use self::extension::parse;
 pub(crate) use self::node::Server;
 use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
@@ -26,6 +30,12 @@ use crate::{OperationResult, checks, data_flow, published};
 
 const READY: &str = "ready";
 const EXITED: &str = "exited";
+
+// The coverage points of a crash test.
+const WROTE: &str = "wrote";
+const PRINTED: &str = "printed";
+const FINISHED: &str = "finished";
+const CHECKED: &str = "checked";
 
 /// The `linux` protocol, which tests real servers with Maelstrom's workloads.
 pub(crate) struct RealServerSubject;
@@ -40,7 +50,9 @@ impl Subject for RealServerSubject {
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Wake"];
-    const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;
+    const OPERATIONS: OperationsOf<Self> = extension::OPERATIONS;
+    const EXTENSION: Option<&'static dyn Extension<Config, Operation>> =
+        Some(&extension::ServerExtension);
     const ROLES: &'static [&'static str] = published::ROLES;
     const PROPERTIES: &'static [Property<Self>] = checks::OF_SERVERS;
     const POINTS: &'static [CoveragePoint] = &[
@@ -77,12 +89,28 @@ impl Subject for RealServerSubject {
     }
 }
 
-/// `stays_up`: no server ends, deadlocks or loses a child process to a crash, unless its disk has reported an error.
+/// `stays_up`: no server ends, deadlocks or loses a child process to a crash, unless its disk has failed or was damaged.
 #[derive(Clone, Default, Hash, Described)]
 pub(crate) struct NoUnexpectedExit;
 
 impl Invariant<Server> for NoUnexpectedExit {
     fn observe(&mut self, step: &Step<'_, Server>) -> Result<(), String> {
         step.state.and_then(Server::unexpected_exit).map_or(Ok(()), |exit| Err(exit.into()))
+    }
+}
+
+/// `assertions`: no assertion or `check` command fails, and no forbidden line is logged (always checked).
+///
+/// A node ends the run itself when one fails, so that no scenario can overlook it. This only declares the name.
+#[derive(Clone, Default, Hash, Described)]
+pub(crate) struct ReportedAssertions;
+
+impl Invariant<Server> for ReportedAssertions {
+    fn observe(&mut self, _: &Step<'_, Server>) -> Result<(), String> {
+        Ok(())
+    }
+
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[])
     }
 }

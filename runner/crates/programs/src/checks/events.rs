@@ -145,6 +145,11 @@ fn function_and_value(operation: &Operation, result: Option<&Value>) -> (&'stati
         Operation::Txn(accesses) => {
             ("txn", result.map_or_else(|| transaction(accesses), transaction_result))
         }
+        Operation::Server(operation) => {
+            let (function, given) =
+                operation.invocation().expect("only banks and queues are checked");
+            (function, edn(result.filter(|_| given.is_null()).unwrap_or(&given)))
+        }
         Operation::Commit
         | Operation::Acquire
         | Operation::Release

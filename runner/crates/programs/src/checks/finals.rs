@@ -12,7 +12,7 @@ use crate::operation::{Operation, ReadPhase};
 
 /// How long nodes must be given to converge before a read counts as final. This matches the wait in the `sim learn`
 /// exercises. For comparison, Maelstrom waits 10 s.
-const PAUSE: Duration = Duration::from_secs(1);
+pub(super) const PAUSE: Duration = Duration::from_secs(1);
 
 /// When the last fault ended; `None` if a fault lasted until the end of the run.
 pub(super) type LastFaultEnd = Option<Time>;

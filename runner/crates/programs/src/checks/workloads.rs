@@ -14,12 +14,23 @@ use super::events::{JepsenHistory, NOTHING};
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
 use super::{HistoryEntry, missed_write, refused_cas, result};
 use crate::answer::OperationResult;
-use crate::operation::{Access, Operation};
+use crate::operation::{Access, Operation, ServerOperation};
 
 /// The anomalies that are only reported if the history contains a final read. A read is final if it was made after the
 /// nodes had enough time to converge.
 const FINAL_STATE_ANOMALIES: [&str; 4] =
     ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
+
+/// The money that account 0 of the bank starts with, as in Jepsen.
+const BANK_TOTAL: i64 = 100;
+
+pub(super) fn bank(history: &[HistoryEntry]) -> PropertyResult {
+    use ServerOperation::{Balances, Transfer};
+    let is_relevant =
+        |operation: &Operation| matches!(operation, Operation::Server(Transfer(..) | Balances));
+    let spec = CheckOptions { total: Some(BANK_TOTAL), ..workload("bank") };
+    check_relevant(history, is_relevant, |operations| check_safety(operations, spec))
+}
 
 pub(super) fn echoes(history: &[HistoryEntry]) -> PropertyResult {
     let is_relevant =
@@ -118,6 +129,7 @@ pub(super) fn linearizable(history: &[HistoryEntry], limits: CheckLimits<'_>) ->
         model: Model::CasRegister,
         consistency: None,
         initial: Some(initial),
+        total: None,
         limits,
     };
     check_relevant(history, is_relevant, |operations| match check_safety(operations, spec) {
@@ -153,6 +165,7 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
         model: if has_registers { Model::RwRegister } else { Model::ListAppend },
         consistency: Some(consistency),
         initial: has_registers.then_some("nil"),
+        total: None,
         limits: CheckLimits::default(),
     };
     match check_relevant(
@@ -175,23 +188,31 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
 
 /// The specification that a history is checked against.
 #[derive(Clone, Copy)]
-struct CheckOptions<'a> {
+pub(super) struct CheckOptions<'a> {
     model: Model,
     /// The consistency model to check, or `None` to use the default for `model`.
     consistency: Option<Consistency>,
     /// The initial value of every register, in EDN. If this is `None`, the checker guesses the initial values from the
     /// history.
     initial: Option<&'static str>,
+    /// The sum of a bank's balances.
+    total: Option<i64>,
     limits: CheckLimits<'a>,
 }
 
-fn workload(name: &str) -> CheckOptions<'static> {
+pub(super) fn workload(name: &str) -> CheckOptions<'static> {
     let model = Model::workload(name).expect("`sim check` has Maelstrom's workloads");
-    CheckOptions { model, consistency: None, initial: None, limits: CheckLimits::default() }
+    CheckOptions {
+        model,
+        consistency: None,
+        initial: None,
+        total: None,
+        limits: CheckLimits::default(),
+    }
 }
 
 /// Runs `check` on the operations in the history for which `is_relevant` returns `true`.
-fn check_relevant(
+pub(super) fn check_relevant(
     history: &[HistoryEntry],
     is_relevant: impl Fn(&Operation) -> bool,
     check: impl Fn(&[&HistoryEntry]) -> PropertyResult,
@@ -247,7 +268,7 @@ fn check_final_state(
 }
 
 /// Checks `operations` against `spec`, and reports the first anomaly for which `is_proven` returns `true`.
-fn run(
+pub(super) fn run(
     operations: &[&HistoryEntry],
     spec: CheckOptions<'_>,
     is_final: FinalReadFilter<'_>,
@@ -263,6 +284,7 @@ fn run(
         request.consistency = spec.consistency.unwrap_or(request.consistency);
         request.initial = spec.initial.map(String::from);
         let mut settings = CheckSettings::from(request);
+        settings.total = spec.total;
         settings.lists_anomalies = spec.model.is_eventual();
         settings.budget = spec.limits.configurations.unwrap_or(settings.budget);
         history.check(&settings, spec.limits.should_continue)
@@ -388,6 +410,20 @@ mod tests {
                 (&reply(r#"[["r",0,null],["r",1,null],["w",0,7]]"#), mismatch),
                 (&reply(r#"[["w",0,8],["r",0,8],["r",1,null]]"#), mismatch),
                 (&reply(r#"[["w",0,7],["r",0,7],["r",1,0]]"#), "violated: garbage read"),
+            ],
+        );
+    }
+
+    #[test]
+    fn a_bank_keeps_its_total_and_has_no_debts() {
+        let read = |balances| format!("1 0 1 transfer 0 1 5 => null; 1 2 3 balances => {balances}");
+        assert_all(
+            bank,
+            &[
+                (&read(r#"{"0":95,"1":5}"#), "holds"),
+                (&read(r#"{"0":100,"1":5}"#), "violated"),
+                (&read(r#"{"0":105,"1":-5}"#), "violated"),
+                (&read("{}"), "violated"),
             ],
         );
     }

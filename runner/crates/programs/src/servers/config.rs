@@ -3,11 +3,14 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
+use sim_core::Duration;
+use sim_core::chance::DelayDistribution;
+use sim_text::intern::intern;
 
 use crate::config::FsyncSemantics;
+use crate::operation::ACTION;
 
-/// The settings of a node. `command`, `setup`, `ready` and the values of `files`, `env`, `roles` and
-/// `points` are Jinja templates.
+/// The settings of a node. Commands, scripts, patterns and the values of `files` and `env` are Jinja templates.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Config {
@@ -27,8 +30,19 @@ pub(crate) struct Config {
     pub(super) vars: BTreeMap<String, String>,
     /// For each role, a regular expression for the log line that announces it.
     pub(super) roles: BTreeMap<String, String>,
-    /// For each coverage point, a regular expression for the log line that reaches it.
-    pub(super) points: BTreeMap<String, String>,
+    /// For each coverage point, a regular expression for the log line that reaches it, or none if a program reports it.
+    pub(super) points: BTreeMap<String, Option<String>>,
+    /// Regular expressions for lines that the server must not log.
+    pub(super) forbid: Vec<String>,
+    /// The client's own operations.
+    pub(super) operations: Vec<Name>,
+    pub(super) actions: BTreeMap<Name, ActionConfig>,
+    /// Whether to evaluate the assertions of Antithesis's SDKs.
+    pub(super) antithesis: bool,
+    /// The command line that a crash test interrupts.
+    pub(super) workload: Option<String>,
+    /// The command line that runs after each crash, with the workload's output as its input.
+    pub(super) check: Option<String>,
     /// The host name, by default `n0` for the first node, `n1` for the second, and so on.
     pub(super) host: Option<String>,
     /// Directories in which to look for the server, before those of `PATH`. They may contain `*`.
@@ -40,4 +54,70 @@ pub(crate) struct Config {
     pub(super) fsync: FsyncSemantics,
     /// Whether to add system calls to the trace.
     pub(super) strace: bool,
+}
+
+/// The name of an operation or an action.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) struct Name(pub(super) &'static str);
+
+impl<'de> Deserialize<'de> for Name {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Ok(Self(intern(&String::deserialize(deserializer)?)))
+    }
+}
+
+impl Name {
+    /// Whether the name is one word that means nothing else to `sim` or its Python adapter.
+    pub(super) fn is_valid(self) -> bool {
+        self.0.starts_with(|it: char| it.is_ascii_alphabetic())
+            && self.0.chars().all(|it| it.is_ascii_alphanumeric() || it == '_')
+            && ![ACTION, "init", "setup", "close", "handle", super::READY, super::EXITED]
+                .contains(&self.0)
+    }
+}
+
+/// Something that an operator does to a node.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct ActionConfig {
+    /// A shell script.
+    pub(super) run: Option<String>,
+    /// A pattern for files, in one of which a bit is flipped.
+    pub(super) damage: Option<String>,
+    /// How long the server is frozen.
+    pub(super) pause: Option<DelayDistribution>,
+    /// How long the server stays down after a graceful shutdown. `run` and `damage` then apply while it is down.
+    pub(super) restart: Option<DelayDistribution>,
+    /// The signal that asks the server to shut down.
+    pub(super) signal: Option<StopSignal>,
+    /// How long the shutdown may take before the server is killed.
+    pub(super) grace: Option<Duration>,
+    /// What the node runs from this restart on.
+    pub(super) upgrade: Option<UpgradeConfig>,
+}
+
+impl ActionConfig {
+    pub(super) fn grace(&self) -> Duration {
+        self.grace.unwrap_or(Duration::from_secs(2))
+    }
+
+    pub(super) fn longest_outage(&self) -> Duration {
+        let restart = self.restart.map(|down| down.longest().saturating_add(self.grace()));
+        restart.or_else(|| self.pause.map(DelayDistribution::longest)).unwrap_or_default()
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+pub(super) enum StopSignal {
+    Term,
+    Int,
+}
+
+/// The settings that an upgrade replaces.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct UpgradeConfig {
+    pub(super) command: Option<String>,
+    pub(super) path: Option<Vec<String>>,
 }

@@ -3,26 +3,31 @@
 mod host;
 mod installation;
 mod plan;
+mod reports;
 mod templates;
 mod usage;
 
 use std::fmt;
 use std::sync::Arc;
 
+use sim_core::check::fail_assertion;
 use sim_core::files::FileOperation;
 use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Reason, ReasonKind, stop_run};
+use sim_core::rng::RngKey;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SyncTicket};
+use sim_text::intern::intern;
 
-use self::host::{Host, HostInput, HostOutput};
+use self::host::{ActionRun, Host, HostInput, HostOutput};
 use self::installation::{ClusterInstallation, TIME_LIMIT};
 use self::plan::LaunchPlan;
 use super::{Config, EXITED};
 use crate::node::{Request, Wake};
+use crate::operation::ACTION;
 use crate::published::ROLES;
 
 /// An error that prevents a node from running, with the config key that caused it and a suggested fix.
@@ -85,6 +90,7 @@ pub(crate) struct Server {
     role: &'static str,
     /// The time at which the node's wake-up timer will fire, or `None` if the timer is not set.
     wake_time: Option<Time>,
+    action_key: RngKey,
     has_disk_error: bool,
     unexpected_exit: Option<String>,
 }
@@ -107,6 +113,7 @@ impl Protocol for Server {
             host: None,
             role: ROLES[0],
             wake_time: None,
+            action_key: RngKey::new(cluster.seed(me)),
             has_disk_error: false,
             unexpected_exit: None,
         }
@@ -144,8 +151,20 @@ impl Protocol for Server {
     }
 
     fn on_request(&mut self, cx: &mut Context<Self>, id: RequestId, request: Request) {
-        if self.plan.client.is_some() {
+        let body = request.value();
+        if let Some(name) = body["name"].as_str().filter(|_| body["type"] == ACTION) {
+            // Unlike a choice of the context, this stays the same when shrinking removes an earlier action.
+            let draw = self.action_key.about(cx.now().as_nanos()).draw();
+            self.step(
+                cx,
+                HostInput::Action(ActionRun { id, name: intern(name), role: self.role, draw }),
+            );
+        } else if self.plan.client.is_some() {
             self.step(cx, HostInput::Request(id, request));
+        } else if !self.installation.has_client() {
+            self.plan
+                .error("client", "a request was sent, but no node has a `client`".into(), "")
+                .end_run();
         } else {
             cx.redirect(id, None);
         }
@@ -154,7 +173,6 @@ impl Protocol for Server {
     fn on_disk(&mut self, cx: &mut Context<Self>, done: SyncOutcome) {
         let (SyncOutcome::Synced(Tag(ticket)) | SyncOutcome::Failed(Tag(ticket))) = done;
         let is_durable = matches!(done, SyncOutcome::Synced(_));
-        self.has_disk_error |= !is_durable;
         self.step(cx, HostInput::Synced { ticket: SyncTicket(ticket), is_durable });
     }
 
@@ -181,7 +199,7 @@ impl Server {
         let events =
             host.step(cx.now(), cx.wall() + TIME_LIMIT, input).unwrap_or_else(|it| it.end_run());
         let deadline = host.deadline();
-        self.has_disk_error |= host.ran_out_of_space();
+        self.has_disk_error = host.has_bad_disk();
         events.into_iter().for_each(|event| self.apply(cx, event));
         Wake::reschedule(cx, &mut self.wake_time, deadline);
     }
@@ -196,6 +214,8 @@ impl Server {
             HostOutput::Role(role) => self.role = role,
             HostOutput::ServerLog(line) => tracing::info!(target: "server", "{line}"),
             HostOutput::ClientLog(line) => tracing::info!(target: "client", "{line}"),
+            HostOutput::ActionLog(line) => tracing::info!(target: "action", "{line}"),
+            HostOutput::AssertionFailed(evidence) => fail_assertion(evidence),
             HostOutput::ChildCrashed(_) if self.has_disk_error => {}
             HostOutput::ChildCrashed(report) => self.unexpected_exit = Some(report),
             HostOutput::Exited(report) => {

@@ -1,30 +1,49 @@
 //! Supervises the programs on one simulated machine. Like a service manager, it starts them, reads their logs, and
 //! restarts the server if it exits.
 
+mod actions;
+mod assertions;
+mod crash_test;
+mod damage;
+
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 use sim_core::files::FileOperation;
+use sim_core::report::Evidence;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
-use sim_os::{Disk, Effect, Snapshot, SyncTicket};
+use sim_os::{BuiltinFsEntry, Device, Disk, Effect, Snapshot, SyncTicket};
 use sim_text::probe;
 
+pub(super) use self::actions::ActionRun;
+use self::actions::RunningActions;
+use self::crash_test::CrashTestPhase;
+use super::plan::{ACTION_LOG, SDK_OUTPUT};
 use super::{ConfigError, LaunchPlan};
 use crate::envelope::{Envelope, client, envelope};
 use crate::handshake::{self, Handshake};
 use crate::linux::{DEADLOCKED, warn_of};
 use crate::log::{LogExcerpt, clipped, without_colours};
 use crate::node::Request;
-use crate::servers::READY;
+use crate::published::SIM;
+use crate::servers::{READY, WROTE};
 
 /// How long to wait before restarting a server that has exited.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
 
 /// How many lines of a server's log to include in an error message.
 const QUOTED_LINES: usize = 5;
+
+// The numbers of the devices through which lines bypass the server's log and the disk.
+const SDK_CHANNEL: u8 = 0;
+const ACTION_CHANNEL: u8 = 1;
+
+/// `SIGINT` and `SIGTERM`, of which a server may die when it is asked to stop.
+const STOP_SIGNALS: [i32; 2] = [2, 15];
 
 /// A command or external event for the host to handle.
 pub(super) enum HostInput {
@@ -36,6 +55,7 @@ pub(super) enum HostInput {
     Timer,
     Packet(NodeId, Packet),
     Request(RequestId, Request),
+    Action(ActionRun),
     Synced {
         ticket: SyncTicket,
         is_durable: bool,
@@ -50,6 +70,8 @@ pub(super) enum HostOutput {
     Reply(RequestId, Request),
     ServerLog(String),
     ClientLog(String),
+    ActionLog(String),
+    AssertionFailed(Evidence),
     Reached(&'static str),
     Role(&'static str),
     /// The server exited unexpectedly. Contains a description.
@@ -70,6 +92,26 @@ pub(super) enum ServerPhase {
     Stopped,
 }
 
+impl ServerPhase {
+    /// The server's job, unless it is down or shutting down.
+    const fn job(self) -> Option<JobId> {
+        match self {
+            Self::Starting(job) | Self::Ready(Some(job)) => Some(job),
+            _ => None,
+        }
+    }
+}
+
+/// What is known about a machine from before its last crash.
+#[derive(Default)]
+struct Notes {
+    /// The output of a crash test's workload, once that has started.
+    printed: Option<String>,
+    /// The last action that replaced the server.
+    upgrade: Option<&'static str>,
+    is_damaged: bool,
+}
+
 /// A simulated machine that runs a real server, its client program, or both.
 pub(super) struct Host {
     pub(super) plan: Arc<LaunchPlan>,
@@ -83,6 +125,11 @@ pub(super) struct Host {
     /// client replies.
     handshake: Handshake,
     has_requests: bool,
+    is_installing: bool,
+    has_failed_sync: bool,
+    actions: RunningActions,
+    crash_test: CrashTestPhase,
+    reported_points: BTreeSet<&'static str>,
     events: Vec<HostOutput>,
 }
 
@@ -93,7 +140,7 @@ impl Host {
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
         let guest = Guest::on_disk(plan.image.clone(), plan.machine.clone(), disk, random);
-        Ok(Self {
+        let mut host = Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
             phase: ServerPhase::Stopped,
             server_log: LogExcerpt::quoting(QUOTED_LINES),
@@ -106,8 +153,30 @@ impl Host {
             ),
             has_requests: false,
             events: Vec::new(),
+            is_installing: false,
+            has_failed_sync: false,
+            actions: RunningActions::default(),
+            crash_test: CrashTestPhase::Idle,
+            reported_points: BTreeSet::new(),
             plan,
+        };
+        if host.plan.has_sdk {
+            host.install(SDK_OUTPUT, BuiltinFsEntry::Device(Device::Channel(SDK_CHANNEL)))?;
+        }
+        if !host.plan.actions.is_empty() {
+            host.install(ACTION_LOG, BuiltinFsEntry::Device(Device::Channel(ACTION_CHANNEL)))?;
+        }
+        Ok(host)
+    }
+
+    fn install(&mut self, path: &str, entry: BuiltinFsEntry) -> Result<(), ConfigError> {
+        self.guest.machine().fs().install(path.trim_start_matches('/'), entry).map_err(|_| {
+            self.plan.error("files", format!("{path} cannot be created"), "put no files in /dev")
         })
+    }
+
+    fn notes<R>(&mut self, access: impl FnOnce(&mut Notes) -> R) -> R {
+        self.guest.machine().fs().disk().with_notes(access)
     }
 
     /// Sets the clocks, handles an input, and runs the programs.
@@ -118,6 +187,15 @@ impl Host {
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
         self.guest.set_clocks(now, wall);
+        let result = self.advance(now, input);
+        let events = std::mem::take(&mut self.events);
+        // A program often exits right after a failed assertion, which must not turn the violation into an error.
+        let has_failed = events.iter().any(|event| matches!(event, HostOutput::AssertionFailed(_)));
+        if has_failed { Ok(events) } else { result.map(|()| events) }
+    }
+
+    fn advance(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
+        self.kill_if_overdue(now)?;
         self.accept(now, input)?;
         let exit = self.guest.run();
         if exit != Ok(None) {
@@ -139,14 +217,17 @@ impl Host {
             self.on_exit(now, exit, &stack).map_err(with_stack)?;
         }
         self.restart_if_deadlocked(now);
-        self.serve_waiting_requests(now)?;
-        Ok(std::mem::take(&mut self.events))
+        self.advance_crash_test(now)?;
+        self.serve_waiting_requests(now)
     }
 
     /// Returns the time at which the host must next be stepped, assuming that no input arrives before then.
     pub(super) fn deadline(&self) -> Option<Time> {
         let restart = if let ServerPhase::RestartsAt(at) = self.phase { Some(at) } else { None };
-        self.guest.deadline().into_iter().chain(restart).min()
+        [self.guest.deadline(), restart, self.actions.deadline(), self.crash_test.deadline()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     pub(super) const fn is_ready(&self) -> bool {
@@ -163,9 +244,13 @@ impl Host {
         self.guest.machine().fs().to_snapshot()
     }
 
-    /// Whether a write has failed because the disk was full.
-    pub(super) fn ran_out_of_space(&mut self) -> bool {
-        self.guest.machine().fs().has_refused_space()
+    /// Whether a correct program may give up, because its disk has failed, was full, or holds damaged data.
+    pub(super) fn has_bad_disk(&mut self) -> bool {
+        let fs = self.guest.machine().fs();
+        self.has_failed_sync
+            || fs.has_refused_space()
+            || fs.disk().has_rotted()
+            || self.notes(|notes| notes.is_damaged)
     }
 
     /// Kills all programs, and returns the packets that close their connections.
@@ -175,12 +260,17 @@ impl Host {
     }
 
     fn accept(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
+        self.is_installing |= matches!(input, HostInput::SetUp);
         match input {
             HostInput::SetUp => match self.spawn(|plan| plan.setup.as_ref())? {
                 Some(_) => self.phase = ServerPhase::SettingUp,
                 None => self.start_server()?,
             },
-            HostInput::Start => self.start_server()?,
+            HostInput::Start => {
+                self.crash_test = CrashTestPhase::Waiting;
+                self.start_server()?;
+            }
+            HostInput::Action(run) => self.begin_action(now, run)?,
             HostInput::Stop => self.stop(),
             HostInput::Timer if matches!(self.phase, ServerPhase::RestartsAt(at) if at <= now) => {
                 self.start_server()?
@@ -194,6 +284,7 @@ impl Host {
                 self.has_requests = true;
             }
             HostInput::Synced { ticket, is_durable } => {
+                self.has_failed_sync |= !is_durable;
                 self.guest.machine().complete_sync(ticket, is_durable)
             }
         }
@@ -203,15 +294,19 @@ impl Host {
     /// Starts the command that `which` selects from the launch plan. Returns `None` if that command is not configured.
     fn spawn(
         &mut self,
-        which: fn(&LaunchPlan) -> Option<&Command>,
+        which: impl FnOnce(&LaunchPlan) -> Option<&Command>,
     ) -> Result<Option<JobId>, ConfigError> {
-        let job = which(&self.plan).map(|command| self.guest.spawn(command));
-        job.transpose().map_err(|end| not_simulated(&self.plan, &end))
+        which(&self.plan.clone()).map(|command| self.start(command)).transpose()
+    }
+
+    fn start(&mut self, command: &Command) -> Result<JobId, ConfigError> {
+        self.guest.spawn(command).map_err(|end| not_simulated(&self.plan, &end))
     }
 
     fn start_server(&mut self) -> Result<(), ConfigError> {
         self.server_log = LogExcerpt::quoting(QUOTED_LINES);
-        match self.spawn(|plan| plan.server.as_ref())? {
+        let upgrade = self.notes(|notes| notes.upgrade);
+        match self.spawn(|plan| plan.server_after(upgrade))? {
             Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),
             job => self.become_ready(job),
         }
@@ -238,13 +333,24 @@ impl Host {
 
     fn on_effect(&mut self, effect: Effect) -> Result<(), ConfigError> {
         match effect {
-            Effect::Disk(call) => self.events.push(HostOutput::Write(call)),
+            Effect::Disk(call) => {
+                self.events.push(HostOutput::Write(call));
+                if let CrashTestPhase::Working(_) = self.crash_test {
+                    self.events.push(HostOutput::Reached(WROTE));
+                }
+            }
             Effect::Barrier(ticket) => self.events.push(HostOutput::Sync(ticket)),
-            Effect::ServerLog(line) | Effect::Channel(_, line) => self.on_server_log(&line),
-            Effect::Log(line) => {
-                probe::log("client", &line);
-                self.client_log.add(&line);
-                self.events.push(HostOutput::ClientLog(line));
+            Effect::ServerLog(line) => self.on_server_log(&line),
+            Effect::Channel(SDK_CHANNEL, line) => self.on_sdk_line(&line)?,
+            Effect::Channel(_, line) => self.on_action_log(line),
+            Effect::Log(line) => self.on_client_log(line),
+            // Antithesis's SDK for Python announces its output file on standard output, and adds an empty line.
+            Effect::Output(line)
+                if self.plan.has_sdk
+                    && (line.is_empty() || line.contains(SDK_OUTPUT) && !line.starts_with('{')) => {
+            }
+            Effect::Output(line) if self.plan.crash_test.is_some() => {
+                self.on_crash_test_output(line)
             }
             Effect::Output(line) => {
                 self.on_client_output(&line).map_err(|what| self.client_error(&what))?
@@ -255,7 +361,7 @@ impl Host {
 
     /// Treats a deadlocked server like one that has exited, as the watchdog of a service manager would.
     fn restart_if_deadlocked(&mut self, now: Time) {
-        if let ServerPhase::Starting(job) | ServerPhase::Ready(Some(job)) = self.phase
+        if let Some(job) = self.phase.job()
             && self.guest.is_deadlocked(job)
             && self.guest.has_unread_input(job)
         {
@@ -272,6 +378,7 @@ impl Host {
         warn_of(notice);
         if let Notice::ChildCrashed { job, stack, .. } = notice
             && self.client != Some(*job)
+            && !self.actions.has_script(*job)
         {
             let report = format!(
                 "in the server on {}, {notice}{}{stack}",
@@ -295,10 +402,26 @@ impl Host {
         {
             self.become_ready(Some(job));
         }
+        if !self.is_installing
+            && let Some(pattern) = self.plan.forbidden.iter().find(|it| matches(it))
+        {
+            let text = format!(
+                "the server on {} logged a forbidden line: {}",
+                self.plan.host(),
+                clipped(&plain)
+            );
+            self.fail(format!("forbidden line /{pattern}/"), text);
+        }
         let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
             patterns.iter().filter(|(_, pattern)| matches(pattern)).map(|(name, _)| *name)
         });
         self.events.extend(roles.map(HostOutput::Role).chain(points.map(HostOutput::Reached)));
+    }
+
+    fn on_client_log(&mut self, line: String) {
+        probe::log("client", &line);
+        self.client_log.add(&line);
+        self.events.push(HostOutput::ClientLog(line));
     }
 
     fn on_client_output(&mut self, text: &str) -> Result<(), String> {
@@ -306,6 +429,12 @@ impl Host {
             || format!("wrote a line to standard output that is not a reply: {}", clipped(text));
         let line: Envelope<'_> = serde_json::from_str(text).map_err(|_| invalid())?;
         self.client_log.clear_error();
+        if line.dest == SIM {
+            let report = serde_json::from_str(line.body.get());
+            return self.on_report(
+                report.map_err(|error| format!("sent `sim` an invalid message: {error}"))?,
+            );
+        }
         if line.dest == handshake::CLIENT {
             return self.handshake.on_reply(line.body.get());
         }
@@ -328,6 +457,8 @@ impl Host {
             _ if self.client == Some(job) => {
                 return Err(self.client_error(&format!("ended: {end}")));
             }
+            _ if self.actions.has_script(job) => self.on_script_exit(now, job, &end)?,
+            _ if self.crash_test.job() == Some(job) => self.on_crash_test_exit(&end, stack)?,
             ServerPhase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
             ServerPhase::SettingUp => {
                 let what = format!("the set-up script on {host} failed: {end}{log}");
@@ -337,7 +468,7 @@ impl Host {
                     "correct the script, which `sh -e` runs in /data",
                 ));
             }
-            ServerPhase::Stopping => self.phase = ServerPhase::Stopped,
+            ServerPhase::Stopping if self.is_installing => self.phase = ServerPhase::Stopped,
             _ if matches!(end, Termination::Unsupported(_)) => {
                 let what = format!("the server on {host} ended: {end}{log}");
                 return Err(self.plan.error(
@@ -345,6 +476,15 @@ impl Host {
                     what,
                     "correct its command or its files, or switch off the feature",
                 ));
+            }
+            ServerPhase::Stopping => {
+                if matches!(end, Termination::Killed(signal) if !STOP_SIGNALS.contains(&signal)) {
+                    let report = format!(
+                        "the server on {host} crashed during its shutdown: {end}{log}{stack}"
+                    );
+                    self.events.push(HostOutput::Exited(report));
+                }
+                self.on_server_stopped(now)?;
             }
             _ => {
                 self.events.push(HostOutput::Exited(format!(
@@ -382,6 +522,11 @@ impl Host {
                    request with one line on standard output";
         self.plan.error("client", what, fix)
     }
+}
+
+/// Whether a command ended because it is missing, is not executable or cannot be simulated.
+const fn cannot_run(end: &Termination) -> bool {
+    matches!(end, Termination::Exited(126 | 127) | Termination::Unsupported(_))
 }
 
 fn not_simulated(plan: &LaunchPlan, end: &Termination) -> ConfigError {

@@ -91,6 +91,10 @@ impl ClusterInstallation {
         self.plans[node.index()].clone()
     }
 
+    pub(super) fn has_client(&self) -> bool {
+        self.plans.iter().any(|plan| plan.client.is_some())
+    }
+
     /// Checks that the cluster can be installed.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         self.installed().map(drop)
@@ -238,6 +242,10 @@ impl ClusterInstaller {
                         self.reply = Some(reply);
                     }
                     HostOutput::Reached(READY) => probe::log(STAGES, "the server is ready"),
+                    HostOutput::AssertionFailed(evidence) => {
+                        let fix = "this happened during the installation, which has no faults";
+                        return Err(self.hosts[node].plan.error("command", evidence.text, fix));
+                    }
                     HostOutput::Exited(report) => {
                         let fix = "correct its command or its files; a server must stay in the foreground";
                         return Err(self.hosts[node].plan.error("command", report, fix));

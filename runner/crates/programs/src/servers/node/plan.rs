@@ -1,7 +1,9 @@
 //! Resolves a node's config by rendering its templates, locating its programs and compiling its regular expressions.
 
+mod actions;
+mod programs;
+
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
 
 use minijinja::value::merge_maps;
 use minijinja::{Value, context};
@@ -9,9 +11,12 @@ use regex_lite::Regex;
 use sim_core::NodeId;
 use sim_core::files::FileOperation;
 use sim_core::subject::Subject as _;
-use sim_linux::{Command, Executable, GuestOptions, HostFileSystemView};
+use sim_linux::{Command, GuestOptions, HostFileSystemView};
 use sim_os::net::address;
+use sim_text::intern::intern;
 
+use self::actions::Action;
+pub(super) use self::actions::Work;
 use super::ConfigError;
 use super::templates::Templates;
 use crate::config::FsyncSemantics;
@@ -19,6 +24,18 @@ use crate::servers::{Config, EXITED, READY, RealServerSubject};
 
 /// The variables that are available in every template.
 const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
+
+/// The device to which Antithesis's SDKs write. A file would lose assertions in a power cut.
+pub(super) const SDK_OUTPUT: &str = "/dev/sim/assertions";
+/// The device to which the scripts of actions write.
+pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
+/// The input of a crash test's check.
+pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
+
+pub(super) struct CrashTest {
+    pub(super) workload: Command,
+    pub(super) check: Command,
+}
 
 /// Everything that is needed to start a node.
 pub(super) struct LaunchPlan {
@@ -29,6 +46,11 @@ pub(super) struct LaunchPlan {
     pub(super) setup: Option<Command>,
     pub(super) server: Option<Command>,
     pub(super) client: Option<Command>,
+    pub(super) crash_test: Option<CrashTest>,
+    pub(super) actions: BTreeMap<&'static str, Action>,
+    /// Whether programs can write to [`SDK_OUTPUT`].
+    pub(super) has_sdk: bool,
+    pub(super) forbidden: Vec<Regex>,
     pub(super) ready: Option<Regex>,
     pub(super) roles: Vec<(&'static str, Regex)>,
     pub(super) points: Vec<(&'static str, Regex)>,
@@ -45,7 +67,10 @@ impl LaunchPlan {
         let hosts: Vec<String> = configs.iter().enumerate().map(host).collect();
         let config = &configs[node.index()];
         let planner = LaunchPlanBuilder::new(node, config, &hosts)?;
-        if configs.iter().all(|config| config.client.is_none()) {
+        let checks_itself = |it: &Config| {
+            it.workload.is_some() || it.check.is_some() || it.antithesis || !it.forbid.is_empty()
+        };
+        if configs.iter().all(|config| config.client.is_none() && !checks_itself(config)) {
             return Err(planner.error(
                 "client",
                 "no node has a client",
@@ -54,14 +79,22 @@ impl LaunchPlan {
         }
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
         let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
-        let points = RealServerSubject::POINTS
+        let points = planner.points()?;
+        let forbidden = config
+            .forbid
             .iter()
-            .map(|it| it.name)
-            .filter(|it| ![READY, EXITED].contains(it));
-        let points = planner.patterns("points", &config.points, &points.collect::<Vec<_>>())?;
+            .map(|it| planner.pattern("forbid", it))
+            .collect::<Result<_, _>>()?;
         let (fixed, files) = planner.files()?;
-        let (server, client) = (planner.server()?, planner.client()?);
-        let Some(main) = server.as_ref().or(client.as_ref()) else {
+        let server = config
+            .command
+            .as_deref()
+            .map(|it| planner.server("command", it, &config.path))
+            .transpose()?;
+        let (client, crash_test) = (planner.client()?, planner.crash_test()?);
+        let tools: Vec<_> =
+            crash_test.iter().flat_map(|test| [&test.workload, &test.check]).collect();
+        let Some(main) = server.iter().chain(&client).chain(tools.first().copied()).next() else {
             return Err(planner.error(
                 "command",
                 "this node runs nothing",
@@ -72,11 +105,10 @@ impl LaunchPlan {
         let setup = script
             .map(|script| planner.command(main.executable.shell(), vec![script], true))
             .transpose()?;
-        let image_of = |command: &Command, paths| {
-            command.executable.image(paths).map_err(|why| planner.error_from_message("image", &why))
-        };
-        let mut image = image_of(client.as_ref().unwrap_or(main), &config.image)?;
-        image.extend(image_of(main, &[])?);
+        let actions = planner.actions(main)?;
+        let upgrades = actions.values().filter_map(|action| action.upgrade.as_ref());
+        let commands: Vec<_> = client.iter().chain(tools).chain(&server).chain(upgrades).collect();
+        let image = planner.image(&commands)?;
         let machine = GuestOptions {
             hosts,
             node: node.0,
@@ -93,11 +125,20 @@ impl LaunchPlan {
             setup,
             server,
             client,
+            crash_test,
+            actions,
+            has_sdk: config.antithesis,
+            forbidden,
             ready,
             roles,
             points,
             used_variables,
         })
+    }
+
+    /// Returns the server that runs once the given action has upgraded it.
+    pub(super) fn server_after(&self, upgrade: Option<&str>) -> Option<&Command> {
+        upgrade.and_then(|name| self.actions.get(name)?.upgrade.as_ref()).or(self.server.as_ref())
     }
 
     pub(super) fn host(&self) -> &str {
@@ -131,6 +172,12 @@ impl<'a> LaunchPlanBuilder<'a> {
                 format!("`{taken}` is a built-in variable"),
                 "choose another name",
             ));
+        }
+        let operations = config.operations.iter().map(|name| ("operations", name));
+        let mut names = operations.chain(config.actions.keys().map(|name| ("actions", name)));
+        if let Some((key, name)) = names.find(|(_, name)| !name.is_valid()) {
+            let what = format!("`{}` is reserved, or is not a valid name", name.0);
+            return Err(planner.error(key, what, "choose another word of letters, digits and `_`"));
         }
         let host = &hosts[node.index()];
         if host.is_empty()
@@ -211,6 +258,21 @@ impl<'a> LaunchPlanBuilder<'a> {
         written.iter().map(compile).collect()
     }
 
+    fn points(&self) -> Result<Vec<(&'static str, Regex)>, ConfigError> {
+        let points = &self.config.points;
+        if let Some(name) = [READY, EXITED].into_iter().find(|name| points.contains_key(*name)) {
+            return Err(self.error(
+                "points",
+                format!("`{name}` is a built-in coverage point"),
+                "choose another name",
+            ));
+        }
+        let patterns = points.iter().filter_map(|(name, pattern)| Some((name, pattern.as_ref()?)));
+        patterns
+            .map(|(name, pattern)| Ok((intern(name), self.pattern("points", pattern)?)))
+            .collect()
+    }
+
     /// Renders the configured files. Returns the contents of the read-only files, keyed by path, and the calls that
     /// create the writable files on the node's disk.
     fn files(&self) -> Result<(BTreeMap<String, String>, Vec<FileOperation>), ConfigError> {
@@ -238,84 +300,5 @@ impl<'a> LaunchPlanBuilder<'a> {
             }
         }
         Ok((fixed, stored))
-    }
-
-    fn server(&self) -> Result<Option<Command>, ConfigError> {
-        let Some(template) = &self.config.command else { return Ok(None) };
-        let words = shlex::split(&self.render("command", template)?).unwrap_or_default();
-        let Some((name, arguments)) = words.split_first() else {
-            return Err(self.error(
-                "command",
-                "this command is empty, or has a quote that is not closed",
-                "write it as in a shell, and use {{ NAME | quote }} for a value with quotes",
-            ));
-        };
-        let executable = Executable::installed(name, &self.directories()?).ok_or_else(|| {
-            let package = self
-                .config
-                .package
-                .as_ref()
-                .map_or_else(|| "it".into(), |it| format!("the package {it}"));
-            self.error(
-                "command",
-                format!("`{name}` was not found"),
-                format!("install {package}, or list its directory under `config.path`"),
-            )
-        })?;
-        self.command(executable, arguments.into(), true).map(Some)
-    }
-
-    fn directories(&self) -> Result<Vec<PathBuf>, ConfigError> {
-        let mut directories = Vec::new();
-        for pattern in &self.config.path {
-            let found = glob::glob(pattern).map_err(|error| {
-                self.error(
-                    "path",
-                    format!("`{pattern}` is not a valid pattern: {}", error.msg),
-                    "write a path, with `*` for any name",
-                )
-            })?;
-            directories.extend(found.flatten());
-        }
-        Ok(directories)
-    }
-
-    fn client(&self) -> Result<Option<Command>, ConfigError> {
-        let Some(path) = &self.config.client else { return Ok(None) };
-        let contents = std::fs::read(path).map_err(|error| {
-            self.error(
-                "client",
-                format!("cannot read {path}: {error}"),
-                "the path starts in the folder in which you run `sim`",
-            )
-        })?;
-        let executable = Executable::new(Path::new(path), &contents).map_err(|why| {
-            self.error_from_message("client", &format!("cannot run {path}: {why}"))
-        })?;
-        self.command(executable, Vec::new(), false).map(Some)
-    }
-
-    fn command(
-        &self,
-        executable: Executable,
-        arguments: Vec<String>,
-        is_server: bool,
-    ) -> Result<Command, ConfigError> {
-        let variable = |(name, value): (&String, &String)| {
-            if name.is_empty() || name.contains(['=', '\0']) {
-                return Err(self.error(
-                    "env",
-                    format!("{name:?} cannot be set in `env`"),
-                    "use a name without `=`",
-                ));
-            }
-            Ok(format!("{name}={}", self.render("env", value)?))
-        };
-        let mut written = self.config.env.clone();
-        // Default `GOMAXPROCS` to 1. With a higher value, Go's garbage collector can busy-wait for another thread
-        // without making a system call, so that thread would never be scheduled.
-        written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
-        let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
-        Ok(Command { executable, arguments, environment, is_server })
     }
 }

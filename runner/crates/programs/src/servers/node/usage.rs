@@ -12,7 +12,14 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
     let names =
         |patterns: &[(&'static str, Regex)]| patterns.iter().map(|(name, _)| *name).collect();
     let server = plan.server.as_ref().map(|server| server.executable.path());
-    let program = server.or(config.client.as_deref()).unwrap_or_default();
+    // A script is named as written, because the file that is executed is its interpreter.
+    let script = config.command.as_deref().filter(|_| server == Some("/usr/bin/env"));
+    let program = script
+        .or(server)
+        .or(config.client.as_deref())
+        .or(config.workload.as_deref())
+        .unwrap_or_default()
+        .trim();
     for fact in [
         ConfigDiagnosticKind::UsedVariables { key: "vars", names: plan.used_variables.clone() },
         ConfigDiagnosticKind::LogPatterns {
@@ -22,6 +29,14 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         ConfigDiagnosticKind::NativeProgram { path: program.into() },
     ] {
         review.remark(node, fact, "");
+    }
+
+    for upgrade in plan.actions.values().filter_map(|action| action.upgrade.as_ref()) {
+        review.remark(
+            node,
+            ConfigDiagnosticKind::NativeProgram { path: upgrade.executable.path().into() },
+            "",
+        );
     }
 
     let mut warn = |key, what: String, fix| {

@@ -1,0 +1,199 @@
+//! Carries out operators' actions.
+//!
+//! An action has up to three stages: it stops the server, does its work, and schedules the server's start. Its request
+//! is answered after the work.
+
+use serde_json::json;
+use sim_core::check::builtin::FILE_DAMAGED;
+use sim_core::report::{Warning, warn};
+use sim_core::rng::KeyedRng;
+use sim_core::{RequestId, Time};
+use sim_linux::{JobId, Termination};
+use sim_text::probe;
+
+use super::assertions::warn_unless_reached;
+use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
+use crate::log::LogExcerpt;
+use crate::node::Request;
+use crate::operation::ACTION;
+use crate::published::ROLES;
+use crate::servers::config::StopSignal;
+use crate::servers::node::plan::Work;
+
+// Maelstrom's error codes for a request that had no effect, and for one that may have had some.
+const UNAVAILABLE: u32 = 11;
+const FAILED: u32 = 13;
+
+/// One execution of an action.
+pub(crate) struct ActionRun {
+    pub(crate) id: RequestId,
+    pub(crate) name: &'static str,
+    /// The server's role when the action began.
+    pub(crate) role: &'static str,
+    pub(crate) draw: KeyedRng,
+}
+
+/// The actions that are in progress on a machine.
+#[derive(Default)]
+pub(super) struct RunningActions {
+    shutdown: Option<Shutdown>,
+    scripts: Vec<(JobId, ActionRun)>,
+    log: LogExcerpt,
+}
+
+struct Shutdown {
+    server: JobId,
+    kill_at: Time,
+    run: ActionRun,
+}
+
+impl RunningActions {
+    pub(super) fn deadline(&self) -> Option<Time> {
+        self.shutdown.as_ref().map(|shutdown| shutdown.kill_at)
+    }
+
+    pub(super) fn has_script(&self, job: JobId) -> bool {
+        self.scripts.iter().any(|(script, _)| *script == job)
+    }
+}
+
+impl Host {
+    pub(super) fn begin_action(
+        &mut self,
+        now: Time,
+        mut run: ActionRun,
+    ) -> Result<(), ConfigError> {
+        let plan = self.plan.clone();
+        let Some(action) = plan.actions.get(run.name) else {
+            self.answer(&run, Err((UNAVAILABLE, "the node has no such action".into())));
+            return Ok(());
+        };
+        let config = &action.config;
+        match (self.phase.job(), config.pause) {
+            (_, None) if config.restart.is_none() => return self.work(now, run),
+            (None, _) => self.answer(&run, Err((UNAVAILABLE, "the server is not running".into()))),
+            (Some(server), Some(pause)) => {
+                let length = pause.draw(&mut run.draw);
+                self.guest.pause(server, now + length);
+                self.on_action_log(format!("the server is paused for {length}"));
+                self.answer(&run, Ok(()));
+            }
+            (Some(server), None) => {
+                match config.signal {
+                    Some(StopSignal::Int) => self.guest.interrupt(server),
+                    Some(StopSignal::Term) | None => self.guest.terminate(server),
+                }
+                self.phase = ServerPhase::Stopping;
+                self.actions.shutdown =
+                    Some(Shutdown { server, kill_at: now + config.grace(), run });
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
+        let Some(shutdown) = self.actions.shutdown.as_ref().filter(|it| it.kill_at <= now) else {
+            return Ok(());
+        };
+        let (server, name) = (shutdown.server, shutdown.run.name);
+        let text = format!("`{name}` killed a server that had not shut down within its `grace`");
+        warn(Warning::new(format!("grace of {name}"), &text));
+        self.on_action_log(text);
+        self.guest.kill_job(server);
+        self.on_server_stopped(now)
+    }
+
+    pub(super) fn on_server_stopped(&mut self, now: Time) -> Result<(), ConfigError> {
+        self.phase = ServerPhase::Stopped;
+        self.events.push(HostOutput::Role(ROLES[0]));
+        self.actions.shutdown.take().map_or(Ok(()), |shutdown| self.work(now, shutdown.run))
+    }
+
+    fn work(&mut self, now: Time, mut run: ActionRun) -> Result<(), ConfigError> {
+        let plan = self.plan.clone();
+        match &plan.actions[run.name].work {
+            None => self.finish(now, run, Ok(())),
+            Some(Work::Script(script)) => {
+                let mut script = script.clone();
+                script.environment.push(format!("SIM_ROLE={}", run.role));
+                let job = self.start(&script)?;
+                self.actions.log = LogExcerpt::default();
+                self.actions.scripts.push((job, run));
+            }
+            Some(Work::Damage(pattern)) => {
+                let result = match damage::flip_bit(self.guest.machine(), pattern, &mut run.draw) {
+                    Ok(Some(description)) => {
+                        self.notes(|notes| notes.is_damaged = true);
+                        self.events.push(HostOutput::Reached(FILE_DAMAGED));
+                        self.on_action_log(description);
+                        Ok(())
+                    }
+                    Ok(None) => {
+                        Err((UNAVAILABLE, format!("no file with contents matches {pattern}")))
+                    }
+                    Err(error) => Err((FAILED, format!("the file cannot be changed: {error:?}"))),
+                };
+                self.finish(now, run, result);
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn on_script_exit(
+        &mut self,
+        now: Time,
+        job: JobId,
+        end: &Termination,
+    ) -> Result<(), ConfigError> {
+        let index = self.actions.scripts.iter().position(|(script, _)| *script == job);
+        let (_, run) = self.actions.scripts.remove(index.expect("the job is a script"));
+        let failure = format!("{end}{}", self.actions.log);
+        if cannot_run(end) {
+            let what =
+                format!("the action `{}` cannot run on {}: {failure}", run.name, self.plan.host());
+            return Err(self.plan.error("actions", what, "correct its script"));
+        }
+        self.finish(
+            now,
+            run,
+            if *end == Termination::Exited(0) { Ok(()) } else { Err((FAILED, failure)) },
+        );
+        Ok(())
+    }
+
+    fn finish(&mut self, now: Time, mut run: ActionRun, result: Result<(), (u32, String)>) {
+        let action = &self.plan.actions[run.name];
+        if let Some(downtime) = action.config.restart {
+            self.phase = ServerPhase::RestartsAt(now + downtime.draw(&mut run.draw));
+        }
+        if let Some(server) = action.upgrade.clone().filter(|_| result.is_ok()) {
+            self.on_action_log(format!("the server is now {}", server.executable.path()));
+            self.notes(|notes| notes.upgrade = Some(run.name));
+        }
+        self.answer(&run, result);
+    }
+
+    fn answer(&mut self, run: &ActionRun, result: Result<(), (u32, String)>) {
+        let reply = match result {
+            Ok(()) => {
+                self.events.push(HostOutput::Reached(run.name));
+                json!({ "type": format!("{ACTION}_ok") })
+            }
+            Err((code, text)) => {
+                let text = text.replace("\n  ", " ").replace('\n', "; ");
+                warn_unless_reached(
+                    run.name,
+                    format!("the action `{}` never succeeded: {text}", run.name),
+                );
+                json!({ "type": "error", "code": code, "text": text })
+            }
+        };
+        self.events.push(HostOutput::Reply(run.id, Request::new(&reply)));
+    }
+
+    pub(super) fn on_action_log(&mut self, line: String) {
+        probe::log("action", &line);
+        self.actions.log.add(&line);
+        self.events.push(HostOutput::ActionLog(line));
+    }
+}

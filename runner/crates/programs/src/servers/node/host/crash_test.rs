@@ -1,0 +1,113 @@
+//! A crash test: a workload runs once, and after each crash a check compares the disk with what the workload had
+//! printed (as in Pillai et al. 2014, "All File Systems Are Not Created Equal").
+//!
+//! A crash can cut a step short after the workload has printed a line. The check still gets that line, which is sound:
+//! the step's dropped writes were unsynced, because a sync only completes at the start of a step.
+
+use sim_core::{Duration, Time};
+use sim_linux::{JobId, Termination};
+use sim_os::BuiltinFsEntry;
+
+use super::assertions::warn_unless_reached;
+use super::{ConfigError, Host, HostOutput, cannot_run};
+use crate::log::clipped;
+use crate::servers::node::plan::PRINTED_FILE;
+use crate::servers::{CHECKED, FINISHED, PRINTED};
+
+/// How long a check may take before it counts as stuck.
+const CHECK_LIMIT: Duration = Duration::from_secs(30);
+
+/// The progress of a crash test since the machine started.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CrashTestPhase {
+    /// The server, if there is one, is not ready yet.
+    Waiting,
+    Working(JobId),
+    Checking {
+        job: JobId,
+        deadline: Time,
+    },
+    Idle,
+}
+
+impl CrashTestPhase {
+    pub(super) const fn job(self) -> Option<JobId> {
+        match self {
+            Self::Working(job) | Self::Checking { job, .. } => Some(job),
+            Self::Waiting | Self::Idle => None,
+        }
+    }
+
+    pub(super) const fn deadline(self) -> Option<Time> {
+        if let Self::Checking { deadline, .. } = self { Some(deadline) } else { None }
+    }
+}
+
+impl Host {
+    pub(super) fn advance_crash_test(&mut self, now: Time) -> Result<(), ConfigError> {
+        if self.crash_test.deadline().is_some_and(|deadline| deadline <= now) {
+            self.fail_check("stuck check", &format!("it did not end within {CHECK_LIMIT}"));
+        }
+        if self.crash_test != CrashTestPhase::Waiting || !self.is_ready() {
+            return Ok(());
+        }
+        let plan = self.plan.clone();
+        self.crash_test = match (&plan.crash_test, self.notes(|notes| notes.printed.clone())) {
+            (None, _) => CrashTestPhase::Idle,
+            (Some(test), None) => {
+                self.notes(|notes| notes.printed = Some(String::new()));
+                let text = "the workload printed no line before a crash; if it should have, make it flush its output";
+                warn_unless_reached(PRINTED, text.into());
+                CrashTestPhase::Working(self.start(&test.workload)?)
+            }
+            (Some(test), Some(printed)) => {
+                self.install(PRINTED_FILE, BuiltinFsEntry::File(printed.into()))?;
+                CrashTestPhase::Checking {
+                    job: self.start(&test.check)?,
+                    deadline: now + CHECK_LIMIT,
+                }
+            }
+        };
+        Ok(())
+    }
+
+    pub(super) fn on_crash_test_output(&mut self, line: String) {
+        if let CrashTestPhase::Working(_) = self.crash_test {
+            self.notes(|notes| notes.printed.get_or_insert_default().extend([&line, "\n"]));
+            self.events.push(HostOutput::Reached(PRINTED));
+        }
+        self.on_client_log(line);
+    }
+
+    pub(super) fn on_crash_test_exit(
+        &mut self,
+        end: &Termination,
+        stack: &str,
+    ) -> Result<(), ConfigError> {
+        let is_check = matches!(self.crash_test, CrashTestPhase::Checking { .. });
+        let (key, point) = if is_check { ("check", CHECKED) } else { ("workload", FINISHED) };
+        let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
+        self.crash_test = CrashTestPhase::Idle;
+        match end {
+            Termination::Exited(0) => self.events.push(HostOutput::Reached(point)),
+            _ if cannot_run(end) => {
+                return Err(self.plan.error(key, failure, "correct the command"));
+            }
+            _ if is_check => self.fail_check("failed check", &format!("{end}{stack}")),
+            _ if self.has_bad_disk() => {}
+            _ => self.fail("failed workload", failure + stack),
+        }
+        Ok(())
+    }
+
+    fn fail_check(&mut self, name: &str, why: &str) {
+        let last = self.notes(|notes| notes.printed.as_ref()?.lines().next_back().map(clipped));
+        let printed =
+            last.map_or_else(|| "printed nothing".into(), |line| format!("last printed: {line}"));
+        let (host, log) = (self.plan.host(), &self.client_log);
+        self.fail(
+            name,
+            format!("the check on {host} failed: {why}{log}\nthe workload had {printed}"),
+        );
+    }
+}

@@ -1,0 +1,186 @@
+//! Locates the programs that a config names.
+
+use std::path::{Path, PathBuf};
+
+use sim_linux::{Command, Executable, HostFileSystemView};
+
+use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
+
+impl LaunchPlanBuilder<'_> {
+    /// Resolves a server's command line. An installed program takes precedence over a file in the current folder.
+    pub(super) fn server(
+        &self,
+        key: &'static str,
+        template: &str,
+        path: &[String],
+    ) -> Result<Command, ConfigError> {
+        let (name, arguments) = self.words(key, template)?;
+        let executable = match self.installed(key, &name, path) {
+            Err(_) if Path::new(&name).is_file() => self.own(key, &name),
+            installed => installed,
+        };
+        self.command(executable?, arguments, true)
+    }
+
+    pub(super) fn client(&self) -> Result<Option<Command>, ConfigError> {
+        let Some(path) = &self.config.client else { return Ok(None) };
+        self.command(self.own("client", path)?, Vec::new(), false).map(Some)
+    }
+
+    pub(super) fn crash_test(&self) -> Result<Option<CrashTest>, ConfigError> {
+        let incomplete =
+            |key, fix| Err(self.error(key, "a crash test needs both `workload` and `check`", fix));
+        match (&self.config.workload, &self.config.check) {
+            (None, None) => Ok(None),
+            (Some(_), None) => incomplete(
+                "workload",
+                "add `check`, a command that fails if the files are wrong after a crash",
+            ),
+            (None, Some(_)) => {
+                incomplete("check", "add `workload`, the command that is interrupted")
+            }
+            _ if self.config.client.is_some() => Err(self.error(
+                "client",
+                "a node cannot have both a `client` and a `workload`",
+                "remove one",
+            )),
+            (Some(workload), Some(check)) => {
+                let (workload, mut check) =
+                    (self.tool("workload", workload)?, self.tool("check", check)?);
+                check.executable = check.executable.with_input(PRINTED_FILE);
+                Ok(Some(CrashTest { workload, check }))
+            }
+        }
+    }
+
+    /// Resolves a command line of a crash test. A file in the current folder takes precedence over an installed program.
+    fn tool(&self, key: &'static str, template: &str) -> Result<Command, ConfigError> {
+        let (name, arguments) = self.words(key, template)?;
+        let is_own = |name: &str| Path::new(name).is_relative() && Path::new(name).is_file();
+        if is_own(&name) {
+            return self.command(self.own(key, &name)?, arguments, false);
+        }
+        if let Some(script) =
+            arguments.first().filter(|it| is_own(it) && !self.config.files.contains_key(*it))
+            && (Executable::recognises(Path::new(script), &[]) || script.ends_with(".sh"))
+        {
+            let what = format!("`{name}` would look for {script} on the simulated disk");
+            return Err(self.error(
+                key,
+                what,
+                format!("start the command with {script}; a shell script needs a `#!` line"),
+            ));
+        }
+        self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
+    }
+
+    /// Returns the host files that all these commands need. There must be at least one command.
+    pub(super) fn image(&self, commands: &[&Command]) -> Result<HostFileSystemView, ConfigError> {
+        let image_of = |command: &Command, paths| {
+            command.executable.image(paths).map_err(|why| self.error_from_message("image", &why))
+        };
+        let own =
+            commands.iter().find(|it| image_of(it, &[]).is_ok_and(|image| image.has_program()));
+        let mut image = image_of(own.unwrap_or(&commands[0]), &self.config.image)?;
+        for command in commands {
+            let other = image_of(command, &[])?;
+            if !image.add_program(&other) {
+                let key = if self.config.check.is_some() { "check" } else { "command" };
+                return Err(self.error(
+                    key,
+                    "this node's programs are in different folders",
+                    "move them into one, which the node sees as /app",
+                ));
+            }
+            image.extend(other);
+        }
+        Ok(image)
+    }
+
+    /// Splits a command line into the program and its arguments.
+    fn words(
+        &self,
+        key: &'static str,
+        template: &str,
+    ) -> Result<(String, Vec<String>), ConfigError> {
+        let mut words = shlex::split(&self.render(key, template)?).into_iter().flatten();
+        let name = words.next().ok_or_else(|| {
+            self.error(
+                key,
+                "this command is empty, or has a quote that is not closed",
+                "write it as in a shell, and use {{ NAME | quote }} for a value with quotes",
+            )
+        })?;
+        Ok((name, words.collect()))
+    }
+
+    fn installed(
+        &self,
+        key: &'static str,
+        name: &str,
+        path: &[String],
+    ) -> Result<Executable, ConfigError> {
+        Executable::installed(name, &self.directories(path)?).ok_or_else(|| {
+            let package = self.config.package.as_ref();
+            let package = package.map_or_else(|| "it".into(), |it| format!("the package {it}"));
+            let fix = format!("install {package}, or list its directory under `config.path`");
+            self.error(key, format!("`{name}` was not found"), fix)
+        })
+    }
+
+    /// Loads one of the user's own programs, which the node sees in `/app`.
+    fn own(&self, key: &'static str, path: &str) -> Result<Executable, ConfigError> {
+        let contents = std::fs::read(path).map_err(|error| {
+            let fix = "the path starts in the folder in which you run `sim`";
+            self.error(key, format!("cannot read {path}: {error}"), fix)
+        })?;
+        Executable::new(Path::new(path), &contents)
+            .map_err(|why| self.error_from_message(key, &format!("cannot run {path}: {why}")))
+    }
+
+    pub(super) fn directories(&self, path: &[String]) -> Result<Vec<PathBuf>, ConfigError> {
+        let mut directories = Vec::new();
+        for pattern in path {
+            let found = glob::glob(pattern).map_err(|error| {
+                self.error(
+                    "path",
+                    format!("`{pattern}` is not a valid pattern: {}", error.msg),
+                    "write a path, with `*` for any name",
+                )
+            })?;
+            directories.extend(found.flatten());
+        }
+        Ok(directories)
+    }
+
+    pub(super) fn command(
+        &self,
+        executable: Executable,
+        arguments: Vec<String>,
+        is_server: bool,
+    ) -> Result<Command, ConfigError> {
+        let variable = |(name, value): (&String, &String)| {
+            if name.is_empty() || name.contains(['=', '\0']) {
+                return Err(self.error(
+                    "env",
+                    format!("{name:?} cannot be set in `env`"),
+                    "use a name without `=`",
+                ));
+            }
+            Ok(format!("{name}={}", self.render("env", value)?))
+        };
+        let mut written = self.config.env.clone();
+        // Default `GOMAXPROCS` to 1. With a higher value, Go's garbage collector can busy-wait for another thread
+        // without making a system call, so that thread would never be scheduled.
+        written.entry("GOMAXPROCS".into()).or_insert_with(|| "1".into());
+        if self.config.antithesis {
+            written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
+        }
+        // A line that stays in a buffer would be missing from the check's input.
+        if self.config.workload.is_some() {
+            written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());
+        }
+        let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
+        Ok(Command { executable, arguments, environment, is_server })
+    }
+}
