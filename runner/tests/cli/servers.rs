@@ -11,6 +11,7 @@ fn a_starter_is_valid_and_names_the_package_of_a_missing_server() {
         ("nats", "nats-server"),
         ("postgres", "postgresql"),
         ("redis", "redis-server"),
+        ("sql", "postgresql"),
     ];
     for (server, package) in packages {
         let sandbox = Sandbox::new();

@@ -22,6 +22,8 @@ const COUNTERPARTS: &[(&str, &str, &str)] = &[
     ("linux/ids.c", ".ci/steps/programs.sh", "for bug in no-lock no-fsync"),
     ("--server redis", ".ci/steps/servers.sh", "with_server redis redis-server python3-redis"),
     ("appendfsync=everysec", ".ci/steps/servers.sh", "appendfsync=everysec"),
+    ("--server web", ".ci/steps/bugs.sh", "config.env.IDEMPOTENT=no"),
+    ("--server crash", ".ci/steps/bugs.sh", "config.env.SYNC=no"),
     ("#SBATCH", "runner/tests/cluster/slurm.sh", "SLURM_ARRAY_TASK_ID"),
     ("--out results/reference", ".ci/steps/sweeps.sh", "--out results/reference"),
     ("sim learn counter", "runner/tests/cli/learns.rs", "--hint"),

@@ -29,8 +29,8 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service"])]
     pub(crate) workload: Option<Workload>,
 
-    /// Instead of a crate, write a scenario and a client for a real server: etcd, nats, postgres or
-    /// redis
+    /// Instead of a crate, write a test of a real server (etcd, nats, postgres, redis or sql), of a
+    /// web application (web), or of one program's recovery from a power cut (crash)
     #[arg(long, value_name = "NAME", conflicts_with_all = ["is_async", "is_service", "workload", "path", "git"])]
     pub(crate) server: Option<String>,
 

@@ -31,17 +31,19 @@ pub(super) fn new(
         Vec::from_iter(servers).join(", ")
     );
     ensure_empty(folder)?;
+    let has_client = starters.contains_key(&format!("{server}/client.py"));
     for (path, text) in &starters {
         let (owner, name) = path.split_once('/').unwrap_or((server, path));
-        if owner == server {
+        // The files outside the starters' folders only serve clients.
+        if owner == server && (has_client || name != path) {
             files::write_atomically(&folder.join(name), text)?;
         }
     }
     let mut out = BufferedStdout::new(color);
-    writeln!(out, "Created a scenario and a client for {server}. Try them:\n")?;
+    writeln!(out, "Created the starter `{server}`. Try it:\n")?;
     writeln!(out, "  cd {}", quoted(&shown(folder)))?;
     writeln!(out, "  sim run swarm.yaml --seeds 5")?;
-    writeln!(out, "\nThe first lines of swarm.yaml say how to make the server lose data.")?;
+    writeln!(out, "\nThe first lines of swarm.yaml say how to make the test fail.")?;
     out.flush()?;
     Ok(0)
 }
