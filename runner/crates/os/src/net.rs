@@ -107,12 +107,11 @@ impl ConnectionContext {
         }
     }
 
-    /// Rejects a packet that matches no socket, by replying to its sender with a packet of the given type.
-    fn refuse(&mut self, sender: NodeId, packet: Packet, packet_type: PacketType) {
-        self.send(
-            sender,
-            Packet { packet_type, from: packet.to, to: packet.from, bytes: None, ..packet },
-        );
+    /// Rejects a packet that matches no socket.
+    fn refuse(&mut self, sender: NodeId, packet: &Packet) {
+        if let Some(refusal) = packet.refusal() {
+            self.send(sender, refusal);
+        }
     }
 
     #[inline]

@@ -172,6 +172,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             return;
         }
         node.down_by.hold(FaultCause::Fault(fault));
+        node.is_killed &= cache == PageCacheRetention::Kept;
         if node.status == ProcessStatus::Down
             && cache == PageCacheRetention::Lost
             && node.disk.has_cache()

@@ -71,6 +71,27 @@ impl Packet {
     pub const fn port(&self) -> u16 {
         self.to
     }
+
+    /// Returns the reply of a machine that has no socket for this packet. A refusal is never answered.
+    #[must_use]
+    pub const fn refusal(&self) -> Option<Self> {
+        let packet_type = match self.packet_type {
+            PacketType::Reset | PacketType::Unreachable => return None,
+            PacketType::Datagram => PacketType::Unreachable,
+            _ => PacketType::Reset,
+        };
+        Some(Self { packet_type, from: self.to, to: self.from, bytes: None, ..*self })
+    }
+
+    /// Like [`refusal`](Self::refusal), for a machine whose processes were killed. Linux finishes closing their
+    /// connections, so acknowledging the last data or closing the other end must not cause a reset.
+    #[must_use]
+    pub const fn refusal_after_kill(&self) -> Option<Self> {
+        match self.packet_type {
+            PacketType::Ack | PacketType::Fin => None,
+            _ => self.refusal(),
+        }
+    }
 }
 
 impl Hash for Packet {

@@ -172,7 +172,6 @@ impl NetworkStack {
             return self.queue_if_open(stream);
         }
         match (packet.packet_type, self.listeners.receiving(from, packet.to)) {
-            (PacketType::Reset, _) => {}
             (PacketType::Syn, Some(binding)) => {
                 let listener = self.listeners.get(binding);
                 if listener.ready.len() >= listener.backlog {
@@ -189,7 +188,7 @@ impl NetworkStack {
                     Connection::accept(interface, stream, route, binding, &packet)
                 });
             }
-            _ => self.interface.refuse(from, packet, PacketType::Reset),
+            _ => self.interface.refuse(from, &packet),
         }
     }
 

@@ -120,7 +120,7 @@ impl NetworkStack {
             .map(|socket| (socket, self.udp_sockets.get_mut(socket)));
         let receiver = receiver.filter(|(_, state)| state.peer.is_none_or(|peer| peer == sender));
         let Some((socket, UdpSocket { arrived, .. })) = receiver else {
-            return self.interface.refuse(from, packet, PacketType::Unreachable);
+            return self.interface.refuse(from, &packet);
         };
         if arrived.len() < CAPACITY {
             arrived.push_back((sender, packet.bytes.unwrap_or_default()));

@@ -141,6 +141,10 @@ impl Protocol for Server {
         self.host.take().map(Host::kill).unwrap_or_default()
     }
 
+    fn reply_when_killed(packet: &Packet) -> Option<Packet> {
+        packet.refusal_after_kill()
+    }
+
     fn on_message(&mut self, cx: &mut Context<Self>, from: NodeId, packet: Packet) {
         self.step(cx, HostInput::Packet(from, packet));
     }

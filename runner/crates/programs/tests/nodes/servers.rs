@@ -80,6 +80,21 @@ fn only_a_power_cut_loses_the_unsynced_pages_of_a_mapping() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn a_killed_server_refuses_connections_unless_its_power_is_cut() {
+    let kill = "{ kill: n0, at: 900ms, until: 1500ms }";
+    let cut = "{ crash: n0, when: { reached: ready, times: 1, after: 950ms }, lasting: 500ms }";
+    // A `Syn` without a reply is sent again after a second, when the server is back.
+    let script = "script=[{ at: 1s, through: n1, do: generate, expect: ok }]";
+    let run = |faults: &str| {
+        violation(&sweep(&[script, "clients={ timeout: 2s }", &format!("faults=[{faults}]")]))
+    };
+    assert!(run(kill).contains("expected ok, got unknown"));
+    assert_eq!(run(cut), "");
+    assert_eq!(run(&format!("{kill}, {cut}")), "");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn the_installed_files_survive_a_crash_at_the_start_and_other_faults_apply() {
     let plan = "faults=[{ crash: n0, at: 1ns, until: 1ms }, { partition: n0 | n1, at: 900ms, until: 1500ms }, \
                 { pause: n0, at: 2900ms, until: 3100ms }, { jump: n0, by: -1s, at: 4s }, \

@@ -45,6 +45,13 @@ impl TraceRecorder {
         honest.replaced_message(self.environment.world.identity(to), sent.kind, &sent.text)
     }
 
+    /// Records the delivery of a message whose sending was recorded.
+    pub(super) fn delivered(&mut self, time: Time, to: Endpoint, delivery: &PendingDelivery) {
+        let PendingDelivery { id, by, .. } = *delivery;
+        let received = self.record_event(time, Some(to), EventKind::Received(id), Some(by));
+        self.update_delivery(id, |_| DeliveryStatus::Received(received));
+    }
+
     /// Records the delivery of a message from one of the endpoints in `from`.
     pub(super) fn received(
         &mut self,
@@ -57,9 +64,8 @@ impl TraceRecorder {
         let has_all_sends = self.excerpt.from == Time::ZERO;
         let arrives =
             |from: &Endpoint| self.in_flight.take_delivered((*from, to), time, has_all_sends, sent);
-        if let Some(PendingDelivery { id, by, .. }) = from.iter().find_map(arrives) {
-            let received = self.record_event(time, Some(to), EventKind::Received(id), Some(by));
-            return self.update_delivery(id, |_| DeliveryStatus::Received(received));
+        if let Some(delivery) = from.iter().find_map(arrives) {
+            return self.delivered(time, to, &delivery);
         }
         assert!(!has_all_sends, "a delivered message has no recorded send");
         // The message was sent before recording began, so there is no send event. Use the delivery event in its place.
@@ -97,7 +103,8 @@ impl TraceRecorder {
         match why {
             NonDeliveryReason::Held => self.in_flight.hold(to, flight),
             NonDeliveryReason::PutOff { until } => self.in_flight.insert(to, until, flight),
-            NonDeliveryReason::Cut | NonDeliveryReason::Down => {}
+            NonDeliveryReason::Down => self.unread = Some(flight),
+            NonDeliveryReason::Cut => {}
         }
     }
 
