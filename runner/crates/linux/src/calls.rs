@@ -17,6 +17,7 @@ pub(crate) mod event_files;
 mod futex;
 mod interfaces;
 mod io;
+pub(crate) mod io_signals;
 mod locks;
 pub(crate) mod memory;
 mod messages;
@@ -76,9 +77,12 @@ impl Guest {
             Sysno::writev => self.write(a, IoBuffers::Many(b, c), None),
             Sysno::pwrite64 => self.write(a, IoBuffers::One(b, c), Some(d)),
             Sysno::pwritev => self.write(a, IoBuffers::Many(b, c), Some(d)),
-            Sysno::preadv2 | Sysno::pwritev2 if int(f) != 0 => fail(libc::EOPNOTSUPP),
-            Sysno::preadv2 => self.read(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
-            Sysno::pwritev2 => self.write(a, IoBuffers::Many(b, c), (d != u64::MAX).then_some(d)),
+            Sysno::preadv2 => {
+                self.read_with(self.handle(a)?, IoBuffers::Many(b, c), io::flagged(d, int(f))?)
+            }
+            Sysno::pwritev2 => {
+                self.write_with(self.handle(a)?, IoBuffers::Many(b, c), io::flagged(d, int(f))?)
+            }
             Sysno::lseek => self.seek(a, b, c),
             Sysno::fsync => self.sync(self.opened(a)?, SyncScope::ALL),
             Sysno::fdatasync => self.sync(self.opened(a)?, SyncScope::DATA),

@@ -14,6 +14,7 @@ use sim_os::{DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, 
 use sim_text::probe::Probe;
 
 use crate::calls::event_files::SignalOrTimerFd;
+use crate::calls::io_signals::IoSignal;
 use crate::calls::time::GuestClock;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
@@ -92,6 +93,7 @@ pub struct Guest {
     pub(crate) sockets: SocketTable,
     pub(crate) shared_memory: SharedMemory,
     pub(crate) event_files: BTreeMap<FileHandle, SignalOrTimerFd>,
+    pub(crate) io_signals: BTreeMap<FileHandle, IoSignal>,
     pub(crate) notices: Notices,
     pub(crate) probe: Option<Probe>,
     /// See [`Self::take_stack`].
@@ -155,6 +157,7 @@ impl Guest {
             options,
             shared_memory: SharedMemory::default(),
             event_files: BTreeMap::new(),
+            io_signals: BTreeMap::new(),
             notices: Notices::default(),
             probe: Probe::current(),
             last_stack: String::new(),

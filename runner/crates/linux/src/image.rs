@@ -19,6 +19,9 @@ pub(crate) const APP: &str = "app";
 /// The guest's home and working directory.
 pub(crate) const HOME: &str = "data";
 
+/// The entries of `/etc/passwd` that programs take for granted.
+const OTHER_USERS: &str = "root:x:0:0::/root:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n";
+
 /// The host files and directories that a guest can read. Guest paths are stored without a leading slash.
 #[derive(Clone, Default, Debug)]
 pub struct HostFileSystemView {
@@ -190,8 +193,8 @@ pub(crate) fn install_builtins(fs: &mut FileSystem, options: &GuestOptions) -> s
         ("dev/random", BuiltinFsEntry::Device(Device::Random)),
         ("dev/urandom", BuiltinFsEntry::Device(Device::Random)),
         ("dev/shm", BuiltinFsEntry::Directory),
-        ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n"))),
-        ("etc/group", file(format!("sim:x:{USER}:\n"))),
+        ("etc/passwd", file(format!("sim:x:{USER}:{USER}::/{HOME}:/bin/sh\n{OTHER_USERS}"))),
+        ("etc/group", file(format!("sim:x:{USER}:\nroot:x:0:\nnogroup:x:65534:\n"))),
         ("etc/hosts", file(format!("127.0.0.1 localhost\n{hosts}"))),
         ("etc/nsswitch.conf", file("passwd: files\ngroup: files\nhosts: files\n".into())),
     ];

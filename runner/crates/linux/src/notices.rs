@@ -80,7 +80,10 @@ impl Guest {
             (Err(SyscallError::Declined(errno, option)), _) => (self.describe_call(option), *errno),
             (Err(SyscallError::Errno(libc::ENOENT)), Some(path)) => (path.clone(), libc::ENOENT),
             // An error of the disk is a better explanation for whatever follows.
-            (Err(SyscallError::Errno(libc::EIO | libc::ENOSPC)), _) => {
+            (Err(SyscallError::Errno(errno @ (libc::EIO | libc::ENOSPC))), _) => {
+                // The program may ignore the error, so that nothing else in the trace shows it.
+                let errno = Errno::from_raw(*errno);
+                tracing::warn!(target: "kernel", "`{}` fails with {errno:?}", self.call_name());
                 self.notices.suspects.remove(&job);
                 return;
             }

@@ -26,6 +26,10 @@ fn is_within(path: &str, directory: &str) -> bool {
 impl Guest {
     /// Brings the generated files at and below `path` up to date.
     pub(crate) fn prepare_lookup(&mut self, path: &str) -> SyscallResult<()> {
+        // There are no pseudo-terminals, as in a `chroot` without `devpts`.
+        if path == "/dev/ptmx" {
+            self.thread_mut().call.missing_file = Some(path.into());
+        }
         if !["/proc", "/sys", "/dev/fd"].iter().any(|root| is_within(path, root)) {
             return Ok(());
         }

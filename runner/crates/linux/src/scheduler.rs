@@ -4,7 +4,10 @@
 //! may randomly switch to another thread, or stall the current thread for up to 8 ms to mimic a busy host. These stalls
 //! allow two requests to be handled concurrently even if they arrive milliseconds apart.
 
+use std::collections::BTreeSet;
+
 use sim_core::Time;
+use sim_core::hash::content;
 use sim_core::rng::RngKey;
 use sim_os::ResourceLimit;
 use sim_text::words::grouped;
@@ -48,6 +51,9 @@ const STALL_ODDS: [u64; 3] = [0, 256, 32];
 const FIRST_SPIN: u64 = 100;
 const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
+/// The delay to which spinning threads return when their process looks up a new path.
+const HAND_OVER_SPIN: u64 = 100 * MICROSECOND;
+
 /// The last delay for a thread that spins without a system call. Together with the earlier ones, it makes two seconds.
 const LONGEST_PREEMPTION: u64 = 1_024 * MILLISECOND;
 
@@ -63,6 +69,8 @@ pub(crate) struct BusyWaitBackoff {
     is_spinning: bool,
     /// How often the thread has been found in a loop since its last system call.
     preemptions: u32,
+    /// The hashes of the paths that the thread has looked up.
+    paths: BTreeSet<u64>,
 }
 
 impl BusyWaitBackoff {
@@ -217,6 +225,7 @@ impl Guest {
         }
         self.sockets.settle(&mut self.machine, Time::from_nanos(self.clock.now));
         self.refresh_event_files();
+        self.send_io_signals();
         self.settle_aio();
         self.release_unmapped()
     }
@@ -388,6 +397,7 @@ impl Guest {
         thread.not_before = now + stall + busy;
         thread.cpu_time += CALL_TIME + busy;
         self.process.cpu_time += CALL_TIME + busy;
+        self.fire_cpu_timers();
     }
 }
 
@@ -437,6 +447,18 @@ impl Guest {
     /// Records that the current thread polled without finding anything ready.
     pub(crate) fn note_empty_poll(&mut self) {
         self.thread_mut().backoff.is_spinning = true;
+    }
+
+    /// Records that the current thread looks up a path. A new path is progress, whereas a repeated one may be a poll.
+    ///
+    /// Erlang hands each lookup to another thread, and both yield while they wait. With the full delay for every
+    /// hand-over, searching a long code path would take half a minute.
+    pub(crate) fn note_lookup(&mut self, path: &str) {
+        if self.thread_mut().backoff.paths.insert(content(path)) {
+            for thread in self.threads.values_mut().filter(|it| it.pid == self.process.pid) {
+                thread.backoff.spin = thread.backoff.spin.min(HAND_OVER_SPIN);
+            }
+        }
     }
 
     pub(crate) fn sched_yield(&mut self) -> SyscallResult {

@@ -113,6 +113,15 @@ impl Machine {
         }
     }
 
+    /// Returns a counter that increases on each readiness event of a pipe or socket, or `None` if `handle` is closed or
+    /// is another kind of file.
+    #[must_use]
+    pub fn stream_events(&self, handle: FileHandle) -> Option<u64> {
+        self.descriptions.get(&handle)?;
+        matches!(self.metadata(handle).kind, FileKind::Pipe | FileKind::Socket)
+            .then(|| self.edges(handle, Readiness(Readiness::READ.0 | Readiness::WRITE.0)))
+    }
+
     /// Returns a counter that increases on each readiness event relevant to `wanted`.
     fn edges(&self, handle: FileHandle, wanted: Readiness) -> u64 {
         let select = |read: u64, write: u64| {

@@ -13,6 +13,8 @@ use crate::termination::{SyscallResult, decline, fail, unsupported};
 /// library's constant, which is 0.
 pub(super) const O_LARGEFILE: i32 = 0o100_000;
 
+const F_GETOWN_EX: i32 = 16;
+const F_OWNER_PID: u32 = 1;
 const F_GET_RW_HINT: i32 = 1_035;
 const F_SET_RW_HINT: i32 = 1_036;
 
@@ -132,7 +134,7 @@ impl Guest {
             }
             libc::F_GETFL => Ok(self.status_flags(handle) as u64),
             libc::F_SETFL => {
-                check_flags(int(argument), !libc::O_ASYNC)?;
+                self.set_async(handle, int(argument) & libc::O_ASYNC != 0);
                 // On a pipe, `O_DIRECT` selects packet mode.
                 if self.machine.ino(handle).is_none() {
                     check_flags(int(argument), !libc::O_DIRECT)?;
@@ -159,8 +161,11 @@ impl Guest {
                 decline(libc::EPERM, names::FCNTL.with(command))
             }
             libc::F_GETPIPE_SZ | libc::F_SETPIPE_SZ => Ok(PIPE_SIZE),
-            // The owner only receives signals for `O_ASYNC` and urgent data, which are not supported.
-            libc::F_SETOWN => Ok(0),
+            libc::F_SETOWN => self.set_owner(handle, int(argument)),
+            libc::F_GETOWN => Ok(self.io_signal(handle).owner.into()),
+            F_GETOWN_EX => {
+                self.tracee.store(argument.into(), [F_OWNER_PID, self.io_signal(handle).owner])
+            }
             libc::F_GETLEASE => Ok(libc::F_UNLCK as u64),
             libc::F_SETLEASE | libc::F_NOTIFY => decline(libc::EINVAL, names::FCNTL.with(command)),
             _ => unsupported(names::FCNTL.with(command)),
@@ -176,6 +181,7 @@ impl Guest {
             (flags.nonblocking, O_NONBLOCK),
             (flags.synchronous, if mode.syncs_data_only { libc::O_DSYNC } else { libc::O_SYNC }),
             (mode.is_direct, libc::O_DIRECT),
+            (self.io_signal(handle).seen_events.is_some(), libc::O_ASYNC),
             (mode.is_path, libc::O_PATH),
             (self.machine.ino(handle).is_some(), O_LARGEFILE),
         ];
@@ -205,7 +211,11 @@ impl Guest {
             libc::SIOCGIFNAME..=libc::SIOCGIFMAP if is_socket => {
                 self.query_interface(request, argument.into())
             }
-            libc::FIOASYNC | libc::FIOQSIZE => unsupported(names::IOCTL.with(int(request))),
+            libc::FIOASYNC => {
+                self.set_async(handle, self.tracee.read_u32(argument)? != 0);
+                Ok(0)
+            }
+            libc::FIOQSIZE => unsupported(names::IOCTL.with(int(request))),
             libc::TIOCOUTQ if is_socket => unsupported("with SIOCOUTQ"),
             // As on ext4, reflinks are not supported.
             libc::FICLONE | libc::FICLONERANGE => fail(libc::EOPNOTSUPP),

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddrV4;
 
-use libc::{FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE};
+use libc::{FALLOC_FL_KEEP_SIZE, FALLOC_FL_PUNCH_HOLE, FALLOC_FL_ZERO_RANGE, RWF_DSYNC, RWF_SYNC};
 use sim_core::files::SECTOR;
 use sim_os::{
     Errno, Error, FileHandle, FileKind, FileSystem, Machine, ResourceLimit, SeekOrigin, SyncScope,
@@ -12,7 +12,7 @@ use sim_os::{
 use crate::abi::{field, int};
 use crate::guest::Guest;
 use crate::scheduler::BusyWaitBackoff;
-use crate::termination::{SyscallError, SyscallResult, fail, unsupported};
+use crate::termination::{SyscallError, SyscallResult, decline, fail, unsupported};
 use crate::thread::WaitCondition;
 
 /// The maximum number of bytes in one read or write. Longer transfers are truncated, just as Linux truncates them at 2
@@ -43,6 +43,8 @@ pub(super) struct TransferOptions {
     pub(super) flags: i32,
     /// The destination of a datagram, or `None` to send it to the socket's connected peer.
     pub(super) to: Option<SocketAddrV4>,
+    /// `RWF_SYNC` or `RWF_DSYNC`, if this write is synchronous whatever the flags of the file.
+    pub(super) sync: i32,
 }
 
 impl Guest {
@@ -144,11 +146,15 @@ impl Guest {
             }
         }
         let written = self.thread().call.written;
+        let is_synchronous = self.machine.flags(handle).synchronous;
         if written > 0
-            && self.machine.flags(handle).synchronous
+            && (is_synchronous || options.sync != 0)
             && self.machine.ino(handle).is_some()
         {
-            self.sync(handle, self.machine.last_write(handle))?;
+            let mut scope = self.machine.last_write(handle);
+            scope.all_metadata =
+                is_synchronous && scope.all_metadata || options.sync & RWF_SYNC != 0;
+            self.sync(handle, scope)?;
         }
         Ok(self.transferred(written))
     }
@@ -370,6 +376,18 @@ fn at(offset: Option<u64>) -> SyscallResult<TransferOptions> {
         offset: offset.map(non_negative).transpose()?,
         ..TransferOptions::default()
     })
+}
+
+/// Decodes the offset and the flags of `preadv2` and `pwritev2`.
+pub(super) fn flagged(offset: u64, flags: i32) -> SyscallResult<TransferOptions> {
+    let sync = flags & (RWF_SYNC | RWF_DSYNC);
+    match flags & !sync & !libc::RWF_HIPRI {
+        0 => Ok(TransferOptions { sync, ..at((offset != u64::MAX).then_some(offset))? }),
+        libc::RWF_APPEND => unsupported("with RWF_APPEND"),
+        // Only some file systems can do buffered I/O without waiting.
+        libc::RWF_NOWAIT => decline(libc::EOPNOTSUPP, "with RWF_NOWAIT"),
+        others => decline(libc::EOPNOTSUPP, format!("with the flags {others:#x}")),
+    }
 }
 
 /// Validates an `off_t` argument, failing with `EINVAL` if it is negative.

@@ -239,8 +239,11 @@ impl Guest {
             libc::MADV_NORMAL..=libc::MADV_WILLNEED | libc::MADV_DONTFORK..=libc::MADV_PAGEOUT => {
                 Ok(0)
             }
-            // Reject any other `advice` value with `EINVAL`, as an older kernel would. Programs that probe for newer
-            // features are prepared for this error.
+            libc::MADV_REMOVE => decline(libc::EOPNOTSUPP, "with MADV_REMOVE"),
+            // Older kernels that are still in use lack these.
+            libc::MADV_POPULATE_READ => decline(libc::EINVAL, "with MADV_POPULATE_READ"),
+            libc::MADV_POPULATE_WRITE => decline(libc::EINVAL, "with MADV_POPULATE_WRITE"),
+            libc::MADV_DONTNEED_LOCKED => decline(libc::EINVAL, "with MADV_DONTNEED_LOCKED"),
             _ => fail(libc::EINVAL),
         }
     }

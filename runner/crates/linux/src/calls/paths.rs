@@ -57,6 +57,7 @@ impl Guest {
         if self.options.trace_calls {
             self.thread_mut().call.paths.push(path.clone());
         }
+        self.note_lookup(&path);
         self.prepare_lookup(&path)?;
         let base = match int(directory) {
             _ if path.starts_with('/') => InodeId::ROOT,

@@ -216,7 +216,7 @@ impl Guest {
                 }
             }
         };
-        self.write_with(handle, from, TransferOptions { offset: None, flags, to })
+        self.write_with(handle, from, TransferOptions { flags, to, ..TransferOptions::default() })
     }
 
     /// Implements `recvfrom`. Returns the call's result, and whether a datagram was truncated to fit the buffers.

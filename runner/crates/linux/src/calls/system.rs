@@ -46,12 +46,17 @@ impl Guest {
 
     /// Implements `capget`, reporting that the process has no capabilities.
     pub(super) fn capabilities(&self, header: u64, to: u64) -> SyscallResult {
+        const VERSION_1: u32 = 0x1998_0330;
+        const VERSION_2: u32 = 0x2007_1026;
         const VERSION_3: u32 = 0x2008_0522;
-        if self.tracee.read_u32(header)? == VERSION_3 {
-            return self.put_zeros(to, 24);
+        match self.tracee.read_u32(header)? {
+            VERSION_1 => self.put_zeros(to, 12),
+            VERSION_2 | VERSION_3 => self.put_zeros(to, 24),
+            _ => {
+                self.tracee.store(header.into(), VERSION_3)?;
+                if to == 0 { Ok(0) } else { fail(libc::EINVAL) }
+            }
         }
-        self.tracee.put(header, CStructBuilder::default().u32(VERSION_3))?;
-        if to == 0 { Ok(0) } else { fail(libc::EINVAL) }
     }
 
     pub(super) fn resource_limit(&mut self, resource: u32, new: u64, old: u64) -> SyscallResult {

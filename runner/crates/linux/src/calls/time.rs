@@ -6,7 +6,7 @@ use sim_os::START_DATE;
 use crate::abi::{CStructBuilder, MICROSECOND, SECOND};
 use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, fail};
-use crate::thread::WaitCondition;
+use crate::thread::{Tid, WaitCondition};
 
 /// The machine's uptime when its first program starts. It is not 0, because some runtimes treat a time of 0 as unset.
 const UPTIME: u64 = 1_000 * SECOND;
@@ -45,11 +45,37 @@ impl GuestClock {
     }
 }
 
+/// A clock of the processor time that a process or thread has used.
+#[derive(Clone, Copy)]
+pub(super) enum CpuClock {
+    Process(Tid),
+    Thread(Tid),
+}
+
 impl Guest {
-    pub(super) fn read_clock(&self, clock: i32) -> SyscallResult {
+    /// Decodes the ID of a clock, if it is one of processor time.
+    pub(super) fn cpu_clock(&self, clock: i32) -> Option<CpuClock> {
         // A negative ID is the processor clock of a particular process, or with this bit, of a thread.
         const OF_THREAD: i32 = 4;
         let owner = |own| if clock < -8 { (!clock >> 3).cast_unsigned() } else { own };
+        match clock {
+            libc::CLOCK_PROCESS_CPUTIME_ID => Some(CpuClock::Process(self.process.pid)),
+            libc::CLOCK_THREAD_CPUTIME_ID => Some(CpuClock::Thread(self.current)),
+            ..0 if clock & OF_THREAD != 0 => Some(CpuClock::Thread(owner(self.current))),
+            ..0 => Some(CpuClock::Process(owner(self.process.pid))),
+            _ => None,
+        }
+    }
+
+    /// Reads a clock of processor time, unless its owner has ended.
+    pub(super) fn cpu_time(&self, clock: CpuClock) -> Option<u64> {
+        match clock {
+            CpuClock::Process(pid) => self.find_process(pid).map(|it| it.cpu_time),
+            CpuClock::Thread(tid) => self.threads.get(&tid).map(|it| it.cpu_time),
+        }
+    }
+
+    pub(super) fn read_clock(&self, clock: i32) -> SyscallResult {
         let time = match clock {
             libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE | libc::CLOCK_TAI => {
                 Some(self.clock.date())
@@ -58,13 +84,7 @@ impl Guest {
             | libc::CLOCK_MONOTONIC_RAW
             | libc::CLOCK_MONOTONIC_COARSE
             | libc::CLOCK_BOOTTIME => Some(self.clock.monotonic()),
-            libc::CLOCK_PROCESS_CPUTIME_ID => Some(self.process.cpu_time),
-            libc::CLOCK_THREAD_CPUTIME_ID => Some(self.thread().cpu_time),
-            ..0 if clock & OF_THREAD != 0 => {
-                self.threads.get(&owner(self.current)).map(|it| it.cpu_time)
-            }
-            ..0 => self.find_process(owner(self.process.pid)).map(|it| it.cpu_time),
-            _ => None,
+            _ => self.cpu_clock(clock).and_then(|it| self.cpu_time(it)),
         };
         time.map_or(fail(libc::EINVAL), Ok)
     }

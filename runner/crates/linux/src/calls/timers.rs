@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::signals::{FIRST_REAL_TIME, ProcessSignals, signal_info};
+use super::time::CpuClock;
 use crate::abi::{CStructBuilder, MICROSECOND, MILLISECOND, SECOND, field, int};
 use crate::guest::Guest;
 use crate::names;
@@ -22,9 +23,21 @@ pub(crate) struct ProcessTimers {
 struct PosixTimer {
     countdown: IntervalTimer,
     clock: i32,
+    /// The clock on which `countdown` runs, unless that is the node's monotonic time.
+    cpu_clock: Option<CpuClock>,
     signal: i32,
     /// User data that is passed to the signal handler.
     value: u64,
+}
+
+impl PosixTimer {
+    fn fire(&mut self, id: i32, now: u64, signals: &mut ProcessSignals) {
+        if self.countdown.take_expiries(now) > 0 {
+            let overruns = 0;
+            let info = signal_info(self.signal, libc::SI_TIMER).u32(id.cast_unsigned());
+            signals.send(self.signal, info.u32(overruns).u64(self.value));
+        }
+    }
 }
 
 /// The next expiry and the repeat interval of a timer.
@@ -65,7 +78,8 @@ impl IntervalTimer {
 impl ProcessTimers {
     /// Returns the time at which the process's next timer expires, or `None` if no timer is armed.
     pub(crate) fn next(&self) -> Option<u64> {
-        self.created.values().filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
+        let timers = self.created.values().filter(|timer| timer.cpu_clock.is_none());
+        timers.filter_map(|timer| timer.countdown.due).chain(self.alarm.due).min()
     }
 
     /// Deletes the POSIX timers on `execve`. Only the `alarm` timer is preserved.
@@ -77,12 +91,8 @@ impl ProcessTimers {
         if self.alarm.take_expiries(now) > 0 {
             signals.send(libc::SIGALRM, signal_info(libc::SIGALRM, libc::SI_KERNEL));
         }
-        for (id, timer) in &mut self.created {
-            if timer.countdown.take_expiries(now) > 0 {
-                let overruns = 0;
-                let info = signal_info(timer.signal, libc::SI_TIMER).u32(id.cast_unsigned());
-                signals.send(timer.signal, info.u32(overruns).u64(timer.value));
-            }
+        for (id, timer) in self.created.iter_mut().filter(|(_, it)| it.cpu_clock.is_none()) {
+            timer.fire(*id, now, signals);
         }
     }
 
@@ -112,8 +122,14 @@ impl Guest {
 
     pub(super) fn create_timer(&mut self, clock: i32, event: u64, to: u64) -> SyscallResult {
         self.read_clock(clock)?;
-        if ![libc::CLOCK_REALTIME, libc::CLOCK_MONOTONIC, libc::CLOCK_BOOTTIME].contains(&clock) {
-            return unsupported(names::CLOCKS.with(clock));
+        let cpu_clock = self.cpu_clock(clock);
+        match (clock, cpu_clock) {
+            (_, Some(CpuClock::Process(pid))) if pid != self.process.pid => {
+                return unsupported("with the clock of another process");
+            }
+            (libc::CLOCK_REALTIME | libc::CLOCK_MONOTONIC | libc::CLOCK_BOOTTIME, _)
+            | (_, Some(_)) => {}
+            _ => return unsupported(names::CLOCKS.with(clock)),
         }
         let id = self.process.timers.next_id;
         let (value, signal, how) = if event == 0 {
@@ -129,17 +145,31 @@ impl Guest {
             return fail(libc::EAGAIN);
         }
         self.tracee.write(to, &id.to_le_bytes())?;
-        let timer = PosixTimer { countdown: IntervalTimer::default(), clock, signal, value };
+        let timer =
+            PosixTimer { countdown: IntervalTimer::default(), clock, cpu_clock, signal, value };
         self.process.timers.created.insert(id, timer);
         self.process.timers.next_id += 1;
         Ok(0)
     }
 
     pub(super) fn set_timer(&mut self, id: i32, flags: i32, new: u64, old: u64) -> SyscallResult {
-        let clock = self.process.timers.get(id)?.clock;
+        let now = self.timer_time(id)?;
+        let PosixTimer { clock, cpu_clock, .. } = *self.process.timers.get(id)?;
+        if cpu_clock.is_some() && flags & libc::TIMER_ABSTIME != 0 {
+            return unsupported("with an absolute processor time");
+        }
         let new = self.read_countdown(new, clock, flags)?;
+        let new = IntervalTimer::new(now, new.left(self.clock.now), new.interval);
         let before = std::mem::replace(&mut self.process.timers.get(id)?.countdown, new);
-        self.tracee.put(old, before.describe(self.clock.now, 1))
+        self.tracee.put(old, before.describe(now, 1))
+    }
+
+    /// Reads the clock on which a timer counts down.
+    fn timer_time(&mut self, id: i32) -> SyscallResult {
+        match self.process.timers.get(id)?.cpu_clock {
+            Some(clock) => self.cpu_time(clock).map_or(fail(libc::ESRCH), Ok),
+            None => Ok(self.clock.now),
+        }
     }
 
     /// Reads an `itimerspec`. With `TIMER_ABSTIME`, the first expiry is an absolute time on `clock`.
@@ -160,7 +190,8 @@ impl Guest {
     }
 
     pub(super) fn get_timer(&mut self, id: i32, to: u64) -> SyscallResult {
-        self.tracee.put(to, self.process.timers.get(id)?.countdown.describe(self.clock.now, 1))
+        let now = self.timer_time(id)?;
+        self.tracee.put(to, self.process.timers.get(id)?.countdown.describe(now, 1))
     }
 
     pub(super) fn delete_timer(&mut self, id: i32) -> SyscallResult {
@@ -171,6 +202,19 @@ impl Guest {
     pub(crate) fn fire_timers(&mut self) {
         let now = self.clock.now;
         self.processes_mut().for_each(|process| process.timers.fire(now, &mut process.signals));
+    }
+
+    /// Does the same for the timers of processor time, after the current thread has used some.
+    pub(crate) fn fire_cpu_timers(&mut self) {
+        let of_thread = self.thread().cpu_time;
+        for (id, timer) in &mut self.process.timers.created {
+            let now = match timer.cpu_clock {
+                Some(CpuClock::Process(_)) => self.process.cpu_time,
+                Some(CpuClock::Thread(tid)) if tid == self.current => of_thread,
+                _ => continue,
+            };
+            timer.fire(*id, now, &mut self.process.signals);
+        }
     }
 
     /// Reads a timer's repeat interval and initial delay from guest memory. Returns `None` if `address` is null.

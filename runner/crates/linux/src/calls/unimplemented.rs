@@ -58,9 +58,10 @@ pub(super) fn answer(call: Sysno) -> Option<SyscallResult> {
         splice => decline(EINVAL, ""),
 
         // Every Linux has these, so a program need not cope with an error.
+        mknod | mknodat => unsupported("to create a named pipe or a special file"),
         semget | semop | semtimedop | semctl | msgget | msgsnd | msgrcv | msgctl | mq_open
-        | mq_unlink | mq_timedsend | mq_timedreceive | mq_notify | mq_getsetattr | getdents | mknod
-        | mknodat | ustat | tee | vmsplice | remap_file_pages | execveat | personality
+        | mq_unlink | mq_timedsend | mq_timedreceive | mq_notify | mq_getsetattr | getdents
+        | ustat | tee | vmsplice | remap_file_pages | execveat | personality
         | rt_sigqueueinfo | rt_tgsigqueueinfo | restart_syscall | get_robust_list | timer_getoverrun
         | adjtimex | clock_adjtime | sched_rr_get_interval | sched_setattr
         | sched_getattr => unsupported(""),

@@ -1,5 +1,7 @@
 //! The files of `/proc` and `/sys` that describe the whole machine.
 
+use sim_core::hash::content;
+
 use super::{Entries, file};
 use crate::abi::SECOND;
 use crate::calls::system::{MEMORY, RELEASE};
@@ -17,6 +19,7 @@ const CONSTANTS: &[(&str, &str)] = &[
     ("proc/sys/fs/file-max", "1048576"),
     ("proc/sys/fs/file-nr", "0\t0\t1048576"),
     ("proc/sys/fs/nr_open", "1048576"),
+    ("proc/sys/fs/pipe-max-size", "65536"),
     ("proc/sys/kernel/cap_last_cap", "40"),
     ("proc/sys/kernel/core_pattern", "core"),
     ("proc/sys/kernel/ngroups_max", "65536"),
@@ -82,7 +85,7 @@ impl Guest {
             format!("cpu{name} 0 0 0 {} 0 0 0 0 0 0\n", ticks * u64::from(count))
         };
         let each: String = (0..PROCESSORS).map(|index| idle(&index.to_string(), 1)).collect();
-        let id = self.boot_id;
+        let uuid = |id: u64| format!("{:08x}-0000-4000-8000-{:012x}\n", id >> 32, id as u32);
         let mut entries = vec![
             file("proc/cpuinfo", (0..PROCESSORS).map(processor).collect::<String>()),
             file("proc/filesystems", "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n\text4\n"),
@@ -94,10 +97,8 @@ impl Guest {
             file("proc/mounts", mounts()),
             file("proc/stat", format!("{}{each}ctxt 0\nbtime {booted}\n", idle(" ", PROCESSORS))),
             file("proc/sys/kernel/hostname", format!("{}\n", self.options.hostname())),
-            file(
-                "proc/sys/kernel/random/boot_id",
-                format!("{:08x}-0000-4000-8000-{:012x}\n", id >> 32, id as u32),
-            ),
+            file("proc/sys/kernel/random/boot_id", uuid(self.boot_id)),
+            file("proc/sys/kernel/random/uuid", uuid(content(&(self.boot_id, self.clock.now)))),
             file("proc/uptime", format!("{}.{:02} 0.00\n", ticks / 100, ticks % 100)),
             file("proc/version", format!("Linux version {RELEASE} (sim) #1 SMP\n")),
             file("proc/vmstat", "pgfault 0\npgmajfault 0\npswpin 0\npswpout 0\n"),

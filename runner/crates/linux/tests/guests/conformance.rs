@@ -51,4 +51,4 @@ fn an_executable_at_a_fixed_address() {
     conforms("process", &["-no-pie"]);
 }
 
-programs!(blocked, passing, interfaces, transfers, runtime, corners);
+programs!(blocked, passing, interfaces, transfers, runtime, corners, options);

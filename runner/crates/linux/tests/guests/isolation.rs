@@ -192,3 +192,9 @@ fn the_seed_orders_the_results_of_epoll() {
     let orders: BTreeSet<String> = (0..30).map(order).collect();
     assert_eq!(Vec::from_iter(orders), ["012", "021", "102", "120", "201", "210"]);
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn polling_for_files_is_slowed_down_but_searching_is_not() {
+    assert_eq!(program().simulate(with(&["lookups"]), 0).0, ["0 s", "7 s"]);
+}

@@ -63,6 +63,14 @@ static void count_down(void) {
     printf("%lld ms\n", (__rdtsc() - start) / 1000000);
 }
 
+// Yields after each of 1,000 lookups of this many distinct paths, and prints the simulated time that this takes.
+static void look_up(int distinct) {
+    long start = __rdtsc();
+    char path[16];
+    for (int i = 0; i < 1000; i++) sprintf(path, "%d", i % distinct), access(path, F_OK), sched_yield();
+    printf("%lld s\n", (__rdtsc() - start) / 1000000000);
+}
+
 // Prints the processor's name, and random numbers of each width in registers that were all ones.
 static void ask_processor(void) {
     unsigned name[4];
@@ -108,6 +116,7 @@ int main(int count, char **arguments) {
     if (IS("abort")) abort();
     if (IS("await")) await_flag();
     if (IS("count")) count_down();
+    if (IS("lookups")) look_up(1000), look_up(2);
     if (IS("spin"))
         for (;;) {}
     if (IS("flood"))

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/shm.h>
+#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -39,6 +40,7 @@ static long next(void) {
     if (is("msync")) assert(!msync(map + PAGE, PAGE, MS_SYNC));
     if (is("msync-other-page")) msync(map, PAGE, MS_SYNC);
     if (is("dsync-other-page")) pwrite(file, "x", 1, 0);
+    if (is("rwf-dsync")) pwritev2(open("count", O_WRONLY), &(struct iovec){"x", 1}, 1, PAGE + 1, RWF_DSYNC);
     if (is("grows") && pwrite(file, "x", 1, (count + 1) * PAGE) < 0) exit(errno);
     return count;
 }

@@ -21,6 +21,7 @@ fn a_count_lasts_as_long_as_the_place_where_it_is_kept() {
         ("msync-other-page", "crash", "duplicate"),
         ("dsync-other-page", "crash", "duplicate"),
         ("msync-other-page", "kill", ""),
+        ("rwf-dsync", "crash", ""),
         ("shm", "kill", ""),
         ("shm", "crash", "duplicate"),
         ("segment", "kill", ""),
