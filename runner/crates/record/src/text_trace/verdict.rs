@@ -44,7 +44,7 @@ pub(super) fn write(
         Verdict::Inconclusive { property, why } => {
             let property = renames.property(property);
             let text = format!("undecided: {property}: {why} ({})", summary(outcome));
-            printer.paragraph(out, &text, LineStyle::Warning)
+            text.lines().try_for_each(|line| printer.paragraph(out, line, LineStyle::Warning))
         }
     }
 }

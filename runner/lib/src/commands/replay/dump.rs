@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, bail};
 use sim_core::Time;
+use sim_record::report::RunReport;
 use sim_record::run::inspection::Inspection;
 use sim_text::probe::{Listener, Observation, ProcessImage};
 use sim_text::words::{WIDTH, many, wrapped};
@@ -21,12 +22,12 @@ use crate::commands::args::ReplayArgs;
 /// The number of failed processes whose core files are kept for each node. A server can crash at every restart.
 const KEPT_FAILURES: usize = 4;
 
-/// Dumps the nodes at the end of the run or at `--until`, and returns a list of what was written.
+/// Dumps the nodes at the end of the run or at `--until`, and returns a list of what was written, and the run's report.
 pub(super) fn write(
     run: &ReplayTarget,
     args: &ReplayArgs,
     folder: &Path,
-) -> anyhow::Result<Vec<String>> {
+) -> anyhow::Result<(Vec<String>, RunReport)> {
     let dump = Arc::new(Dump::new(folder, &args.nodes)?);
     let inspection = Inspection {
         listener: Some(dump.clone()),
@@ -45,7 +46,7 @@ pub(super) fn write(
     let is_end = inspection.until.is_none_or(|until| report.ended < until);
     let remark = if is_end { ", where the run ends" } else { "" };
     lines.insert(0, format!("seed {} at {}{remark}", run.seed, report.ended));
-    Ok(lines)
+    Ok((lines, report))
 }
 
 /// Writes what the machines report to a folder, with a subfolder for each.
