@@ -1,5 +1,6 @@
 //! Finds the conditions that a randomised scenario never varies, so that the report can point out what was not tested.
 
+use sim_core::chance::Probability;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::fault::{Fault, FaultCategory};
 use sim_core::trap::TriggeredAction;
@@ -53,7 +54,14 @@ pub(crate) fn unvaried(
         || swarm.drift_ppm.is_some()
         || has_any(&[FaultCategory::Jump, FaultCategory::ClockStops])
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
+    // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
+    let cuts_power = runs_programs(facts.name) && has_any(&[FaultCategory::Crash]);
+    let syncs_at_once = swarm.fsync.is_none() && world.disk.fsync.longest().is_zero();
+    let loses_all =
+        swarm.disks.lose_unsynced.is_none() && world.disk.lose_unsynced == Probability::ALWAYS;
     let conditions = [
+        ("disk.fsync (0s)", !(cuts_power && syncs_at_once)),
+        ("disk.lose_unsynced (100%)", !(cuts_power && loses_all)),
         ("latency", latency_varies),
         ("clock error", clocks_differ),
         ("the protocol's settings", knobs.combinations() > 1),
