@@ -9,9 +9,9 @@ has_client_libraries() {
 
 lint_clients() {
     local client
-    show "$clients/bin/ruff" check --no-cache runner/servers runner/tests/sabotage .ci/servers
+    show "$clients/bin/ruff" check --no-cache runner/servers runner/tests/sabotage .ci/{servers,suites}
     show "$clients/bin/mypy" --strict --ignore-missing-imports --disable-error-code import-untyped \
-        --cache-dir "$scratch/mypy" runner/servers/adapter.py .ci/servers/*.py
+        --cache-dir "$scratch/mypy" runner/servers/adapter.py .ci/{servers,servers/smoke,suites}/*.py
     for client in runner/servers/*/client.py runner/tests/sabotage/sabotaged.py; do
         show "$clients/bin/mypy" --strict --untyped-calls-exclude redis --cache-dir "$scratch/mypy" \
             runner/servers/adapter.py "$client"
@@ -93,17 +93,6 @@ check_nats() {
     shrinks
 }
 
-# A server without a starter starts unmodified, and keeps a write through a power cut. `sim` runs the seed twice.
-recovers() { # the scenario in .ci/servers, and its packages
-    has_packages "${@:2}" || { skip "the server $1: the packages ${*:2} cannot be installed"; return; }
-    local folder=$scratch/servers/$1
-    mkdir -p "$folder"
-    cp runner/servers/adapter.py ".ci/servers/$1"* "$folder"
-    pushd "$folder" >/dev/null || exit
-    PATH=/usr/bin:/bin:$scratch/conda/$1/bin expect_sim 0 '^PASSED' run "$1.yaml"
-    popd >/dev/null || exit
-}
-
 step_servers() {
     needs_release_build
     has_client_libraries || { skip "real servers: the libraries of their clients cannot be installed"; return; }
@@ -114,13 +103,4 @@ step_servers() {
     with_server etcd etcd-server python3
     with_server postgres postgresql python3-psycopg2
     with_server nats nats-server
-    recovers mariadb mariadb-server python3-pymysql
-    recovers zookeeper zookeeper python3-kazoo
-    recovers rocksdb rocksdb-tools python3
-    recovers rabbitmq rabbitmq-server python3-pika
-    if micromamba create --quiet --yes --prefix "$scratch/conda/mongodb" --channel conda-forge mongodb=8.0 >/dev/null 2>&1; then
-        recovers mongodb python3-pymongo
-    else
-        skip "the server mongodb: it cannot be installed from conda-forge"
-    fi
 }

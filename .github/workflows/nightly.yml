@@ -27,6 +27,7 @@ jobs:
           - { step: diagnosis }
           - { step: programs }
           - { step: linux }
+          - { step: kernel, container: "rust:bookworm" }
           - { step: servers }
           - { step: learn }
           - { step: loader }
@@ -41,6 +42,7 @@ jobs:
           - { step: released }
           - { step: install }
     runs-on: ubuntu-latest
+    container: ${{ matrix.container }}
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v4
@@ -53,7 +55,9 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes valgrind
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
-      - if: matrix.step == 'servers'
+      - if: matrix.step == 'kernel'
+        run: apt-get update && apt-get install --yes python3-pip
+      - if: matrix.step == 'kernel'
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/run nightly ${{ matrix.step }}
         env:
