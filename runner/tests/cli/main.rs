@@ -3,6 +3,7 @@
 mod sandbox;
 
 mod anywhere;
+mod applications;
 mod budgets;
 mod checks;
 mod checks_in_depth;

@@ -107,6 +107,7 @@ impl Executable {
             system: system_files(installed),
             folder,
             program,
+            other_programs: Vec::new(),
             included: language.iter().flat_map(|it| it.includes).map(|it| it.to_string()).collect(),
             extensions: language.map_or(&[], |language| language.extensions),
         };

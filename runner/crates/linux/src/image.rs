@@ -32,6 +32,8 @@ pub struct HostFileSystemView {
     /// is installed on the system.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
+    /// Further programs in `folder`. Like `program`, they need no permission to execute on the host.
+    pub(crate) other_programs: Vec<String>,
     /// The files and directories in `folder` that the guest can see in full, regardless of file extension.
     pub(crate) included: Vec<String>,
     /// The file extensions that make a file in `folder` visible to the guest even if it is not listed in `included`.
@@ -65,6 +67,7 @@ impl HostFileSystemView {
             return other.program.is_empty();
         }
         self.included.extend(other.included.iter().chain([&other.program]).cloned());
+        self.other_programs.push(other.program.clone());
         if self.extensions.is_empty() {
             self.extensions = other.extensions;
         }
@@ -114,7 +117,9 @@ impl HostFileSystemView {
         is_visible.then(|| ImageEntry::File {
             length: metadata.len(),
             modified: START_DATE,
-            is_executable: path == self.program || metadata.mode() & 0o111 != 0,
+            is_executable: path == self.program
+                || self.other_programs.iter().any(|it| it == path)
+                || metadata.mode() & 0o111 != 0,
         })
     }
 

@@ -1,0 +1,228 @@
+//! Tests operators' actions, the user's own operations and assertions, and crash tests. The programs are shell scripts,
+//! which start in a few milliseconds.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use super::sandbox::Sandbox;
+
+/// Logs its version and the file `state`, and refuses to start if that is damaged.
+const SERVER: &str = r#"#!/bin/sh
+trap 'echo stopping; exit 0' TERM
+read -r state <state
+case $state in good | other) ;; *) exit 9 ;; esac
+echo "version ${1:-1} serves $state"
+sleep 2 & wait
+echo awake
+sleep 99 & wait
+"#;
+
+/// Answers every request. `$ON_PROBE` runs for the operation `probe`.
+const CLIENT: &str = r#"#!/bin/sh
+tell() { echo "{\"dest\":\"sim\",\"body\":{\"type\":\"$1\",\"$2\":\"$3\"}}"; }
+while read -r line; do
+    from=${line#*\"src\":\"} type=${line#*\"type\":\"} id=${line#*\"msg_id\":}
+    type=${type%%\"*}_ok
+    [ "$type" != probe_ok ] || eval "$ON_PROBE"
+    echo "{\"dest\":\"${from%%\"*}\",\"body\":{\"type\":\"$type\",\"in_reply_to\":${id%%[!0-9]*}}}"
+done
+"#;
+
+const SERVICE: &str = "
+protocol: linux
+nodes: [n0]
+config:
+  command: server.sh
+  client: client.sh
+  files: { state: good }
+  ready: serves
+  env: { ON_PROBE: tell reached point probed }
+  operations: [probe, get]
+  points: { probed: ~ }
+  actions:
+    note: { run: 'echo on {{ name }} as $SIM_ROLE' }
+    edit: { restart: 100ms, run: echo other >state }
+    freeze: { pause: 3s }
+    upgrade: { restart: 100ms, upgrade: { command: server.sh 2 } }
+    flip: { restart: 100ms, damage: 'st*' }
+clients: { count: 1, think: 300ms, mix: { probe: 3, get: 1 } }
+run: { for: 6s, seeds: 0..1 }
+expect: { always: [well_formed, stays_up], sometimes: [probed] }
+";
+
+const CRASH_TEST: &str = r#"
+protocol: linux
+nodes: [n0]
+config:
+  workload: sh -c 'echo 7 >new; $SYNC new; mv new file; sync .; echo 7'
+  check: sh -c 'read -r saved; read -r found <file; [ "$saved" = "$found" ]'
+  env: { SYNC: sync }
+faults: [{ crash: n0, at: 1s, until: 2s }]
+run: { for: 1min, seeds: 0..1 }
+expect: { always: [no_panic] }
+"#;
+
+fn sandbox(scenario: &str) -> Sandbox {
+    let sandbox = Sandbox::new();
+    sandbox.write("a.yaml", scenario);
+    sandbox.write("server.sh", SERVER);
+    sandbox.write("client.sh", CLIENT);
+    sandbox
+}
+
+/// Runs a command on the scenario, and asserts its exit code and that its output has all `parts` in order.
+#[track_caller]
+fn expect(
+    sandbox: &Sandbox,
+    command: &str,
+    settings: &[&str],
+    code: i32,
+    parts: &[&str],
+) -> String {
+    let settings = settings.iter().flat_map(|setting| ["--set", setting]);
+    let arguments: Vec<&str> = command.split(' ').chain(["a.yaml"]).chain(settings).collect();
+    let output = sandbox.sim(&arguments).assert_code(code);
+    let text = (output.out + &output.err).split_whitespace().collect::<Vec<_>>().join(" ");
+    parts.iter().fold(&*text, |rest, part| {
+        rest.split_once(part).unwrap_or_else(|| panic!("`{part}` is missing in {text}")).1
+    });
+    text
+}
+
+fn at_1s(action: &str) -> String {
+    format!("script=[{{ at: 1s, through: n0, do: {action}, expect: ok }}]")
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_client_reports_points_and_violations_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    expect(sandbox, "run", &[], 0, &["assertions", "PASSED"]);
+    expect(sandbox, "run", &["config.env.ON_PROBE=true"], 1, &["probed"]);
+    let fails = "config.env.ON_PROBE=tell violation name overdrawn; exit 1";
+    expect(sandbox, "run", &[fails], 1, &["failed on n0: overdrawn", "FAILED: assertions"]);
+    expect(sandbox, "run", &["config.env.ON_PROBE=tell typo a b"], 3, &["invalid message"]);
+    let errs = r#"config.env.ON_PROBE=type='error","code":13,"text":"broken'"#;
+    expect(
+        sandbox,
+        "run",
+        &[errs, "expect={ always: [assertions] }", "clients.think=100ms"],
+        3,
+        &["no `probe` request succeeded"],
+    );
+    expect(sandbox, "run", &["config.forbid=[^awa]"], 1, &["forbidden line: awake"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_sdk_assertion_needs_no_disk_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    let run = |kind: &str, conditions: &str, code| {
+        let line = format!(
+            r#"{{"antithesis_assert":{{"assert_type":"{kind}","message":"is fine","hit":true,"must_hit":true,"condition":%s}}}}"#
+        );
+        let probe = format!(
+            "config.env.ON_PROBE=printf '{line}\\n' {conditions} >$ANTITHESIS_SDK_LOCAL_OUTPUT"
+        );
+        let crash = "faults=[{ crash: n0, at: 500ms, until: 1s }]";
+        expect(
+            sandbox,
+            "run",
+            &["config.antithesis=true", &probe, crash, "expect={ always: [stays_up] }"],
+            code,
+            &[],
+        )
+    };
+    assert!(run("always", "true false", 1).contains("failed on n0: is fine"));
+    assert!(run("sometimes", "false", 0).contains("never reached and true"));
+    assert!(!run("sometimes", "false true", 0).contains("never reached and true"));
+    assert!(run("always", "maybe", 3).contains("invalid assertion"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn each_kind_of_action_has_its_effect_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    expect(sandbox, "replay", &[&at_1s("note"), "config.forbid=[as node]"], 0, &["on n0 as node"]);
+    expect(sandbox, "replay", &[&at_1s("edit")], 0, &["stopping", "version 1 serves other"]);
+    let crash = "faults=[{ crash: n0, at: 2s, until: 3s }]";
+    expect(sandbox, "replay", &[&at_1s("upgrade"), crash], 0, &["version 2", "crash", "version 2"]);
+    // The server would wake up after two seconds, and the client keeps answering.
+    let frozen = [
+        &*at_1s("freeze"),
+        "config.forbid=[awake]",
+        "expect.answered_within=10ms",
+        "run.for=3900ms",
+    ];
+    expect(sandbox, "run", &frozen, 0, &[]);
+    expect(sandbox, "run", &frozen[..3], 1, &["forbidden line"]);
+    let both =
+        "script=[{ at: 1s, through: n0, do: freeze }, { at: 1100ms, through: n0, do: edit }]";
+    expect(sandbox, "replay", &[both], 0, &["killed a server", "serves other"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn only_damage_excuses_a_refusal_to_start_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    expect(sandbox, "run", &[&at_1s("flip"), "expect.sometimes=[exited]"], 0, &[]);
+    expect(
+        sandbox,
+        "run",
+        &[&at_1s("edit"), "config.actions.edit.run=echo bad >state"],
+        1,
+        &["FAILED: stays_up"],
+    );
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_swarm_draws_actions_and_shrinking_removes_them_under_ptrace() {
+    let swarm = "swarm:\n  enable_chance: 100%\n  faults: { actions: { note: { every: 300ms..400ms }, edit: { every: 1s..2s } } }\n";
+    let sandbox = &sandbox(&(SERVICE.replace("for: 6s", "chaos: 6s, calm: 2s") + swarm));
+    expect(
+        sandbox,
+        "run",
+        &["config.actions.note.run=echo no; exit 1"],
+        1,
+        &["`note` never succeeded"],
+    );
+    expect(sandbox, "run", &["config.actions.note.run=typo"], 3, &["`note` cannot run"]);
+    expect(sandbox, "run", &["config.forbid=[other]"], 1, &[]);
+    let failure = "results/a/failures/assertions-0.json";
+    sandbox.sim(&["replay", failure]).assert_code(1);
+    sandbox.sim(&["shrink", failure, "--out", "small.yaml"]).assert_code(0);
+    let small = sandbox.read("small.yaml");
+    assert!(small.matches("do: edit").count() == 1 && !small.contains("do: note"), "{small}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_test_passes_only_if_its_check_did_under_ptrace() {
+    let sandbox = &sandbox(CRASH_TEST);
+    expect(sandbox, "run", &[], 0, &[]);
+    expect(sandbox, "run", &["config.env.SYNC=true"], 1, &["last printed: 7"]);
+    expect(sandbox, "run", &["faults=[]"], 3, &["checked"]);
+    expect(sandbox, "run", &["config.check=sleep 99"], 1, &["did not end within 30s"]);
+    expect(sandbox, "run", &["config.check=sh -c typo"], 3, &["not found"]);
+    expect(sandbox, "run", &["config.workload=sh -c 'exit 4'"], 1, &["the workload on n0 failed"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn mistakes_in_declarations_are_refused_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    for (setting, message) in [
+        ("config.operations=[probe, setup]", "`setup` is reserved"),
+        ("config.actions.probe={ pause: 1s }", "has the name of an operation"),
+        ("config.actions.note={}", "does nothing"),
+        ("config.actions.note.pause=1s", "does several things"),
+        ("config.actions.freeze.grace=1s", "does not stop the server"),
+        ("config.actions.upgrade.upgrade={ path: [/absent] }", "does not contain the server"),
+        ("config.actions.flip.damage='['", "not a valid pattern"),
+        ("config.check=true", "needs both"),
+        ("clients.mix={ probes: 1 }", "did you mean `probe`"),
+        (&at_1s("probe x"), "`probe KEY VALUE`"),
+    ] {
+        expect(sandbox, "run", &[setting], 2, &[message]);
+    }
+}
