@@ -35,7 +35,7 @@ API = "etcd/api.yaml"
 WATCHES = (mix("put", "delete", "compact", "watch"),)
 LOST = "revision (decreased|was used twice)"
 BUGS = {
-    "etcd-14370": Bug(API, (mix("put"),), "conda:etcd=3.4.16", ETCD_3_4, LOST),
+    "etcd-14370": Bug(API, (mix("put"), "faults=[]"), "conda:etcd=3.4.16", ETCD_3_4, LOST),
     "etcd-15220": Bug(API, (), ETCD_3_4, ETCD_NEW, "progress early"),
     "etcd-17780": Bug(API, (mix("put", "delete", "compact"),), ETCD_3_4, ETCD_NEW, LOST),
     "etcd-18089": Bug(API, WATCHES, ETCD_3_4, ETCD_NEW, "skipped an event"),

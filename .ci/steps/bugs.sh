@@ -39,6 +39,7 @@ step_bugs() {
     with_server crash python3
     with_server web python3
     with_server sql postgresql python3-psycopg2
+    python3 -m ensurepip --version >/dev/null 2>&1 || has_packages python3-venv || true
     if has_client_libraries && "$clients/bin/pip" install --quiet antithesis; then
         check_sdks
     else

@@ -29,6 +29,7 @@ jobs:
           - { step: linux }
           - { step: kernel, container: "rust:bookworm" }
           - { step: servers }
+          - { step: bugs, container: "rust:bookworm" }
           - { step: learn }
           - { step: loader }
           - { step: starters }
@@ -55,7 +56,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes valgrind
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
-      - if: matrix.step == 'kernel'
+      - if: matrix.step == 'kernel' || matrix.step == 'bugs'
         run: apt-get update && apt-get install --yes python3-pip
       - if: matrix.step == 'kernel'
         uses: mamba-org/setup-micromamba@v2
