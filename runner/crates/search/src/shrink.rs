@@ -9,7 +9,7 @@
 //! 1. Remove large parts of the scenario at once, which takes only a few runs.
 //! 2. Remove everything else that is not needed. A removal may change the remaining random choices, so each candidate
 //!    is also tried with a few other seeds. If a swarm generated the run and too much remains, search for the same
-//!    failure in scenarios that are arranged differently.
+//!    failure in scenarios that are arranged differently, or in all interleavings of a few requests.
 //! 3. Replace the random choices with a fixed schedule, so that the run fails on every seed, and try all removals
 //!    again.
 
@@ -18,6 +18,7 @@ mod coarse;
 mod control;
 mod crash_steps;
 mod draft;
+mod exhaustive;
 mod header;
 mod lists;
 mod losses;
@@ -35,7 +36,10 @@ mod settings;
 mod signature;
 mod size;
 mod strategies;
+#[cfg(test)]
+mod testing;
 mod times;
+mod tournament;
 mod walk;
 
 use std::sync::atomic::AtomicBool;

@@ -48,6 +48,11 @@ impl<'a> ShrinkBudget<'a> {
         self.spent <= self.runs
     }
 
+    /// The number of runs that may still be used.
+    pub(super) const fn left(&self) -> u64 {
+        self.runs.saturating_sub(self.spent)
+    }
+
     /// The number of runs that were used.
     pub(super) fn spent(&self) -> u64 {
         self.spent.min(self.runs)

@@ -106,13 +106,8 @@ fn replaced(
 
 #[cfg(test)]
 mod tests {
-    use std::sync::atomic::AtomicBool;
-
-    use super::super::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
+    use super::super::testing::with_search;
     use super::*;
-    use crate::progress::Spinner;
-    use sim_record::run::catalogue::Catalogue;
-    use sim_scenario::ScenarioSource;
 
     /// A scenario in which both halves of the cluster elect a leader, because vote requests between them are dropped.
     const HALVES: &str = "\
@@ -133,27 +128,10 @@ expect: { always: [one_leader_per_term] }
 
     #[test]
     fn messages_that_are_lost_between_two_sides_become_a_partition() {
-        let catalogue = Catalogue::from_iter(sim_protocols::engines());
-        let scenario = catalogue.prepare(&ScenarioSource::new("halves.yaml", HALVES)).unwrap();
-        let options = ShrinkOptions {
-            catalogue: &catalogue,
-            text: HALVES.into(),
-            seed: 0,
-            outcome: scenario.worker().report(0),
-            property: "one_leader_per_term",
-            has_drawn_faults: false,
-            control: &ReferenceImplementation::WithoutFlaw,
-            jobs: 1,
-            needs_faults: false,
-            time: Duration::MAX,
-            runs: u64::MAX,
-            stop: &AtomicBool::new(false),
-            progress: &Spinner::new(true, ""),
-            known: &SharedBestResult::default(),
-        };
-        let mut search = Shrinker::of(&options);
-        assert!(replace_by_fault(&mut search));
-        let text = search.best.text();
+        let text = with_search(HALVES, |search| {
+            assert!(replace_by_fault(search));
+            search.best.text()
+        });
         assert!(text.contains("partition: A,B | C,D") && !text.contains("drop"), "{text}");
     }
 }

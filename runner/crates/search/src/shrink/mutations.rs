@@ -3,6 +3,7 @@
 //! A swarm draws the times of partitions and of requests independently, so a correct system must cope with any order of
 //! them. It does coordinate other faults, for example to keep a majority running, so those are only removed or shortened.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use sim_core::Duration;
@@ -11,6 +12,7 @@ use sim_yaml::Node;
 
 use super::draft::{CandidateScenario, PAUSE, entry, kind, length};
 use super::outages::{OutageLimits, is_outage, span, time};
+use super::size::count_faults;
 use super::times::{instants, moved};
 
 const MILLI: u64 = 1_000_000;
@@ -42,6 +44,54 @@ impl Mutator<'_> {
             4 | 5 => self.move_request(draft),
             _ => self.redirect_request(draft),
         }
+    }
+
+    /// Removes and merges faults until at most `target` remain.
+    pub(super) fn reduce_faults(
+        &mut self,
+        draft: &CandidateScenario,
+        target: u64,
+    ) -> Option<CandidateScenario> {
+        const MAX_EDITS: usize = 30;
+        let mut draft = draft.clone();
+        for _ in 0..MAX_EDITS {
+            let edited = match self.rng.below(8) {
+                0 | 1 => self.drop_range(&draft, "faults"),
+                2 | 3 => self.drop_kind(&draft),
+                4 => self.drop_range(&draft, "schedule"),
+                5 => self.skip_beginning(&draft),
+                _ => self.merge_faults(&draft),
+            };
+            draft = edited.unwrap_or(draft);
+            if count_faults(&draft) <= target {
+                return Some(draft);
+            }
+        }
+        None
+    }
+
+    /// Removes about half of the faults that `smaller` does without.
+    pub(super) fn halfway(
+        &mut self,
+        draft: &CandidateScenario,
+        smaller: &CandidateScenario,
+    ) -> CandidateScenario {
+        let start = |fault: &Node| length(fault.get("at"));
+        let needed: BTreeSet<_> = smaller.list("faults").iter().map(start).collect();
+        let mut faults = draft.list("faults").to_vec();
+        faults.retain(|fault| needed.contains(&start(fault)) || self.rng.below(2) == 0);
+        draft.with_list("faults", faults)
+    }
+
+    /// Moves or replaces about a quarter of the faults.
+    pub(super) fn shake_faults(&mut self, draft: &CandidateScenario) -> CandidateScenario {
+        (0..2 + count_faults(draft) / 4).fold(draft.clone(), |draft, _| {
+            let edited = match self.rng.below(3) {
+                0 => self.replace_faults(&draft, 1),
+                _ => self.move_fault(&draft),
+            };
+            edited.unwrap_or(draft)
+        })
     }
 
     fn index(&mut self, count: usize) -> Option<usize> {

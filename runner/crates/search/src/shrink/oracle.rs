@@ -153,6 +153,14 @@ impl CandidateTester<'_> {
         trial
     }
 
+    /// Returns the seeds on which a candidate fails like the original. This does not check that the candidate is fair.
+    pub(super) fn reproducing_seeds(&self, draft: &CandidateScenario, seeds: Vec<u64>) -> Vec<u64> {
+        let Some(scenario) = self.load(draft) else { return Vec::new() };
+        let mut worker = self.worker(&*scenario);
+        let seeds = seeds.into_iter().take_while(|_| !self.deadline.is_over());
+        seeds.filter(|seed| self.has_failed(&worker.report(*seed))).collect()
+    }
+
     /// Counts the seeds in `0..of` on which a scenario fails. Returns `None` if the time runs out.
     pub(super) fn failing_seeds(
         &self,

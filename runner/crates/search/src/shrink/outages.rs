@@ -77,6 +77,11 @@ impl OutageLimits {
         longest_disruption(draft) <= self.longest
     }
 
+    /// Whether one link may be interrupted for this long.
+    pub(super) fn allow_cut(&self, from: &str, to: &str, length: Duration) -> bool {
+        length.as_nanos() <= self.longest && self.links.contains(&(from.into(), to.into()))
+    }
+
     /// Returns a fault that separates two groups of nodes, if the limits allow it.
     pub(super) fn between(
         &self,

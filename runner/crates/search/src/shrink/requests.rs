@@ -69,7 +69,8 @@ pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
         quiet.set("queue", Some(scalar("false")));
     }
     let explicit = best.with("clients", Some(quiet)).with_list("script", script);
-    search.first_of(SeedPolicy::Own, &[explicit]).is_some()
+    // `clients` may only hold timeouts. Reporting a change then would make the caller repeat its passes forever.
+    explicit.text() != best.text() && search.first_of(SeedPolicy::Own, &[explicit]).is_some()
 }
 
 /// Tries to remove requests from the script, and then to remove any clients that no longer send requests.

@@ -126,6 +126,11 @@ impl Shrinker<'_> {
         true
     }
 
+    /// Continues from a scenario that was accepted earlier.
+    pub(super) fn return_to(&mut self, earlier: Counterexample) {
+        (self.best, self.outcome) = (earlier.draft, earlier.outcome);
+    }
+
     fn take(&mut self, draft: CandidateScenario, outcome: RunReport) {
         self.best = draft.with_seed(outcome.seed);
         self.outcome = outcome;

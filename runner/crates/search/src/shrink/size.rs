@@ -24,15 +24,21 @@ pub struct CounterexampleSize {
     pub(crate) events: u64,
 }
 
+/// Counts the planned faults and the scheduled crashes.
+pub(super) fn count_faults(draft: &CandidateScenario) -> u64 {
+    let crashes = draft.list("schedule").iter().filter(|entry| entry.get("crash").is_some());
+    (draft.list("faults").len() + crashes.count()) as u64
+}
+
 impl CounterexampleSize {
     pub(super) fn of(draft: &CandidateScenario, outcome: &RunReport) -> Self {
-        let schedule = draft.list("schedule");
-        let crashes = schedule.iter().filter(|entry| entry.get("crash").is_some()).count();
+        let faults = count_faults(draft);
+        let entries = draft.list("faults").len() + draft.list("schedule").len();
         Self {
-            faults: (draft.list("faults").len() + crashes) as u64,
+            faults,
             requests: outcome.operations.count(),
             nodes: draft.list("nodes").len() as u64,
-            decisions: (schedule.len() - crashes) as u64,
+            decisions: entries as u64 - faults,
             time: outcome.ended.since(Time::ZERO),
             events: outcome.counters.events,
         }

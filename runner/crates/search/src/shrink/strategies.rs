@@ -3,8 +3,10 @@
 use super::nodes::NodeRemovalMode;
 use super::oracle::SeedPolicy;
 use super::search::Shrinker;
+use super::size::count_faults;
 use super::{
-    Counterexample, coarse, lists, losses, nodes, pins, recovery, requests, settings, times, walk,
+    Counterexample, coarse, exhaustive, lists, losses, nodes, pins, recovery, requests, settings,
+    times, tournament, walk,
 };
 
 /// An order in which to apply the shrinking passes. No order is always best, so several are tried.
@@ -50,7 +52,7 @@ const THOROUGH: Effort = Effort { alternative_seeds: 24, shortest_of: 200 };
 /// Applies each strategy to the current scenario until a result is small enough, and returns the smallest result.
 pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
     let (first, outcome) = (search.best.clone(), search.outcome.clone());
-    let (mut has_completed_one, mut needs_rounding) = (false, false);
+    let (mut has_completed_one, mut rounded_weight) = (false, None);
     for strategy in &STRATEGIES {
         if search.is_over() {
             break;
@@ -73,13 +75,15 @@ pub(super) fn try_each(search: &mut Shrinker<'_>) -> Counterexample {
         let found = Counterexample::of(search);
         let is_small = found.fails_on_every_seed && found.size.is_small();
         if search.smallest.as_ref().is_none_or(|known| found.weight() < known.weight()) {
-            (search.smallest, needs_rounding) = (Some(found), !is_completed);
+            rounded_weight = is_completed.then(|| found.weight());
+            search.smallest = Some(found);
         }
         if is_small {
             break;
         }
     }
     let found = search.smallest.take().unwrap_or_else(|| Counterexample::of(search));
+    let needs_rounding = rounded_weight != Some(found.weight());
     // If the budget is spent, `end` rounds the result anyway.
     if needs_rounding && !search.is_over() { search.rounded(found) } else { found }
 }
@@ -121,6 +125,7 @@ fn take_shortcut(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) -> bool {
 /// If the earlier strategies left many faults, searches for a run with fewer, and returns whether it found one. This
 /// comes before requests are removed, because a full workload triggers the bug with many more arrangements of faults.
 fn remove_faults(search: &mut Shrinker<'_>) -> bool {
+    const MANY_FAULTS: u64 = 8;
     const FIRST_TRY: u64 = 150;
     const PATIENCE: u64 = 400;
     let is_needed =
@@ -129,12 +134,29 @@ fn remove_faults(search: &mut Shrinker<'_>) -> bool {
         return false;
     }
     times::trim_end(search);
-    let before = Counterexample::of(search).size.faults;
+    let start = Counterexample::of(search);
     search.with_run_limit(FIRST_TRY, |search| _ = walk::search_again(search, PATIENCE));
     // A rare failure is not found again on other seeds. It is then quicker to remove the faults that had no effect.
     lists::drop_ranges(search, "faults");
+    let before = start.size.faults;
+    if count_faults(&search.best) > MANY_FAULTS {
+        // A search that is cut short must not fall back on a scenario with many more faults.
+        keep_as_fallback(search);
+        search.with_run_limit(search.budget.left() / 2, |search| {
+            tournament::remove_faults(search, start)
+        });
+        keep_as_fallback(search);
+    }
     walk::search_again(search, PATIENCE);
-    Counterexample::of(search).size.faults < before
+    count_faults(&search.best) < before
+}
+
+/// Quickly removes requests from a copy of the current scenario, and keeps that if it is the smallest result so far.
+fn keep_as_fallback(search: &mut Shrinker<'_>) {
+    let current = Counterexample::of(search);
+    coarse::remove_most(search);
+    search.smallest = Some(search.smaller_of(Counterexample::of(search)));
+    search.return_to(current);
 }
 
 /// Alternates between removing parts of the scenario and searching for an arrangement that needs fewer of them.
@@ -148,7 +170,7 @@ fn rearrange(search: &mut Shrinker<'_>, strategy: &ShrinkStrategy) {
     }
     while walk::is_worthwhile(search) && !search.is_over() {
         remove_parts(search, strategy, QUICK);
-        if walk::is_worthwhile(search) {
+        if walk::is_worthwhile(search) && !exhaustive::search_small_models(search) {
             requests::pin_to_serving_nodes(search);
         }
         if !walk::search_again(search, PATIENCE) {
