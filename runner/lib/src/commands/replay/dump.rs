@@ -197,6 +197,8 @@ impl NodeDump {
             let [program, file] =
                 [&core.executable, &core.path].map(|it| quoted(&paths::shown(it)));
             lines.extend(wrapped(&format!("  {}", core.description), WIDTH));
+            lines
+                .push(format!("    stacks: {}", paths::shown(&core.path.with_extension("stacks"))));
             lines.push(format!("    gdb {program} {file}"));
         }
         if self.running.is_empty() && self.failed.is_empty() {
