@@ -376,3 +376,32 @@ fn a_restart_shows_the_state_that_it_lost() {
         output.out
     );
 }
+
+#[test]
+fn state_that_is_not_durable_is_shown_in_a_restart() {
+    let sandbox = Sandbox::new();
+    let scenario = "protocol: raft\nnodes: 3\nconfig: { flaw: vote_not_durable }\n\
+                    network: { latency: 1ms }\nrun: { for: 1s, seeds: 0..1 }\n\
+                    expect: { always: [state_is_durable] }\n";
+    sandbox.write("vote.yaml", scenario);
+    let output = sandbox.sim(&["explain", "vote.yaml", "--no-shrink"]).assert_code(0).words();
+    let (run, restart) = output.split_once("restarted now").expect(&output);
+    assert!(!run.contains("restarts"), "{output}");
+    assert!(restart.contains("finds on disk: Vote(term 1, no vote)"), "{output}");
+    assert!(restart.contains("-> none"), "{output}");
+}
+
+#[cfg(feature = "all-protocols")]
+#[test]
+fn an_acknowledged_record_that_a_crash_loses_is_called_a_lost_write() {
+    let sandbox = Sandbox::new();
+    let scenario = "protocol: quorum_store\nnodes: [A, B, C]\n\
+                    config: { flaw: acknowledges_before_sync }\n\
+                    network: { latency: 1ms }\ndisk: { fsync: 50ms }\n\
+                    script: [{ at: 100ms, through: A, do: put x 1 }, { at: 1s, through: B, do: get x }]\n\
+                    faults: [{ crash: A, at: 170ms }, { crash: 'B,C', at: 170ms, until: 300ms }]\n\
+                    run: { for: 2s, seeds: 0..1 }\nexpect: { always: [linearizable] }\n";
+    sandbox.write("loss.yaml", scenario);
+    let output = sandbox.sim(&["explain", "loss.yaml", "--no-shrink"]).assert_code(0).words();
+    assert!(output.contains("lost write: c1#1 caused it, and was acknowledged at"), "{output}");
+}

@@ -69,6 +69,8 @@ pub(super) fn explain(
         control.scenario(&run.text, run.seed, run.renames).filter(|_| control.is_same_code());
     let control = control.map(prepare).transpose()?;
     let options = ExplainOptions {
+        catalogue,
+        text: &run.text,
         scenario: &*scenario,
         control: control.as_deref(),
         seed: run.seed,

@@ -132,7 +132,7 @@ pub(super) struct EvidenceSelector<'a> {
     terms: TermIndex,
     /// A row for the input and for each effect of every step, in chronological order.
     rows: Vec<EvidenceRow>,
-    /// Rows that show why progress stopped: timers that were never set again, and the last messages exchanged.
+    /// Rows that show why progress stopped: timers that were never set again, and the last messages exchanged or lost.
     stuck: Vec<EvidenceRow>,
 }
 
@@ -142,18 +142,36 @@ impl<'a> EvidenceSelector<'a> {
         let RecordedRun { run, lines, .. } = recorded;
         let violation = run.violation?;
         let EventKind::Violation { message, .. } = &run.event(violation).what else { return None };
-        let (describer, focus) =
-            (StepDescriber::of(run), ViolationContext::of(run, violation, past));
-        let (terms, rows, stuck) = (TermIndex::default(), Vec::new(), Vec::new());
-        let handlers = HandlerPositions::of(recorded);
-        let mut evidence = Self { run, recorded, handlers, describer, focus, terms, rows, stuck };
-        (0..violation.0).for_each(|event| evidence.read(EventId(event), lines));
-        evidence.terms.weigh_violation(run, message);
+        let mut evidence = Self::indexed(recorded, violation, message, past);
         evidence.focus_on_values();
         evidence.follow_versions();
         evidence.stuck = evidence.stopped_timers(lines);
         evidence.stuck.extend(evidence.last_exchange(message));
+        evidence.stuck.extend(evidence.unrepeated_messages());
         Some(evidence)
+    }
+
+    /// Describes one step of any run. Its changes are ranked by how well they match `message`.
+    pub(super) fn describe(recorded: &'a RecordedRun, step: EventId, message: &str) -> StepDetails {
+        let evidence = Self::indexed(recorded, step, message, &BTreeSet::new());
+        StepDetails { rank: 0, ..evidence.details(step, &PassingRunCoverage::default(), false) }
+    }
+
+    /// Reads the events before `end`, and weighs their terms by the violation's `message`.
+    fn indexed(
+        recorded: &'a RecordedRun,
+        end: EventId,
+        message: &str,
+        past: &BTreeSet<EventId>,
+    ) -> Self {
+        let RecordedRun { run, lines, .. } = recorded;
+        let (describer, focus) = (StepDescriber::of(run), ViolationContext::of(run, end, past));
+        let (terms, rows, stuck) = (TermIndex::default(), Vec::new(), Vec::new());
+        let handlers = HandlerPositions::of(recorded);
+        let mut evidence = Self { run, recorded, handlers, describer, focus, terms, rows, stuck };
+        (0..end.0).for_each(|event| evidence.read(EventId(event), lines));
+        evidence.terms.weigh_violation(run, message);
+        evidence
     }
 
     /// Adds one row for an event's input and one for each of its effects, and counts the search terms in these rows.

@@ -1,6 +1,6 @@
 //! Formats the final states and the repeated messages of a cluster that has stopped making progress.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::layout::{Detail, hanging, listed, more, with_position};
 use super::{INDENT, heading, time, with_short_durations};
@@ -33,23 +33,44 @@ pub(super) fn lines(stall: &Stall, detail: Detail) -> Vec<String> {
     if stall.repeated.iter().all(|input| input.from.is_none()) {
         lines.push(format!("{INDENT}No message to a node repeats."));
     }
-    let mut inputs = stall.repeated.iter();
-    for input in inputs.by_ref().take(detail.limit(MAX_REPEATED)) {
-        lines.extend(repeated(input, detail));
+    let mut groups = grouped(&stall.repeated, detail).into_iter();
+    for inputs in groups.by_ref().take(detail.limit(MAX_REPEATED)) {
+        lines.extend(repeated(&inputs, detail));
     }
-    lines.extend(omitted(inputs.count(), "input"));
+    lines.extend(omitted(groups.count(), "input"));
     lines
+}
+
+/// Groups the inputs that differ only in their senders and receivers. The full explanation keeps them apart.
+fn grouped(inputs: &[RepeatedInput], detail: Detail) -> Vec<Vec<&RepeatedInput>> {
+    let (mut groups, mut indices) = (Vec::<Vec<_>>::new(), BTreeMap::new());
+    for input in inputs {
+        let sender = input.from.as_ref().map(|from| (detail == Detail::Full).then_some(from));
+        let key = (sender, &input.what, &input.result, input.handler.as_ref().map(|it| &it.line));
+        let index = *indices.entry(key).or_insert(groups.len());
+        match groups.get_mut(index) {
+            Some(group) => group.push(input),
+            None => groups.push(vec![input]),
+        }
+    }
+    groups
 }
 
 fn omitted(count: usize, noun: &str) -> Option<String> {
     (count > 0).then(|| format!("{INDENT}{}", more(count, noun)))
 }
 
-fn repeated(input: &RepeatedInput, detail: Detail) -> Vec<String> {
-    let (to, what) = (input.to.join(", "), with_short_durations(&input.what));
-    let title = match &input.from {
-        Some(from) => format!("{from} sends to {to}: {what}"),
-        None => format!("The {what} timer fires on {to}"),
+fn repeated(inputs: &[&RepeatedInput], detail: Detail) -> Vec<String> {
+    let input = inputs[0];
+    let senders: BTreeSet<&String> = inputs.iter().flat_map(|it| &it.from).collect();
+    let receivers: BTreeSet<&String> = inputs.iter().flat_map(|it| &it.to).collect();
+    let (from, to) = (joined(&senders, ""), joined(&receivers, ""));
+    let what = with_short_durations(&input.what);
+    let title = match senders.len() {
+        0 => format!("The {what} timer fires on {to}"),
+        1 => format!("{from} sends to {to}: {what}"),
+        _ if inputs.iter().all(|it| it.to == input.to) => format!("{from} send to {to}: {what}"),
+        _ => format!("{from} each send to some of {to}: {what}"),
     };
     let result = match &input.result {
         RepetitionResult::Ignored => String::from("no visible change, and nothing is sent"),
@@ -63,9 +84,10 @@ fn repeated(input: &RepeatedInput, detail: Detail) -> Vec<String> {
             format!("{changes}{} is sent", joined(sends, "nothing"))
         }
     };
-    let times = match input.to.len() {
-        1 => format!("{} times", input.times),
-        _ => format!("at least {} times each", input.times),
+    let least = inputs.iter().map(|it| it.times).min().unwrap_or_default();
+    let times = match inputs.len() * receivers.len() {
+        1 => format!("{least} times"),
+        _ => format!("at least {least} times each"),
     };
     let result = detail.limited(hanging(BODY, &format!("{times}: {result}")));
     [detail.limited(hanging(INDENT, &title)), with_position(result, input.handler.as_ref())]

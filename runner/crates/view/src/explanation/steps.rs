@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 
 use super::layout::{Detail, best, hanging, listed, more, with_position};
-use super::{beside, time};
+use super::{beside, heading, time};
 use sim_record::run_trace::RunTrace;
 use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails};
 
@@ -19,6 +19,8 @@ const MAX_LINES: usize = 60;
 /// The limits for one step of the short explanation: the number of effects, and the characters of state changes.
 const MAX_EFFECTS: usize = 5;
 const MAX_CHANGES: usize = 360;
+/// A restart resets many fields on purpose, which must not hide the one that it should have restored.
+const MAX_RESTART_CHANGES: usize = 720;
 /// The step that violates the property or differs from the control shows more effects, since the bug may be that one is
 /// missing.
 const MAX_DECISIVE_EFFECTS: usize = 15;
@@ -39,10 +41,26 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
         let head = format!("{} {} ", fault.time(), RunTrace::place_label(&fault.who));
         events.insert(fault.event, detail.limited(beside(&head, &fault.what)));
     }
-    events.extend(steps().map(|it| (it.event, step(it, detail))));
+    let mut earlier: Vec<&StepDetails> = Vec::new();
+    for it in steps() {
+        let model =
+            earlier.iter().find(|other| detail == Detail::Brief && is_repetition(it, other));
+        events.insert(
+            it.event,
+            model.map_or_else(|| step(it, detail), |model| repetition(it, model)),
+        );
+        earlier.push(it);
+    }
     let mut lines: Vec<String> = events.into_values().flatten().collect();
     if let Some(last) = faults[..omitted].last() {
         lines.insert(0, format!("(Faults up to {} are not shown.)", last.time()));
+    }
+    if let Some(restart) = &explanation.trial_restart {
+        lines.extend(heading(&format!(
+            "If {} restarted now, with all its writes on disk (`restore`, then `on_start`)",
+            restart.who
+        )));
+        lines.extend(step(restart, detail));
     }
     let mut effects = steps().flat_map(|step| effects(step, detail));
     if effects.any(|effect| effect.position.as_ref().is_some_and(|it| it.is_only_here)) {
@@ -51,6 +69,23 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
         );
     }
     lines
+}
+
+/// Whether `step` has the same input, changes and effects as `model`, and may be abbreviated.
+fn is_repetition(step: &StepDetails, model: &StepDetails) -> bool {
+    fn texts(step: &StepDetails) -> impl Iterator<Item = &str> {
+        step.changes.iter().flatten().chain(&step.effects).map(|item| &*item.text)
+    }
+    !(step.is_violating || step.is_first_difference || step.is_restart || step.view.is_some())
+        && step.input == model.input
+        && step.changes.is_some() == model.changes.is_some()
+        && texts(step).next().is_some()
+        && texts(step).eq(texts(model))
+}
+
+fn repetition(step: &StepDetails, model: &StepDetails) -> Vec<String> {
+    let text = format!("takes the same step as {} at {}", model.who, time(model.time_ns));
+    hanging(&format!("{} {} ", time(step.time_ns), step.who), &text)
 }
 
 /// Returns the rank of the best step that is not shown.
@@ -85,7 +120,8 @@ fn step(step: &StepDetails, detail: Detail) -> Vec<String> {
         Some([]) if step.effects.is_empty() => lines.push(format!("{BODY}no visible effect")),
         Some(changes) => {
             let head = format!("{BODY}state: ");
-            lines.extend(listed(&head, changes, detail.limit(MAX_CHANGES), "change"));
+            let most = if step.is_restart { MAX_RESTART_CHANGES } else { MAX_CHANGES };
+            lines.extend(listed(&head, changes, detail.limit(most), "change"));
         }
         None => {}
     }

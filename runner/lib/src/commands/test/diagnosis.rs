@@ -138,6 +138,8 @@ impl TestSession<'_> {
         let catalogue = &self.test.catalogue;
         let scenario = catalogue.prepare(&ScenarioSource::new(&run.source.path, &run.text))?;
         let options = ExplainOptions {
+            catalogue,
+            text: &run.text,
             scenario: &*scenario,
             control: None,
             seed: run.seed,

@@ -1,11 +1,13 @@
 //! Describes a selected step completely: its input, its handler, its state changes and its effects.
 
 use std::collections::BTreeMap;
+use std::iter::successors;
 
 use serde::Serialize;
+use sim_core::RequestId;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
-use sim_record::run_trace::{Effect, EventId, EventKind, source_locations};
+use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
 use sim_record::state::{Edit, StateChange};
 
 /// Everything that a node or client did in one step.
@@ -73,6 +75,15 @@ impl StepDetails {
     }
 }
 
+/// Follows the messages that led to an event back to a client's request.
+fn originating_request(run: &RunTrace, event: EventId) -> Option<RequestId> {
+    let received = |event| match run.event(super::step_start(run, event)).what {
+        EventKind::Received(message) => Some(run.message(message)),
+        _ => None,
+    };
+    successors(received(event), |message| received(message.sent)).find_map(|it| it.request)
+}
+
 impl EvidenceSelector<'_> {
     pub(super) fn details(
         &self,
@@ -95,7 +106,10 @@ impl EvidenceSelector<'_> {
             handler: self.handlers.get(step),
             changes: changes.map(|changes| self.ranked_changes(&changes)),
             is_restart: matches!(event.what, EventKind::Start { found: Some(_) }),
-            effects: events.flat_map(|event| self.effects(event, passing)).collect(),
+            effects: events
+                .flat_map(|event| self.effects(event, passing))
+                .chain(self.lost_write(step))
+                .collect(),
             is_violating: self.focus.violating_step(run) == Some(step),
             view: None,
             is_first_difference,
@@ -125,6 +139,30 @@ impl EvidenceSelector<'_> {
             Some(RankedText { text, rank, position })
         });
         effects.collect()
+    }
+
+    /// Points out that a crash lost a record of an offending request that had already been acknowledged.
+    fn lost_write(&self, crash: EventId) -> Option<RankedText> {
+        let (run, event) = (self.run, self.run.event(crash));
+        let lost = event.effects.iter().find_map(|effect| match effect {
+            Effect::Loses { text } => Some(text),
+            _ => None,
+        })?;
+        let is_lost = |effect: &Effect| matches!(effect, Effect::Write { record } if lost.contains(&**record));
+        // A blocking sync or a restart makes all earlier records durable.
+        let earlier = successors(event.before, |id| run.event(*id).before);
+        let unsynced = earlier.take_while(|id| {
+            !matches!(run.event(*id).what, EventKind::Start { .. } | EventKind::Durable)
+        });
+        let mut writes = unsynced.filter(|id| run.event(*id).effects.iter().any(is_lost));
+        writes.find_map(|write| {
+            let request = originating_request(run, write)?;
+            let operation = run.operations.iter().find(|it| it.id == request && it.is_ok)?;
+            let acknowledged = run.event(operation.completed.filter(|end| *end < crash)?).time;
+            let text =
+                format!("lost write: {request} caused it, and was acknowledged at {acknowledged}");
+            operation.is_blamed.then_some(RankedText { text, rank: EVIDENCE, position: None })
+        })
     }
 
     /// Describes a blocking sync that began in `event`.

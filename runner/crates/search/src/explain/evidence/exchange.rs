@@ -5,13 +5,15 @@
 //! to look at the messages that two nodes keep sending each other, and at the state that each node holds about the
 //! other.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector};
-use sim_record::run_trace::{Effect, EventId, EventKind, Message, RunTrace, StateFieldChange};
+use sim_record::run_trace::{
+    DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace, StateFieldChange,
+};
 
 /// The parts of a node's final state that mention another node.
 #[derive(Clone, Debug, Serialize)]
@@ -43,19 +45,39 @@ impl EvidenceSelector<'_> {
         let run = self.run;
         let message =
             run.messages.iter().rfind(|message| (message.from, message.to) == (from, to))?;
-        // Match by text and delivery outcome rather than by ID, because one row covers several receivers of a
-        // broadcast.
-        let is_it = |row: &&EvidenceRow| match row.effect(run) {
-            Some(Effect::Sent(id)) if row.event == message.sent => {
-                let other = run.message(*id);
-                other.text == message.text && other.end.trouble() == message.end.trouble()
-            }
-            _ => false,
-        };
         let of = run.name(to);
         let parts = parts_about(run, from, to);
         let view = (!parts.is_empty()).then_some(PeerRelatedState { of, parts });
-        Some(EvidenceRow { view, ..self.rows.iter().find(is_it)?.clone() })
+        Some(EvidenceRow { view, ..self.row_of(message)?.clone() })
+    }
+
+    /// If the run lacks progress, returns the latest messages that did not arrive, and that were the last of their kind
+    /// on their link. A missing retry leaves no other trace.
+    pub(super) fn unrepeated_messages(&self) -> Vec<EvidenceRow> {
+        const MAX_KINDS: usize = 2;
+        if !self.focus.lacks_progress {
+            return Vec::new();
+        }
+        let (mut links, mut kinds) = (BTreeSet::new(), BTreeSet::new());
+        let messages = self.run.messages.iter().rev().filter(|it| it.request.is_none());
+        let last = messages.filter(|it| links.insert((it.from, it.to, it.kind)));
+        let lost = last
+            .filter(|it| !matches!(it.end, DeliveryStatus::Received(_) | DeliveryStatus::UnderWay));
+        let lost = lost.filter(|it| kinds.insert(it.kind)).take(MAX_KINDS);
+        let rows = lost.filter_map(|message| self.row_of(message));
+        rows.filter(|row| !self.stuck.iter().any(|it| it.is_same(row))).cloned().collect()
+    }
+
+    fn row_of(&self, message: &Message) -> Option<&EvidenceRow> {
+        // Match by text and delivery outcome rather than by ID, because one row covers several receivers of a
+        // broadcast.
+        self.rows.iter().find(|row| match row.effect(self.run) {
+            Some(Effect::Sent(id)) if row.event == message.sent => {
+                let other = self.run.message(*id);
+                other.text == message.text && other.end.trouble() == message.end.trouble()
+            }
+            _ => false,
+        })
     }
 }
 

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use sim_core::world::Endpoint;
+
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, TOP_ROWS, step_start};
 use sim_record::run_trace::{Effect, EventId, EventKind};
 
@@ -34,6 +36,7 @@ impl EvidenceSelector<'_> {
         let mut steps: Vec<_> =
             scored.iter().filter(|(id, _)| !self.focus.is_too_late(**id)).collect();
         steps.sort_by(|(_, one), (_, other)| other.score.total_cmp(&one.score));
+        steps.retain(|(id, _)| !self.is_routine(**id));
         if self.focus.lacks_progress {
             // A stuck cluster repeats the same few steps, which the explanation summarises separately.
             let mut counts = BTreeMap::<&str, usize>::new();
@@ -96,6 +99,16 @@ impl EvidenceSelector<'_> {
             chosen.push(row);
         }
         chosen
+    }
+
+    /// Whether a step would tell the reader nothing: a first start without effects, or a step of a client that does not
+    /// run the code under test. The steps of the nodes already show the requests and replies.
+    fn is_routine(&self, step: EventId) -> bool {
+        let event = self.run.event(step);
+        match event.place {
+            Some(Endpoint::Client(_)) => self.handlers.get(step).is_none(),
+            _ => matches!(event.what, EventKind::Start { found: None }) && event.effects.is_empty(),
+        }
     }
 
     /// If the violation happened while a node handled a message from another node, returns the step that sent the
