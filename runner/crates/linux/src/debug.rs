@@ -8,6 +8,7 @@ use std::fs::File;
 use std::io;
 use std::path::PathBuf;
 
+use sim_os::Effect;
 use sim_text::probe::{Observation, ProcessImage};
 use sim_text::words::many;
 use syscalls::Sysno;
@@ -121,6 +122,15 @@ impl Guest {
         std::mem::take(&mut self.last_stack)
     }
 
+    /// Takes what a server has logged since its last newline, and shows it to the probe. Other effects are discarded, so
+    /// the guest must not run afterwards.
+    pub fn take_last_line(&mut self) -> Option<String> {
+        self.machine.flush_server_log();
+        let Effect::ServerLog(line) = self.machine.take_effects().pop()? else { return None };
+        self.probe.iter().for_each(|probe| probe.report(Observation::Log("server", &line)));
+        Some(line)
+    }
+
     /// Kills a job that [is deadlocked](Self::is_deadlocked), and returns its stacks as lines to append to a message.
     pub fn kill_deadlocked(&mut self, job: JobId) -> String {
         // Each distinct stack, with the threads that have it.
@@ -150,6 +160,7 @@ impl Guest {
 
 impl Drop for Guest {
     fn drop(&mut self) {
+        self.take_last_line();
         let Some(probe) = &self.probe else { return };
         for process in
             self.processes().filter(|it| !it.executable.is_empty() && it.tracee.is_alive())

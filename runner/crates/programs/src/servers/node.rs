@@ -14,7 +14,7 @@ use sim_core::check::fail_assertion;
 use sim_core::files::FileOperation;
 use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
-use sim_core::report::{Reason, ReasonKind, stop_run};
+use sim_core::report::{Reason, ReasonKind, Warning, stop_run, warn};
 use sim_core::rng::RngKey;
 use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
@@ -220,15 +220,21 @@ impl Server {
             HostOutput::ClientLog(line) => tracing::info!(target: "client", "{line}"),
             HostOutput::ActionLog(line) => tracing::info!(target: "action", "{line}"),
             HostOutput::AssertionFailed(evidence) => fail_assertion(evidence),
-            HostOutput::ChildCrashed(_) if self.has_disk_error => {}
-            HostOutput::ChildCrashed(report) => self.unexpected_exit = Some(report),
+            HostOutput::ChildCrashed(report) => self.on_failure(report),
             HostOutput::Exited(report) => {
                 cx.reached(EXITED);
                 self.role = ROLES[0];
-                if !self.has_disk_error {
-                    self.unexpected_exit = Some(report);
-                }
+                self.on_failure(report);
             }
+        }
+    }
+
+    fn on_failure(&mut self, report: String) {
+        if self.has_disk_error {
+            let text = "a server ended after a fault of its disk, which `stays_up` allows even if it never recovers";
+            warn(Warning::new("excused exit", text));
+        } else {
+            self.unexpected_exit = Some(report);
         }
     }
 }

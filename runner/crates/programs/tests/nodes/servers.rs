@@ -116,7 +116,8 @@ fn a_server_that_ends_is_restarted_and_only_a_disk_error_excuses_it() {
         "stays_up: the server on db ended: it was killed by SIGABRT\nits log ends with:\n  serving from 0"
     );
     passes(&[fragile, exits, "expect.always=[unique_ids]"]);
-    passes(&["faults=[{ disk_fails: n0, at: 900ms, until: 1500ms }]", exits]);
+    let excused = passes(&["faults=[{ disk_fails: n0, at: 900ms, until: 1500ms }]", exits]);
+    assert!(excused.warnings().concat().contains("which `stays_up` allows"));
 }
 
 #[test]
@@ -141,6 +142,7 @@ fn a_cluster_that_cannot_be_installed_is_an_error_in_the_scenario() {
         ),
         ("setup=echo oops; false; true", "failed: it exited with code 1 its log ends with: oops"),
         ("setup=sleep 99", "the set-up script on db did not end within 50s"),
+        ("setup=printf Password; sleep 99", "its log ends with: Password"),
         ("setup=ipcmk -Q", "it called `msgget`, which is not simulated"),
         ("ready=listening", "did not log this within 50s its log ends with: serving from 0"),
         ("ready=(", "`(` is not a regular expression"),

@@ -36,8 +36,16 @@ impl ScenarioErrors {
         let place = SourceLine::of(&self.text, span);
         let path = visible(&self.path);
         let mut head = vec![format!("{path}:{}:{}:", place.number, place.column)];
-        head.extend(words(&problem.what, LongWordPolicy::Clipped));
+        // Further lines quote a server's log or stack, unless the line break is part of a value in backticks.
+        let parts = problem.what.split_once('\n');
+        let parts = parts.filter(|(first, _)| first.matches('`').count() % 2 == 0);
+        let (first, rest) = parts.unwrap_or((&problem.what, ""));
+        head.extend(words(first, LongWordPolicy::Clipped));
         f.write_str(&wrap(head, 0, 4))?;
+        for line in rest.lines() {
+            let indent = if line.starts_with(' ') { 6 } else { 4 };
+            write!(f, "\n{:indent$}{}", "", wrap(words(line, LongWordPolicy::Clipped), indent, 8))?;
+        }
         let number = place.number.to_string();
         let gutter = number.len().max(4);
         let (line, caret) = excerpt(&place, WIDTH - gutter - 3);

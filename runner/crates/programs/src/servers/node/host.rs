@@ -208,7 +208,9 @@ impl Host {
             .try_for_each(|effect| self.on_effect(effect))?;
         let stack = self.guest.take_stack();
         let with_stack = |error: ConfigError| ConfigError { what: error.what + &stack, ..error };
-        let exit = exit.map_err(|end| with_stack(not_simulated(&self.plan, &end)))?;
+        let key = if self.phase == ServerPhase::SettingUp { "setup" } else { "command" };
+        let exit =
+            exit.map_err(|end| with_stack(ConfigError { key, ..not_simulated(&self.plan, &end) }))?;
         self.events.extend(
             self.guest.take_packets().into_iter().map(|(to, packet)| HostOutput::Send(to, packet)),
         );
@@ -237,6 +239,13 @@ impl Host {
     /// Returns an excerpt of the server's log to include in an error message.
     pub(super) const fn server_log(&self) -> &LogExcerpt {
         &self.server_log
+    }
+
+    /// Adds the server's last line to its log if that has no newline, such as a prompt. It is not matched with patterns.
+    pub(super) fn flush_log(&mut self) {
+        if let Some(line) = self.guest.take_last_line() {
+            self.server_log.add(&line);
+        }
     }
 
     /// Returns a snapshot of the disk, as if all files had been synced.

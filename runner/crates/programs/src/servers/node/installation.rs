@@ -167,7 +167,8 @@ impl ClusterInstaller {
         let nodes = 0..self.hosts.len();
         nodes.clone().for_each(|node| self.send(node, Duration::ZERO, HostInput::SetUp));
         self.run_until(Time::ZERO + READY_LIMIT, |it| it.hosts.iter().all(Host::is_ready))?;
-        if let Some(host) = self.hosts.iter().find(|host| !host.is_ready()) {
+        if let Some(host) = self.hosts.iter_mut().find(|host| !host.is_ready()) {
+            host.flush_log();
             return Err(not_ready(host));
         }
         for node in nodes.clone() {

@@ -123,7 +123,11 @@ impl LaunchPlanBuilder<'_> {
         Executable::installed(name, &self.directories(path)?).ok_or_else(|| {
             let package = self.config.package.as_ref();
             let package = package.map_or_else(|| "it".into(), |it| format!("the package {it}"));
-            let fix = format!("install {package}, or list its directory under `config.path`");
+            let fix = if name.contains('=') {
+                "no shell runs the command, so set variables under `config.env`".into()
+            } else {
+                format!("install {package}, or list its directory under `config.path`")
+            };
             self.error(key, format!("`{name}` was not found"), fix)
         })
     }
