@@ -64,6 +64,7 @@ impl Guest {
             libc::RLIMIT_NOFILE => (ResourceLimit::Descriptors.maximum(), true),
             libc::RLIMIT_STACK => (STACK.end - STACK.start, true),
             libc::RLIMIT_CORE => (0, true),
+            libc::RLIMIT_NPROC => (libc::RLIM_INFINITY, true),
             // Linux ignores the first two, and the others limit what has no effect here.
             libc::RLIMIT_RSS
             | libc::RLIMIT_LOCKS

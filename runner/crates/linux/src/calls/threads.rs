@@ -43,6 +43,12 @@ impl Guest {
             return Err(SyscallError::UnsupportedFlags(int(flags) & !0xff));
         };
         check_flags(int(flags), kind | OPTIONAL)?;
+        // The limit counts all threads of the user, and there is only one user.
+        if let Some(&[soft, _]) = self.process.limits.get(&(libc::RLIMIT_NPROC as _))
+            && (self.threads.len() + self.zombies.len()) as u64 >= soft
+        {
+            return fail(libc::EAGAIN);
+        }
         if self.threads.len() >= MAX_THREADS {
             return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }

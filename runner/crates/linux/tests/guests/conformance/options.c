@@ -1,9 +1,11 @@
-// Signal-driven I/O, timers of processor time, the flags of a single write, old versions of `capget`, and the usual users.
+// Signal-driven I/O, timers of processor time, the flags of a single write, old versions of `capget`, the usual users,
+// and the limit on processes.
 #include "show.h"
 #include <grp.h>
 #include <linux/capability.h>
 #include <pwd.h>
 #include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 
 static volatile int signals;
@@ -57,4 +59,9 @@ int main(void) {
 
     for (int i = 0; i < 2; i++) SHOW(read(open("/proc/sys/kernel/random/uuid", O_RDONLY), buffer + 64 * i, 64));
     SHOW(memcmp(buffer, buffer + 64, 36) != 0);
+
+    // The limit does not apply to root.
+    if (getuid() == 0 && setuid(65534)) return 1;
+    SHOW(setrlimit(RLIMIT_NPROC, &(struct rlimit){0, 0}));
+    SHOW(fork());
 }
