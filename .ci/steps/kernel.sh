@@ -61,12 +61,13 @@ check_starts() {
 
 # On ext4, an unsynced append can leave zeros, and Redis refuses such a log. It must fail rarely, and only for that reason.
 check_redis_log() { # the arguments of the sweep
-    local code=0 failures
+    local code=0 failures others
     show "$sim" "$@" --out safe || code=$?
     [ $code != 0 ] || return 0
     failures=(safe/redis/failures/*.json)
+    others=$(grep --files-without-match 'Bad file format' "${failures[@]}" || true)
     # A sweep saves five failures of each property, so with fewer, these are all.
-    if [ $code != 1 ] || ((${#failures[@]} >= 5)) || [ -n "$(grep -L 'Bad file format' "${failures[@]}")" ]; then
+    if [ $code != 1 ] || ((${#failures[@]} >= 5)) || [ -n "$others" ]; then
         echo "Redis failed too often, or for another reason than zeros in its log" >&2
         exit 1
     fi
