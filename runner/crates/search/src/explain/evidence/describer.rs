@@ -179,7 +179,9 @@ impl<'a> StepDescriber<'a> {
         let (run, message, fate) = (self.run, self.run.message(id), self.fate(id));
         let receiver = |effect: &Effect| {
             let Effect::Sent(other) = effect else { return None };
-            let is_same = run.message(*other).text == message.text && self.fate(*other) == fate;
+            let Message { text, request, .. } = run.message(*other);
+            let is_same =
+                (text, request) == (&message.text, &message.request) && self.fate(*other) == fate;
             is_same.then(|| run.name(run.message(*other).to))
         };
         if effects[..place].iter().rev().any(|effect| receiver(effect).is_some()) {
