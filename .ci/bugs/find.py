@@ -31,6 +31,7 @@ def mix(*operations: str) -> str:
 
 
 ETCD_3_4, ETCD_3_5, ETCD_NEW = (f"{it}:etcd-server" for it in ("bookworm", "trixie", "forky"))
+POSTGRES_15 = "config.path=[/usr/lib/postgresql/15/bin]"
 API = "etcd/api.yaml"
 WATCHES = (mix("put", "delete", "compact", "watch"),)
 LOST = "revision (decreased|was used twice)"
@@ -51,15 +52,13 @@ BUGS = {
         None,
         f"rejected write|{LOST}",
     ),
-    "postgres-g2": Bug(
-        "sql/swarm.yaml", (), "conda:postgresql=12.3", "conda:postgresql=12.4", "G2|write skew"
-    ),
-    "mariadb-lost-update": Bug(
+    "postgres-g2": Bug("sql/swarm.yaml", (), "conda:postgresql=12.3", POSTGRES_15, "write skew"),
+    "mariadb-repeatable-read": Bug(
         "sql/mariadb.yaml",
         (),
         "config.vars.snapshots=OFF",
         "config.vars.snapshots=ON",
-        "lost update",
+        "lost update|non-repeatable read",
     ),
 }
 CONTROL_SEEDS = 20

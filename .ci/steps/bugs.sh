@@ -39,14 +39,13 @@ step_bugs() {
     with_server crash python3
     with_server web python3
     with_server sql postgresql python3-psycopg2
-    python3 -m ensurepip --version >/dev/null 2>&1 || has_packages python3-venv || true
     if has_client_libraries && "$clients/bin/pip" install --quiet antithesis; then
         check_sdks
     else
         skip "Antithesis's SDKs: they cannot be installed"
     fi
     if command -v micromamba >/dev/null &&
-        has_packages debian-archive-keyring mariadb-server python3-pymysql python3-psycopg2; then
+        has_packages debian-archive-keyring mariadb-server postgresql-15 python3-pymysql python3-psycopg2; then
         show .ci/bugs/find.py --sim "$sim" --out "$scratch/bugs" --sample 2 --first 0 --budget 3min
     else
         skip "published bugs: micromamba or the servers cannot be installed"

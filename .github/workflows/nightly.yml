@@ -57,8 +57,8 @@ jobs:
       - if: matrix.step == 'tokio'
         run: rustup toolchain install nightly --profile minimal && rustup component add rustfmt
       - if: matrix.step == 'kernel' || matrix.step == 'bugs'
-        run: apt-get update && apt-get install --yes python3-pip
-      - if: matrix.step == 'kernel'
+        run: apt-get update && apt-get install --yes python3-pip python3-venv
+      - if: matrix.step == 'kernel' || matrix.step == 'bugs'
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/run nightly ${{ matrix.step }}
         env:
