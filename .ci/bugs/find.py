@@ -55,7 +55,8 @@ BUGS = {
     "postgres-g2": Bug("sql/swarm.yaml", (), "conda:postgresql=12.3", POSTGRES_15, "write skew"),
     "mariadb-repeatable-read": Bug(
         "sql/mariadb.yaml",
-        (),
+        # Power cuts expose another bug, which the manual describes.
+        ("swarm.faults.crash=~",),
         "config.vars.snapshots=OFF",
         "config.vars.snapshots=ON",
         "lost update|non-repeatable read",

@@ -1,6 +1,6 @@
 about: >
   etcd's guarantees about revisions, watches and leases, under compaction and crashes. The client has
-  its own machine, so it remembers what it has seen. etcd 3.4.23 and 3.5.16 have bugs that fail this.
+  its own machine, so it remembers what it has seen. etcd 3.4.23 and 3.5.16 fail this test.
 protocol: linux
 nodes:
   - { name: n0, no_random_faults: true, config: { command: ~, client: api_client.py } }

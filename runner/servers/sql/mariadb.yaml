@@ -1,6 +1,7 @@
 about: >
   Transactions on lists and bank accounts in MariaDB. With `--set config.vars.snapshots=OFF`, which
-  is the default in 10.11, REPEATABLE READ loses updates.
+  is the default in 10.11, REPEATABLE READ loses updates. In some runs, a power cut corrupts a
+  table even without that: see docs/guides/published-bugs.md.
 protocol: linux
 nodes: [n0]
 config:
