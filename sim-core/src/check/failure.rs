@@ -24,6 +24,18 @@ pub fn fail_node(message: String) -> ! {
 
 /// Ends the run with a violation of [`assertions`](super::builtin::ASSERTIONS), whether or not the scenario lists that
 /// property. Use this when a program that a handler runs has checked something itself.
+///
+/// ```
+/// use sim_core::check::fail_assertion;
+/// use sim_core::report::{Evidence, FailureKind};
+///
+/// fn on_log(line: &str) {
+///     if line.starts_with("CORRUPT") {
+///         fail_assertion(Evidence::new(FailureKind::NodeFailure, format!("the server logged {line}")));
+///     }
+/// }
+/// assert!(std::panic::catch_unwind(|| on_log("CORRUPT page 7")).is_err());
+/// ```
 pub fn fail_assertion(evidence: Evidence) -> ! {
     std::panic::resume_unwind(Box::new(RunStop::Assertion(evidence)))
 }
