@@ -1,5 +1,5 @@
 # learned does not hold under the flaw accepts_only_above_promise: not satisfied within 3s of the
-# last fault: A has not learned the chosen value.
+# last fault: A has not learned a value.
 # Shrunk from seed 0 of scenarios/paxos/duelling_proposers.yaml with
 # config.flaw=accepts_only_above_promise:
 #   from 0 faults, 5 requests, 5 nodes, 4.00s, 1,653 events

@@ -1,5 +1,5 @@
 # learned does not hold under the flaw no_back_off: not satisfied within 3s of the last fault: A has
-# not learned the chosen value.
+# not learned a value.
 # Shrunk from seed 0 of scenarios/paxos/duelling_proposers.yaml with config.flaw=no_back_off:
 #   from 0 faults, 5 requests, 5 nodes, 4.00s, 13,407 events
 #   to   0 faults, 2 requests, 2 nodes, 3.00s, 661 events

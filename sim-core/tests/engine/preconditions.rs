@@ -78,8 +78,8 @@ fn a_goal_that_requests_undo_gets_its_time_after_the_last_one() {
 }
 
 #[test]
-fn other_goals_count_from_the_last_fault() {
-    let expected = "violated: not satisfied within 100ms of the last fault: a request is pending";
+fn other_goals_get_no_more_time_after_a_request() {
+    let expected = "violated: not satisfied within 100ms of the start: a request is pending";
     assert_eq!(result(QuiescenceChecker::default(), 500, 1), expected);
 }
 

@@ -307,7 +307,7 @@ impl LivenessChecker<Paxos> for LearnerTermination {
     fn waiting_for(&self) -> String {
         let uninformed = self.up.iter().find(|(_, knows)| !**knows);
         match (uninformed, self.since) {
-            (Some((node, _)), _) => format!("{node} has not learned the chosen value"),
+            (Some((node, _)), _) => format!("{node} has not learned a value"),
             (None, Some(since)) => {
                 format!("all learners have known the chosen value only since {since}")
             }
@@ -456,7 +456,7 @@ mod tests {
         goal.observe(&step(0, &knows, &[]));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(1)));
         goal.observe(&Step { time: Time::from_nanos(2), ..step(1, &uninformed, &[]) });
-        assert_eq!(goal.waiting_for(), "n1 has not learned the chosen value");
+        assert_eq!(goal.waiting_for(), "n1 has not learned a value");
         goal.crashed(Time::from_nanos(3), NodeId(1));
         assert_eq!(goal.met_since(), Some(Time::from_nanos(3)));
     }

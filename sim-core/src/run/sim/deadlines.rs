@@ -210,7 +210,8 @@ impl Deadlines {
             return (name, format!("not satisfied in the last {length} of the run: {waiting_for}"));
         }
         let within = rounded(deadline.since(self.last_fault));
-        (name, format!("not satisfied within {within} of the last fault: {waiting_for}"))
+        let since = if self.last_fault == Time::ZERO { "start" } else { "last fault" };
+        (name, format!("not satisfied within {within} of the {since}: {waiting_for}"))
     }
 
     /// Returns the names of the properties that could be checked in a run that ends at `end`.
