@@ -26,7 +26,7 @@ use sim_core::history::DataFlow;
 use self::errors::ErrorCounts;
 pub use self::gap::EvidenceGap;
 pub(crate) use self::recovery::{MIN_SILENCE, RecoveryRule};
-pub(crate) use self::sweep::{EvidenceRule, SweepEvidence};
+pub(crate) use self::sweep::{EvidenceRule, MessageRule, SweepEvidence};
 
 /// How often a kind of request must fail, without ever being answered, to prevent a pass. In a short sweep, the few
 /// requests of a rare kind can all fall into an outage.

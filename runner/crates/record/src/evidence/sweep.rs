@@ -8,6 +8,18 @@ use sim_core::{Duration, Time};
 use super::recovery::{FailureStreak, FinalRequests, RecoveryEvidence, RecoveryRule, calm_from};
 use super::{EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
 
+/// What follows if no message between nodes is delivered in a whole sweep.
+#[derive(Clone, Copy, Default, Debug)]
+pub(crate) enum MessageRule {
+    /// Nothing.
+    #[default]
+    Exempt,
+    /// A pass mentions it. A scenario with fixed faults may isolate its nodes on purpose.
+    Expected,
+    /// The sweep is inconclusive.
+    Required,
+}
+
 /// The evidence that a scenario needs in order to pass.
 #[derive(Clone, Debug)]
 pub(crate) struct EvidenceRule {

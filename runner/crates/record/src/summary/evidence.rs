@@ -2,9 +2,11 @@
 
 use super::SweepSummary;
 use crate::checklist::{CheckStatus, Checklist};
-use crate::evidence::{EvidenceGap, RequestCounts};
+use crate::evidence::{EvidenceGap, MessageRule, RequestCounts};
 use crate::property_results::ExpectationKind;
 use sim_text::words::listed;
+
+const OPT_OUT: &str = "set `expect.evidence: optional` if this is intended";
 
 impl SweepSummary {
     /// Returns everything that the sweep's requests have failed to show. A sweep that found a violation needs no further
@@ -36,8 +38,24 @@ impl SweepSummary {
         }
     }
 
+    /// Reports a sweep in which the nodes never communicated. Nodes that serve clients need not try to.
+    fn record_silence(&self, checklist: &mut Checklist) {
+        let (what, advice) = match self.totals.sent {
+            _ if self.totals.delivered > 0 || self.broken_runs() > 0 => return,
+            0 if self.expectations.has_clients => return,
+            0 => ("no node sent a message", "replay a seed to see why"),
+            _ => ("no message was delivered", "check `network` and `faults`"),
+        };
+        match self.conditions.messages {
+            MessageRule::Exempt => {}
+            MessageRule::Expected => checklist.qualify([what.to_owned()]),
+            MessageRule::Required => checklist.doubt([format!("{what}; {advice}, or {OPT_OUT}")]),
+        }
+    }
+
     /// Adds the missing evidence to a checklist that already has the result of each property.
     pub(crate) fn record_evidence(&self, checklist: &mut Checklist) {
+        self.record_silence(checklist);
         let (serious, minor): (Vec<_>, Vec<_>) =
             self.evidence_gaps().into_iter().partition(EvidenceGap::prevents_pass);
         checklist.qualify(minor.iter().map(ToString::to_string));
@@ -53,7 +71,7 @@ impl SweepSummary {
         let names: Vec<_> = unproven.iter().map(|name| self.renames().property(name)).collect();
         let reasons: Vec<String> = serious.iter().map(ToString::to_string).collect();
         let why = format!(
-            "{}, so {} could not be checked; {advice}, or set `expect.evidence: optional` if this is intended",
+            "{}, so {} could not be checked; {advice}, or {OPT_OUT}",
             reasons.join(" and "),
             listed(&names),
         );

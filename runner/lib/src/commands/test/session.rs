@@ -33,7 +33,7 @@ pub(super) struct TestSession<'a> {
 /// The result of a sweep that stops at its first failure.
 enum SweepResult {
     Violated(FailingSeed),
-    Finished { verdict: FinalVerdict, warnings: Vec<String>, lost_every_message: bool },
+    Finished { verdict: FinalVerdict, warnings: Vec<String> },
 }
 
 #[derive(Clone, Copy)]
@@ -58,7 +58,7 @@ impl TestSession<'_> {
                 SweepResult::Violated(failure) => {
                     return Err(self.diagnose_new(source, &**scenario, failure));
                 }
-                SweepResult::Finished { verdict, warnings, lost_every_message } => {
+                SweepResult::Finished { verdict, warnings } => {
                     // These bypass the harness, which hides the output of a test that passes.
                     let notice =
                         |lines: Vec<String>| print_error(ColorMode::Never, &lines.join("\n"));
@@ -73,12 +73,6 @@ impl TestSession<'_> {
                         if !self.saved_regressions()?.is_empty() {
                             notice(vec!["warning: SIM_SEED skips the saved regressions".into()]);
                         }
-                    }
-                    // A test often has no clients, whose requests would show that the system worked.
-                    if lost_every_message && source.has(&["swarm"]) {
-                        let report =
-                            "INCONCLUSIVE: no message was delivered; check `network` and `faults`";
-                        return Err(TestError::new(TestErrorKind::Inconclusive, report));
                     }
                     conclude(source, &verdict)?;
                 }
@@ -183,7 +177,6 @@ impl TestSession<'_> {
             None => SweepResult::Finished {
                 verdict: FinalVerdict::of(&summary, None, false),
                 warnings: summary.warnings().to_vec(),
-                lost_every_message: summary.totals.sent > 0 && summary.totals.delivered == 0,
             },
         })
     }

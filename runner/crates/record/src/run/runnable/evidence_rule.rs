@@ -8,7 +8,7 @@ use sim_core::subject::FaultModel;
 use sim_core::world::{Endpoint, RequestPacing};
 
 use super::RunnableScenario;
-use crate::evidence::{EvidenceRule, MIN_SILENCE, RecoveryRule};
+use crate::evidence::{EvidenceRule, MIN_SILENCE, MessageRule, RecoveryRule};
 
 impl RunnableScenario {
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
@@ -43,6 +43,20 @@ impl RunnableScenario {
                 keeps_quorum: self.keeps_quorum() && self.terms.quorum(&cluster) > 1,
             },
         })
+    }
+
+    /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
+    pub(crate) fn message_rule(&self) -> MessageRule {
+        let outline = self.outline();
+        let is_exempt = self.scenario.is_evidence_optional
+            || outline.world.nodes < 2
+            || !self.scenario.asks.is_empty()
+            || !outline.schedule.is_empty();
+        match (is_exempt, &outline.swarm) {
+            (true, _) => MessageRule::Exempt,
+            (false, None) => MessageRule::Expected,
+            (false, Some(_)) => MessageRule::Required,
+        }
     }
 
     /// The longest time that the scenario or its protocol allows for recovery.
