@@ -18,10 +18,15 @@ use super::vocabulary::{ALWAYS_CHECKED, COMMON, runs_programs};
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
 
+/// The keys that all protocols share. This is not generic, so that callers do not compile the whole schema again.
+fn of_document() -> Value {
+    of_shape(&shape_of::<ScenarioDocument>())
+}
+
 /// Builds the complete scenario schema. `protocols` lists the available protocols, and `parts` yields the subschema for
 /// each protocol.
 pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item = Value>) -> Value {
-    let mut schema = of_shape(&shape_of::<ScenarioDocument>());
+    let mut schema = of_document();
     add_current_keys(&mut schema, &[], Renames::NONE);
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();

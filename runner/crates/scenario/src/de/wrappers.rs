@@ -30,6 +30,8 @@ impl<T> Default for MapEntries<T> {
 }
 
 impl<'de, T: Deserialize<'de>> Deserialize<'de> for Spanned<T> {
+    // Inlined into each field of the schema, this yields huge functions that take long to optimise.
+    #[inline(never)]
     fn deserialize<D: de::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct SpannedVisitor<T>(PhantomData<T>);
 
