@@ -101,7 +101,7 @@ shard() {
 # The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
 # on a crate that changed, which means all of them after a change to the engine.
 protocols() {
-    if is_nightly || has_changed '^(sim-core/(derive/)?src|protocols/src|runner/crates/(scenario|record)/src)/'; then
+    if is_nightly || has_changed '^(sim-core/(checkers/|derive/)?src|protocols/src|runner/crates/(scenario|record)/src)/'; then
         ls protocols/crates
         echo maelstrom
         return

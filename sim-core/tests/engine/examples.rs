@@ -38,7 +38,9 @@ fn read(folder: &Path, sources: &mut Vec<(PathBuf, String)>) {
 #[test]
 fn every_public_type_trait_and_function_has_an_example() {
     let mut sources = Vec::new();
-    read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"), &mut sources);
+    for folder in ["src", "checkers/src"] {
+        read(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), &mut sources);
+    }
     let (mut shown, mut bare) = (0, Vec::new());
     for (path, text) in &sources {
         for (line, has_example) in declarations(text) {

@@ -155,6 +155,7 @@ impl<'a> Counterexample<'a> {
             (DependencyKind::Session | DependencyKind::Time, _) => {
                 format!("{from} was answered before {to} was invoked")
             }
+            _ => format!("{from} must precede {to}"),
         }
     }
 

@@ -180,7 +180,7 @@ impl ListInterner {
             if let Err(why) = self.add(&record, &mut history) {
                 // The rest of the history cannot be checked. If an invalid read has already been found, still report it
                 // as a violation.
-                let wrong = history.reads.direct_anomalies(level).next().cloned();
+                let wrong = history.first_invalid_read(level);
                 let unknown = || Verdict::Unknown(format!("{} {why}", record.id));
                 return wrong.map_or_else(unknown, Verdict::Violated);
             }

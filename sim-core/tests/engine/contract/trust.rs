@@ -168,7 +168,8 @@ fn rule_10_the_engine_uses_no_file_thread_or_clock() {
     let forbidden =
         ["std::fs", "std::thread", "std::time", "std::env", "std::net", "std::io", "println!"];
     let mut files = 0;
-    let mut folders = vec![Path::new(env!("CARGO_MANIFEST_DIR")).join("src")];
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut folders = vec![root.join("src"), root.join("checkers/src")];
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
@@ -197,8 +198,9 @@ fn rule_10_the_engine_has_few_dependencies() {
         .filter_map(|line| line.split(['.', ' ']).next())
         .filter(|name| !name.is_empty())
         .collect();
-    // `erased-serde` and `serde` are optional, and only used to read configs. `sim-derive` is part of this crate, but
-    // procedural macros need their own package.
-    let expected = ["erased-serde", "libm", "rand_chacha", "rand_core", "serde", "sim-derive"];
+    // `erased-serde` and `serde` are optional, and only used to read configs. The last two are parts of this crate
+    // that are compiled separately.
+    let expected =
+        ["erased-serde", "libm", "rand_chacha", "rand_core", "serde", "sim-checkers", "sim-derive"];
     assert_eq!(names, expected);
 }

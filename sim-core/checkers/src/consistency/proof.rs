@@ -11,7 +11,7 @@ use super::reads::VersionHistory;
 use super::{
     Anomaly, CommitStatus, ConsistencyModel, Finding, RequiredOrder, TransactionHistory, Verdict,
 };
-use crate::check::minimal;
+use crate::minimal;
 
 /// Reduces `found` to a minimal set of transactions that still shows an anomaly. Returns `found` unchanged if this
 /// takes too long.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::CommitStatus;
+use crate::consistency::CommitStatus;
 
 /// Checks a queue for lost elements, like Jepsen's `total-queue`. Duplicate deliveries are allowed.
 ///

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::CommitStatus;
+use crate::consistency::CommitStatus;
 
 /// Checks a grow-only set, like Jepsen's `set` and `set-full` and Maelstrom's `broadcast` and `g-set`.
 ///

@@ -2,7 +2,7 @@
 //! of work on long histories.
 
 use super::*;
-use crate::values::rng::{KeyedRng, RngKey};
+use sim_core::rng::{KeyedRng, RngKey};
 
 #[derive(Clone, Debug)]
 struct TestTransaction {

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::CommitStatus;
+use crate::consistency::CommitStatus;
 
 /// Checks the history of a counter that starts at 0. There are two checks: one covers every read, as in Jepsen's
 /// `counter` workload, and the other covers only the final reads, as in Maelstrom's `g-counter` and `pn-counter`

@@ -56,9 +56,16 @@ impl TransactionHistory {
         found
     }
 
+    /// Returns the first read that is an anomaly whichever transactions are added later.
+    #[doc(hidden)]
+    pub fn first_invalid_read(&self, level: ConsistencyModel) -> Option<Finding> {
+        self.reads.direct_anomalies(level).next().cloned()
+    }
+
     /// Returns the shortest dependency cycle of any kind. Returns `None` for models weaker than snapshot isolation,
     /// because they allow some cycles.
-    pub(super) fn shortest_cycle(
+    #[doc(hidden)]
+    pub fn shortest_cycle(
         &self,
         level: ConsistencyModel,
         required_order: RequiredOrder,

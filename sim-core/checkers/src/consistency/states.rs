@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::budget::WorkBudget;
 use super::reads::CandidateWriters;
 use super::{CommitStatus, Finding, RequiredOrder, Transaction, Verdict};
-use crate::check::minimal;
+use crate::minimal;
 
 /// Searches for a serial order of transactions on registers.
 pub(super) fn search(

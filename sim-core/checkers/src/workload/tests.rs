@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::*;
-use crate::check::consistency::CommitStatus;
-use crate::values::rng::{KeyedRng, RngKey};
+use crate::consistency::CommitStatus;
+use sim_core::rng::{KeyedRng, RngKey};
 
 /// The result of [`names`] for a report that has no violations and no notes.
 const NONE: [Vec<&str>; 2] = [Vec::new(), Vec::new()];

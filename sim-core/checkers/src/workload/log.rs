@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::{Anomaly, Finding, Report};
-use crate::check::consistency::{
+use crate::consistency::{
     Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict,
 };
 
