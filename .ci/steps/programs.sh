@@ -35,7 +35,7 @@ build_examples() {
     else
         skip "the example in C: Zig cannot be installed"
     fi
-    is_nightly || has_changed '^runner/crates/programs/' || return 0
+    is_nightly || has_changed '^runner/crates/programs/(examples/python|src/wasi)' || return 0
     if has_python; then
         show python3 $examples/python/pack.py "$SIM_PYTHON/bin/python3.11.wasm" "$SIM_PYTHON/lib/python3.11" \
             $examples/python/broadcast.py -o "$scratch/broadcast.wasm"

@@ -30,7 +30,7 @@ with_server() { # the starter, and its packages
 
 # The sweep passes, and gives the same runs again as two shards.
 passes_twice() {
-    local sweep=(run swarm.yaml --seeds "$(is_nightly && echo 40 || echo 8)") fingerprint
+    local sweep=(run swarm.yaml --seeds "$(is_nightly && echo 40 || echo 4)") fingerprint
     expect_sim 0 '^PASSED' "${sweep[@]}"
     fingerprint=$(grep '^fingerprint' "$scratch/report")
     show "$sim" "${sweep[@]}" --quiet --shard 1/2 --out shards/1 --jobs 1
@@ -65,9 +65,10 @@ check_redis() {
     violates linearizable swarm.yaml --set config.vars.appendfsync=everysec
     "$sim" replay "$failure" --export jepsen >history.edn || [ $? = 1 ]
     expect_sim 1 linearizable check history.edn
-    ! is_nightly || explains_loss appendonly
+    is_nightly || return 0
+    explains_loss appendonly
     shrinks
-    ! is_nightly || violates unique_ids failover.yaml
+    violates unique_ids failover.yaml
 }
 
 check_etcd() {

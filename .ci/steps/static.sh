@@ -17,6 +17,7 @@ step_format() {
 step_lint() {
     local workspace target=${CARGO_TARGET_DIR:-$PWD/target}
     for workspace in "${workspaces[@]}"; do
+        is_nightly || [ "$workspace" = . ] || has_changed "^$workspace/.*\.(rs|toml)$" || continue
         # One target folder lets the workspaces share dependencies. Nothing is linked, so libFuzzer need not be built.
         (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --target-dir "$target" \
             --workspace --all-targets -- -D warnings)

@@ -75,8 +75,9 @@ step_loader() {
 
 # The tutorial, the crates that a release of `sim new` wrote and, at night, also those that it writes today.
 step_starters() {
-    # The tokio service builds the simulator once more, together with an HTTP client and server.
-    local tests=(released:: sabotage:: --skip tokio_service)
+    # The tokio service builds the simulator once more, together with an HTTP client and server. The workloads are
+    # a crate each.
+    local tests=(released:: sabotage:: --skip tokio_service --skip each_workload)
     ! is_nightly || tests=(released:: sabotage:: own::)
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 --skip under_ptrace "${tests[@]}"
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
@@ -84,9 +85,10 @@ step_starters() {
 
 # The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
 step_tokio() {
-    local profile=test
-    ! is_nightly || profile=release
-    (cd runner/tokio && show cargo test --workspace --profile "$profile")
+    # These two packages build large libraries of other projects.
+    local flags=(--exclude sim-tokio-published --exclude sim-tokio-peer)
+    ! is_nightly || flags=(--release)
+    (cd runner/tokio && show cargo test --workspace "${flags[@]}")
     (cd runner/tokio/conformance/real && show cargo test)
     if is_nightly; then
         (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)

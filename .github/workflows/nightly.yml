@@ -42,6 +42,7 @@ jobs:
           - { step: mutants }
           - { step: released }
           - { step: install }
+          - { step: lint }
     runs-on: ubuntu-latest
     container: ${{ matrix.container }}
     timeout-minutes: 240
