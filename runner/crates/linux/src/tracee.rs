@@ -5,6 +5,7 @@
 //! type is not `Send`.
 
 mod mappings;
+mod pinning;
 mod raw;
 mod spin;
 mod watchdog;
@@ -15,6 +16,7 @@ use std::marker::PhantomData;
 use std::ops::Range;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::Path;
+use std::rc::Rc;
 
 use bytemuck::Pod;
 use nix::errno::Errno;
@@ -26,6 +28,7 @@ use nix::unistd::Pid;
 use syscalls::Sysno;
 
 pub(crate) use self::mappings::Mapping;
+use self::pinning::PinnedCore;
 use self::watchdog::Watchdog;
 use crate::abi::{CStructBuilder, GuestPtr, PAGE, SECOND, field};
 use crate::termination::{SyscallError, SyscallResult, Termination, fail, unsupported};
@@ -75,6 +78,8 @@ pub(crate) struct Tracee {
     blank_extended: Vec<u8>,
     /// Whether the processor makes `cpuid` fault.
     pub(crate) traps_cpuid: bool,
+    /// The core on which this process and its thread in the simulator take turns.
+    core: Option<Rc<PinnedCore>>,
     not_send: PhantomData<*const ()>,
 }
 
@@ -84,9 +89,11 @@ impl Tracee {
     /// program.
     pub(crate) fn spawn() -> Result<Self, Termination> {
         let refused = |error: &str| format!("this system does not allow `ptrace` ({error})");
+        let core = PinnedCore::of_this_thread();
         let pid = raw::spawn_traced()
             .map_err(|error| Termination::Unsupported(refused(&error.to_string())))?;
         let mut tracee = Self::adopt(pid, raw::zeroed_registers(), Vec::new())?;
+        tracee.core = core;
         let options = Options::PTRACE_O_EXITKILL | Options::PTRACE_O_TRACESYSGOOD;
         ptrace::setoptions(pid, options)
             .map_err(|error| Termination::Unsupported(refused(error.desc())))?;
@@ -106,6 +113,7 @@ impl Tracee {
         let mut child =
             Self::adopt(Pid::from_raw(pid as i32), self.blank, self.blank_extended.clone())?;
         child.traps_cpuid = self.traps_cpuid;
+        child.core.clone_from(&self.core);
         child.watchdog.replace(Some(Watchdog::start(child.pid).map_err(control_error)?));
         Ok(child)
     }
@@ -120,6 +128,7 @@ impl Tracee {
             blank,
             blank_extended,
             traps_cpuid: false,
+            core: None,
             not_send: PhantomData,
         };
         tracee.wait()?;
