@@ -118,10 +118,14 @@ class Etcd(Client):
         first = due = recent_revision()
         last = max(first, Known.revision)
         create = {"create_request": {**ALL_KEYS, "start_revision": first}}
+        is_created = False
         for reply in self.stream("watch", create, *requests):
             if reply.get("canceled"):
                 raise Refused("the revision has been compacted", MISMATCH)
-            if not reply.get("created") and not reply.get("events"):
+            # A progress notification only covers the watches that the server has confirmed.
+            if reply.get("created"):
+                is_created = True
+            elif is_created and not reply.get("events"):
                 claimed = int(reply["header"]["revision"])
                 if claimed >= due:
                     violation("a watch reported progress early", f"{claimed} before event {due}")
