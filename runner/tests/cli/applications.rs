@@ -209,6 +209,38 @@ fn a_crash_test_passes_only_if_its_check_did_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn faults_can_aim_at_replies_and_syncs_under_ptrace() {
+    let sandbox = &sandbox(SERVICE);
+    let replay = |point: &str, parts: &[&str]| {
+        let settings = [
+            "config.points={ probed: ~, replied: ~, syncing: ~ }",
+            "config.env.ON_PROBE=echo 1 >f; echo written >&2; sync f; echo durable >&2",
+            "disk.fsync=5ms",
+            "clients.mix={ probe: 1 }",
+            &format!("faults=[{{ crash: it, when: {{ reached: {point} }}, lasting: 10ms }}]"),
+        ];
+        expect(sandbox, "replay", &settings, 0, parts)
+    };
+    replay("replied", &["client: written", "client: durable", "crash"]);
+    assert!(!replay("syncing", &["client: written", "crash"]).contains("client: durable"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_rolling_action_visits_every_node_under_ptrace() {
+    let swarm = "swarm: { enable_chance: 100%, faults: { actions: { note: { every: 1s } } } }";
+    let scenario =
+        SERVICE.replace("for: 6s", "chaos: 4s, calm: 1s").replace("[n0]", "[n0, n1, n2]");
+    let sandbox = &sandbox(&(scenario + swarm));
+    for (target, nodes) in [("rolling", 3), ("one", 1)] {
+        let target = format!("swarm.faults.actions.note.target={target}");
+        let text = expect(sandbox, "replay", &[&target], 0, &[]);
+        assert_eq!((0..3).filter(|n| text.contains(&format!("on n{n} as node"))).count(), nodes);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn mistakes_in_declarations_are_refused_under_ptrace() {
     let sandbox = &sandbox(SERVICE);
     for (setting, message) in [

@@ -38,6 +38,10 @@ const RESTART_DELAY: Duration = Duration::from_secs(1);
 /// How many lines of a server's log to include in an error message.
 const QUOTED_LINES: usize = 5;
 
+// Moments at which to aim faults. They only count where a scenario declares them as coverage points.
+const REPLIED: &str = "replied";
+const SYNCING: &str = "syncing";
+
 // The numbers of the devices through which lines bypass the server's log and the disk.
 const SDK_CHANNEL: u8 = 0;
 const ACTION_CHANNEL: u8 = 1;
@@ -348,7 +352,10 @@ impl Host {
                     self.events.push(HostOutput::Reached(WROTE));
                 }
             }
-            Effect::Barrier(ticket) => self.events.push(HostOutput::Sync(ticket)),
+            Effect::Barrier(ticket) => {
+                self.events.push(HostOutput::Sync(ticket));
+                self.reach_if_declared(SYNCING);
+            }
             Effect::ServerLog(line) => self.on_server_log(&line),
             Effect::Channel(SDK_CHANNEL, line) => self.on_sdk_line(&line)?,
             Effect::Channel(_, line) => self.on_action_log(line),
@@ -452,7 +459,14 @@ impl Host {
             RequestId { client, number },
             Request::from_text(line.body.get()),
         ));
+        self.reach_if_declared(REPLIED);
         Ok(())
+    }
+
+    fn reach_if_declared(&mut self, point: &'static str) {
+        if self.plan.points_without_pattern.contains(&point) {
+            self.events.push(HostOutput::Reached(point));
+        }
     }
 
     fn on_exit(

@@ -54,6 +54,7 @@ pub(super) struct LaunchPlan {
     pub(super) ready: Option<Regex>,
     pub(super) roles: Vec<(&'static str, Regex)>,
     pub(super) points: Vec<(&'static str, Regex)>,
+    pub(super) points_without_pattern: Vec<&'static str>,
     /// The entries of `vars` that the node's templates mention.
     pub(super) used_variables: Vec<String>,
 }
@@ -132,6 +133,12 @@ impl LaunchPlan {
             ready,
             roles,
             points,
+            points_without_pattern: config
+                .points
+                .iter()
+                .filter(|(_, pattern)| pattern.is_none())
+                .map(|(name, _)| intern(name))
+                .collect(),
             used_variables,
         })
     }
