@@ -8,6 +8,8 @@ check_crash() {
 check_web() {
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 10
     violates assertions swarm.yaml --set config.env.IDEMPOTENT=no
+    sed -i -E 's/^( +)assert (.*)/\1__import__("unittest").TestCase().assertTrue(\2)/' client.py
+    violates assertions swarm.yaml --set config.env.IDEMPOTENT=no
 }
 
 check_sql() {

@@ -75,6 +75,7 @@ check_etcd() {
     passes_twice
     sabotage_server n0,n1
     released_starter_passes etcd
+    expect_sim 0 '^PASSED' run members.yaml
     violates linearizable swarm.yaml --set config.env.READS=serializable
     violates linearizable swarm.yaml --set config.vars.no_fsync=true
     shrinks

@@ -146,12 +146,16 @@ def report_own_assertion(error: BaseException | None) -> bool:
     # Importing this takes long, and most runs do not need it.
     import traceback
 
-    frame = traceback.extract_tb(error.__traceback__)[-1]
-    file = os.path.relpath(frame.filename, os.path.dirname(sys.argv[0]))
-    if file.startswith("..") or "site-packages" in file:
-        return False
-    violation(f"{file}:{frame.lineno}", str(error) or frame.line)
-    return True
+    # A library's own assertion is its error, unless it is a helper such as `assertEqual`.
+    is_assertion = True
+    for frame in reversed(traceback.extract_tb(error.__traceback__)):
+        file = os.path.relpath(frame.filename, os.path.dirname(sys.argv[0]))
+        if not file.startswith("..") and "site-packages" not in file:
+            if is_assertion:
+                violation(f"{file}:{frame.lineno}", str(error) or frame.line)
+            return is_assertion
+        is_assertion = frame.name.startswith("assert") or "/unittest/" in file
+    return False
 
 
 def serve(connect: type[Client]) -> None:

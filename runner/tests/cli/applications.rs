@@ -158,6 +158,8 @@ fn each_kind_of_action_has_its_effect_under_ptrace() {
     let both =
         "script=[{ at: 1s, through: n0, do: freeze }, { at: 1100ms, through: n0, do: edit }]";
     expect(sandbox, "replay", &[both], 0, &["killed a server", "serves other"]);
+    let slow = ["config.actions.edit.run=sleep 99", "script=[{ at: 1s, through: n0, do: edit }]"];
+    expect(sandbox, "replay", &slow, 0, &["outlasted its `grace`", "serves good"]);
 }
 
 #[test]
@@ -178,7 +180,7 @@ fn only_damage_excuses_a_refusal_to_start_under_ptrace() {
 #[ignore = "needs ptrace"]
 fn a_swarm_draws_actions_and_shrinking_removes_them_under_ptrace() {
     let swarm = "swarm:\n  enable_chance: 100%\n  faults: { actions: { note: { every: 300ms..400ms }, edit: { every: 1s..2s } } }\n";
-    let sandbox = &sandbox(&(SERVICE.replace("for: 6s", "chaos: 6s, calm: 2s") + swarm));
+    let sandbox = &sandbox(&(SERVICE.replace("for: 6s", "chaos: 8s, calm: 2s") + swarm));
     expect(
         sandbox,
         "run",
@@ -186,6 +188,8 @@ fn a_swarm_draws_actions_and_shrinking_removes_them_under_ptrace() {
         1,
         &["`note` never succeeded"],
     );
+    let hangs = ["config.actions.note.run=sleep 999", "run.seeds=1000"];
+    expect(sandbox, "run --seeds=1", &hangs, 3, &["`note` was not tested"]);
     expect(sandbox, "run", &["config.actions.note.run=typo"], 3, &["`note` cannot run"]);
     expect(sandbox, "run", &["config.forbid=[other]"], 1, &[]);
     let failure = "results/a/failures/assertions-0.json";
@@ -201,7 +205,15 @@ fn a_crash_test_passes_only_if_its_check_did_under_ptrace() {
     let sandbox = &sandbox(CRASH_TEST);
     expect(sandbox, "run", &[], 0, &[]);
     expect(sandbox, "run", &["config.env.SYNC=true"], 1, &["last printed: 7"]);
-    expect(sandbox, "run", &["faults=[]"], 3, &["checked"]);
+    expect(sandbox, "run", &["faults=[]"], 3, &["did not reach `checked`"]);
+    expect(sandbox, "run", &["config.check=true && false"], 2, &["`&&` would be an argument"]);
+    expect(sandbox, "run", &["config.forbid=[^7]"], 1, &["forbidden line: 7"]);
+    let late = [
+        "config.workload=sh -c 'echo >f; sleep 1; echo 7'",
+        "config.check=true",
+        "faults=[{ crash: it, when: { reached: wrote, chance: 30%, times: 1 }, lasting: 1s }]",
+    ];
+    expect(sandbox, "run --seeds=10", &late, 0, &["flush its output"]);
     expect(sandbox, "run", &["config.check=sleep 99"], 1, &["did not end within 30s"]);
     expect(sandbox, "run", &["config.check=sh -c typo"], 3, &["not found"]);
     expect(sandbox, "run", &["config.workload=sh -c 'exit 4'"], 1, &["the workload on n0 failed"]);
@@ -217,12 +229,14 @@ fn faults_can_aim_at_replies_and_syncs_under_ptrace() {
             "config.env.ON_PROBE=echo 1 >f; echo written >&2; sync f; echo durable >&2",
             "disk.fsync=5ms",
             "clients.mix={ probe: 1 }",
-            &format!("faults=[{{ crash: it, when: {{ reached: {point} }}, lasting: 10ms }}]"),
+            &format!(
+                "faults=[{{ crash: it, when: {{ reached: {point}, times: 1 }}, lasting: 10ms }}]"
+            ),
         ];
         expect(sandbox, "replay", &settings, 0, parts)
     };
-    replay("replied", &["client: written", "client: durable", "crash"]);
-    assert!(!replay("syncing", &["client: written", "crash"]).contains("client: durable"));
+    assert!(!replay("replied", &["note durable", "crash n0"]).contains("loses"));
+    replay("syncing", &["note written", "crash n0", "loses (ext4) create data/f"]);
 }
 
 #[test]

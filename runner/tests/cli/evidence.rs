@@ -140,15 +140,20 @@ fn nodes_without_clients_must_communicate() {
     let sandbox = Sandbox::new();
     sandbox.write(
         "s.yaml",
-        "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms }\nrun: { chaos: 4s, calm: 2s, seeds: 4 }\n\
+        "protocol: raft\nnodes: [A, B]\nnetwork: { latency: 1ms }\nrun: { chaos: 4s, calm: 2s, seeds: 4 }\n\
          expect: { always: [one_leader_per_term] }",
     );
     let swarm = "--set=swarm={ enable_chance: 100%, faults: { crash: { every: 1s, lasting: 10ms, at_most: any } } }";
     let run = |flags: &[&str]| sandbox.sim(&[&["run", "s.yaml"], flags].concat());
     run(&[swarm]).assert_code(0);
-    let lost = "--set=network.links={ 'A,B,C -> A,B,C': { loss: 100% } }";
+    let lost = "--set=network.links={ 'A -> B': { loss: 100% }, 'B -> A': { loss: 100% } }";
     assert!(run(&[swarm, lost]).assert_code(3).words().contains("no message was delivered"));
-    assert!(run(&[lost, "--set=run={ for: 6s, seeds: 4 }"]).assert_code(0).words().contains("no message was delivered"));
+    assert!(
+        run(&[lost, "--set=run={ for: 6s, seeds: 4 }"])
+            .assert_code(0)
+            .words()
+            .contains("no message was delivered")
+    );
     run(&[swarm, lost, "--set=expect.evidence=optional"]).assert_code(0);
     let idle = "--set=config.election_timeout=90s..99s";
     assert!(run(&[swarm, idle]).assert_code(3).words().contains("no node sent a message"));

@@ -84,6 +84,16 @@ impl RunReport {
         })
     }
 
+    /// The properties that the run gave no occasion to check, and the reasons.
+    pub(crate) fn without_occasion(&self) -> impl Iterator<Item = (&'static str, &Reason)> {
+        self.results.iter().filter_map(|(property, result)| match result {
+            PropertyResult::NotChecked(reason) if reason.kind == ReasonKind::NothingToCheck => {
+                Some((*property, reason))
+            }
+            _ => None,
+        })
+    }
+
     /// Whether no property was violated or left undecided.
     #[must_use]
     pub fn has_passed(&self) -> bool {

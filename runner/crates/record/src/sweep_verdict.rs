@@ -178,6 +178,9 @@ impl SweepSummary {
             ));
         }
         CheckStatus::NotChecked(match row.tense {
+            ExpectationKind::Sometimes if self.has_only_failed_attempts(property) => {
+                format!("`{name}` was not tested")
+            }
             ExpectationKind::Sometimes | ExpectationKind::Often => {
                 return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));
             }
@@ -217,9 +220,12 @@ impl SweepSummary {
             _ if self.conditions.inapplicable.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
-            _ if self.broken_runs() < self.ran => match self.latencies.count() {
-                0 => format!("{name} was never checked, because no request was answered"),
-                _ => format!("{name} was never checked"),
+            _ if self.broken_runs() < self.ran => match self.unchecked_reasons.get(property) {
+                Some(why) => format!("{name} was never checked, because {why}"),
+                None if self.latencies.count() == 0 => {
+                    format!("{name} was never checked, because no request was answered")
+                }
+                None => format!("{name} was never checked"),
             },
             // This is the implicit check of the script's expected replies. Allow it to be skipped, because a violation
             // that the scenario expects may end every run before the script finishes.

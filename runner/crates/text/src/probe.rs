@@ -20,6 +20,10 @@ pub const DISK_MODEL_TOPIC: &str = "disk model";
 /// that point.
 pub const UNREACHED_TOPIC: &str = "unreached:";
 
+/// Like [`UNREACHED_TOPIC`], for a point that a run tried to reach. If the scenario requires the point, even a short
+/// sweep cannot put its absence down to chance.
+pub const ATTEMPTED_TOPIC: &str = "attempted:";
+
 thread_local! {
     /// The probe of the node that is taking a step.
     static CURRENT: RefCell<Option<Probe>> = const { RefCell::new(None) };

@@ -90,7 +90,7 @@ pub(super) struct ActionConfig {
     pub(super) restart: Option<DelayDistribution>,
     /// The signal that asks the server to shut down.
     pub(super) signal: Option<StopSignal>,
-    /// How long the shutdown may take before the server is killed.
+    /// How long the shutdown, and then the script, may each take before it is killed.
     pub(super) grace: Option<Duration>,
     /// What the node runs from this restart on.
     pub(super) upgrade: Option<UpgradeConfig>,
@@ -102,7 +102,10 @@ impl ActionConfig {
     }
 
     pub(super) fn longest_outage(&self) -> Duration {
-        let restart = self.restart.map(|down| down.longest().saturating_add(self.grace()));
+        let script = if self.run.is_some() { self.grace() } else { Duration::ZERO };
+        let restart = self
+            .restart
+            .map(|down| down.longest().saturating_add(self.grace()).saturating_add(script));
         restart.or_else(|| self.pause.map(DelayDistribution::longest)).unwrap_or_default()
     }
 }

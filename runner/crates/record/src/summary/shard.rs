@@ -54,6 +54,8 @@ pub struct ShardSummary {
     warnings: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     warning_topics: BTreeMap<String, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    unchecked_reasons: BTreeMap<InternedName, String>,
 }
 
 /// The results of one run that a shard file stores individually, because they must be accumulated in seed order.
@@ -173,6 +175,11 @@ impl ShardSummary {
             evidence: summary.evidence.clone(),
             warnings: summary.warnings().to_vec(),
             warning_topics: summary.warning_topics.clone(),
+            unchecked_reasons: summary
+                .unchecked_reasons
+                .iter()
+                .map(|(property, why)| (InternedName(property), why.clone()))
+                .collect(),
         }
     }
 
@@ -232,6 +239,9 @@ impl ShardSummary {
             );
         }
         summary.drop_refuted_warnings();
+        for (InternedName(property), why) in self.unchecked_reasons {
+            summary.unchecked_reasons.entry(property).or_insert(why);
+        }
         for (InternedName(property), (count, lowest)) in self.undecided {
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;

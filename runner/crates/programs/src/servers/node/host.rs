@@ -418,23 +418,33 @@ impl Host {
         {
             self.become_ready(Some(job));
         }
-        if !self.is_installing
-            && let Some(pattern) = self.plan.forbidden.iter().find(|it| matches(it))
-        {
-            let text = format!(
-                "the server on {} logged a forbidden line: {}",
-                self.plan.host(),
-                clipped(&plain)
-            );
-            self.fail(format!("forbidden line /{pattern}/"), text);
-        }
+        self.fail_if_forbidden("server", line);
         let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
             patterns.iter().filter(|(_, pattern)| matches(pattern)).map(|(name, _)| *name)
         });
         self.events.extend(roles.map(HostOutput::Role).chain(points.map(HostOutput::Reached)));
     }
 
+    /// The installation is exempt, because a server's first start often logs errors that later ones must not.
+    fn fail_if_forbidden(&mut self, program: &str, line: &str) {
+        let plain = without_colours(line);
+        if !self.is_installing
+            && let Some(pattern) =
+                self.plan.forbidden.iter().find(|it| it.is_match(&plain) || it.is_match(line))
+        {
+            let text = format!(
+                "the {program} on {} logged a forbidden line: {}",
+                self.plan.host(),
+                clipped(&plain)
+            );
+            self.fail(format!("forbidden line /{pattern}/"), text);
+        }
+    }
+
     fn on_client_log(&mut self, line: String) {
+        if self.plan.crash_test.is_some() {
+            self.fail_if_forbidden("crash test", &line);
+        }
         probe::log("client", &line);
         self.client_log.add(&line);
         self.events.push(HostOutput::ClientLog(line));

@@ -9,7 +9,7 @@ use sim_core::report::{Warning, warn};
 use sim_core::rng::KeyedRng;
 use sim_core::{RequestId, Time};
 use sim_linux::{JobId, Termination};
-use sim_text::probe;
+use sim_text::probe::{self, ATTEMPTED_TOPIC};
 
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
@@ -37,6 +37,8 @@ pub(crate) struct ActionRun {
 #[derive(Default)]
 pub(super) struct RunningActions {
     shutdown: Option<Shutdown>,
+    /// The script that keeps the server down, and when it is killed.
+    blocking_script: Option<(JobId, Time)>,
     scripts: Vec<(JobId, ActionRun)>,
     log: LogExcerpt,
 }
@@ -49,7 +51,14 @@ struct Shutdown {
 
 impl RunningActions {
     pub(super) fn deadline(&self) -> Option<Time> {
-        self.shutdown.as_ref().map(|shutdown| shutdown.kill_at)
+        let script = self.blocking_script.map(|(_, kill_at)| kill_at);
+        self.shutdown.as_ref().map(|shutdown| shutdown.kill_at).or(script)
+    }
+
+    fn take_script(&mut self, job: JobId) -> ActionRun {
+        self.blocking_script.take_if(|(script, _)| *script == job);
+        let index = self.scripts.iter().position(|(script, _)| *script == job);
+        self.scripts.remove(index.expect("the job is a script")).1
     }
 
     pub(super) fn has_script(&self, job: JobId) -> bool {
@@ -68,6 +77,8 @@ impl Host {
             self.answer(&run, Err((UNAVAILABLE, "the node has no such action".into())));
             return Ok(());
         };
+        let text = format!("every attempt at `{}` failed or did not finish", run.name);
+        warn(Warning::new(format!("{ATTEMPTED_TOPIC}{}", run.name), text));
         let config = &action.config;
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),
@@ -92,6 +103,19 @@ impl Host {
     }
 
     pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
+        if let Some((job, _)) = self.actions.blocking_script.filter(|(_, kill_at)| *kill_at <= now)
+        {
+            let run = self.actions.take_script(job);
+            let text = format!(
+                "the script of `{}` was killed, because it outlasted its `grace`",
+                run.name
+            );
+            warn(Warning::new(format!("script of {}", run.name), &text));
+            self.guest.kill_job(job);
+            let failure = format!("it was too slow{}", self.actions.log);
+            self.on_action_log(text);
+            self.finish(now, run, Err((FAILED, failure)));
+        }
         let Some(shutdown) = self.actions.shutdown.as_ref().filter(|it| it.kill_at <= now) else {
             return Ok(());
         };
@@ -117,6 +141,11 @@ impl Host {
                 let mut script = script.clone();
                 script.environment.push(format!("SIM_ROLE={}", run.role));
                 let job = self.start(&script)?;
+                let config = &plan.actions[run.name].config;
+                // Liveness limits begin after the longest outage, so the outage needs a bound.
+                if config.restart.is_some() {
+                    self.actions.blocking_script = Some((job, now + config.grace()));
+                }
                 self.actions.log = LogExcerpt::default();
                 self.actions.scripts.push((job, run));
             }
@@ -145,8 +174,7 @@ impl Host {
         job: JobId,
         end: &Termination,
     ) -> Result<(), ConfigError> {
-        let index = self.actions.scripts.iter().position(|(script, _)| *script == job);
-        let (_, run) = self.actions.scripts.remove(index.expect("the job is a script"));
+        let run = self.actions.take_script(job);
         let failure = format!("{end}{}", self.actions.log);
         if cannot_run(end) {
             let what =

@@ -14,6 +14,9 @@ use crate::log::clipped;
 use crate::servers::node::plan::PRINTED_FILE;
 use crate::servers::{CHECKED, FINISHED, PRINTED};
 
+/// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
+const CHECK_HAD_INPUT: &str = "check_had_input";
+
 /// How long a check may take before it counts as stuck.
 const CHECK_LIMIT: Duration = Duration::from_secs(30);
 
@@ -56,11 +59,15 @@ impl Host {
             (None, _) => CrashTestPhase::Idle,
             (Some(test), None) => {
                 self.notes(|notes| notes.printed = Some(String::new()));
-                let text = "the workload printed no line before a crash; if it should have, make it flush its output";
-                warn_unless_reached(PRINTED, text.into());
                 CrashTestPhase::Working(self.start(&test.workload)?)
             }
             (Some(test), Some(printed)) => {
+                if printed.is_empty() {
+                    let text = "the workload printed no line before a crash; if it should have, make it flush its output";
+                    warn_unless_reached(CHECK_HAD_INPUT, text.into());
+                } else {
+                    self.events.push(HostOutput::Reached(CHECK_HAD_INPUT));
+                }
                 self.install(PRINTED_FILE, BuiltinFsEntry::File(printed.into()))?;
                 CrashTestPhase::Checking {
                     job: self.start(&test.check)?,

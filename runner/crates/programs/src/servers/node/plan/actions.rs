@@ -78,10 +78,7 @@ impl LaunchPlanBuilder<'_> {
                 .is_ok_and(|it| Path::new(new.executable.path()).starts_with(it))
         };
         if upgrade.command.is_none() && !self.directories(path)?.iter().any(has_program) {
-            let what = format!(
-                "the upgrade's `path` does not contain the server, so {} would run",
-                new.executable.path()
-            );
+            let what = "the upgrade's `path` does not contain the server";
             return Err(self.error(KEY, what, "correct the path, or give the upgrade a `command`"));
         }
         Ok(Some(new))

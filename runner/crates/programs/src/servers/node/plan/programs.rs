@@ -56,6 +56,17 @@ impl LaunchPlanBuilder<'_> {
     /// Resolves a command line of a crash test. A file in the current folder takes precedence over an installed program.
     fn tool(&self, key: &'static str, template: &str) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words(key, template)?;
+        let is_unquoted = |word: &&String| template.split_whitespace().any(|it| it == *word);
+        let is_operator =
+            |word: &&String| word.ends_with(';') || word.contains(['&', '|', '<', '>']);
+        if let Some(word) = arguments.iter().filter(is_unquoted).find(is_operator) {
+            let what = format!("no shell runs this command, so `{word}` would be an argument");
+            return Err(self.error(
+                key,
+                what,
+                "write `sh -c '...'` or a script, or quote the argument",
+            ));
+        }
         let is_own = |name: &str| Path::new(name).is_relative() && Path::new(name).is_file();
         if is_own(&name) {
             return self.command(self.own(key, &name)?, arguments, false);
@@ -180,8 +191,8 @@ impl LaunchPlanBuilder<'_> {
         if self.config.antithesis {
             written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
         }
-        // A line that stays in a buffer would be missing from the check's input.
-        if self.config.workload.is_some() {
+        // A line that stays in a buffer would be missing from the check's input, or escape `forbid`.
+        if self.config.workload.is_some() || !self.config.forbid.is_empty() {
             written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());
         }
         let environment = written.iter().map(variable).collect::<Result<_, _>>()?;
