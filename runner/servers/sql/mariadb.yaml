@@ -22,7 +22,7 @@ config:
       innodb_snapshot_isolation = {{ snapshots }}
   ready: ready for connections
   actions:
-    flush: { run: mariadb --host n0 --execute 'FLUSH TABLES' }
+    flush: { run: mariadb --skip-ssl --host n0 --execute 'FLUSH TABLES' }
   client: client.py
 network: { latency: 100us..1ms }
 disk: { fsync: 1ms }
