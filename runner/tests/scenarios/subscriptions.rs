@@ -8,6 +8,22 @@ use sim_runner::scenario::ScenarioSource;
 
 use crate::root;
 
+/// The protocols that have subscriptions of their own.
+const SUBSCRIBERS: [&str; 12] = [
+    "causal_store",
+    "crdt",
+    "dynamo",
+    "gossip",
+    "lock_service",
+    "nakamoto",
+    "paxos",
+    "quorum_store",
+    "raft",
+    "regions",
+    "saga",
+    "two_phase_commit",
+];
+
 fn assert_same_results(catalogue: &Catalogue, name: &str, overrides: &[String]) {
     let source = ScenarioSource::read(root().join(format!("scenarios/{name}.yaml")));
     let source = source.and_then(|source| source.with_overrides(overrides));
@@ -40,19 +56,21 @@ fn every_flaw_is_found_at_the_same_event_without_subscriptions() {
 
 /// A run ends at its first violation, so a checker that is usually second is only tested when it runs alone.
 #[test]
-fn each_invariant_of_raft_gives_the_same_results_on_its_own() {
+fn each_invariant_gives_the_same_results_on_its_own() {
     let catalogue = Catalogue::standard();
-    let raft = catalogue.entries().find(|entry| entry.name() == "raft").expect("Raft is built in");
-    let partition = ScenarioSource::read(root().join("scenarios/partition.yaml"));
-    let partition = partition.and_then(|source| catalogue.prepare(&source));
-    for invariant in partition.expect("the scenario is valid").expectations().always {
-        let only = [format!("expect={{ always: [{invariant}] }}")];
-        for flaw in raft.flaws() {
-            assert_same_results(
-                &catalogue,
-                &format!("raft/flaws/{}", raft.renames().flaw(flaw.name)),
-                &only,
-            );
+    for protocol in SUBSCRIBERS {
+        let entry = catalogue.entries().find(|entry| entry.name() == protocol);
+        let entry = entry.expect("the protocol is built in");
+        let swarm = ScenarioSource::read(root().join(format!("scenarios/{protocol}/swarm.yaml")));
+        let swarm = swarm.and_then(|source| catalogue.prepare(&source));
+        let invariants = swarm.expect("the scenario is valid").expectations().always;
+        assert!(!invariants.is_empty(), "{protocol}");
+        for invariant in invariants {
+            let only = [format!("expect={{ always: [{invariant}] }}")];
+            for flaw in entry.flaws() {
+                let scenario = format!("{protocol}/flaws/{}", entry.renames().flaw(flaw.name));
+                assert_same_results(&catalogue, &scenario, &only);
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Decides which checkers observe a step, according to their [subscriptions](Subscription).
 
-use std::ops::{BitOrAssign, Range};
+use std::ops::BitOrAssign;
 
 use crate::contract::protocol::Protocol;
 use crate::observe::subscription::{MAX_ASPECTS, Subscription};
@@ -15,8 +15,7 @@ pub(crate) struct UnobservedChanges {
 
 impl UnobservedChanges {
     /// Every checker observes the first step of a process.
-    pub(crate) const NEW_PROCESS: Self =
-        Self { digests: [0; MAX_ASPECTS], due: CheckerSet(u64::MAX) };
+    pub(crate) const NEW_PROCESS: Self = Self { digests: [0; MAX_ASPECTS], due: CheckerSet::EVERY };
 }
 
 /// The number of invariants, and of liveness checkers, whose subscriptions are used. Any others observe every step.
@@ -27,6 +26,8 @@ const TRACKED: usize = 32;
 pub(crate) struct CheckerSet(u64);
 
 impl CheckerSet {
+    const EVERY: Self = Self(u64::MAX);
+
     pub(crate) const fn invariant(position: usize) -> Self {
         Self(if position < TRACKED { 1 << position } else { 0 })
     }
@@ -35,16 +36,40 @@ impl CheckerSet {
         Self(Self::invariant(position).0 << TRACKED)
     }
 
-    /// Iterates over the positions of the invariants to call, out of `count`.
+    /// Calls `visit` for each of the `invariants` in this set, in order, until it returns something.
     #[inline(always)]
-    pub(crate) const fn invariants(self, count: usize) -> Positions {
-        Positions { bits: self.0 as u32, untracked: TRACKED..count }
+    pub(crate) fn find_in_invariants<T, R>(
+        self,
+        invariants: &mut [T],
+        mut visit: impl FnMut(&mut T) -> Option<R>,
+    ) -> Option<R> {
+        // A plain loop is cheaper than a scan of the bits, and is all that a protocol without subscriptions needs.
+        let (mut bits, untracked) = match self.0 as u32 {
+            u32::MAX => (0, 0),
+            bits => (bits, TRACKED),
+        };
+        while bits != 0 {
+            if let Some(found) = visit(&mut invariants[bits.trailing_zeros() as usize]) {
+                return Some(found);
+            }
+            bits &= bits - 1;
+        }
+        invariants.get_mut(untracked..)?.iter_mut().find_map(visit)
     }
 
-    /// Iterates over the positions of the liveness checkers to call, out of `count`.
+    /// Calls `visit` for each of the `invariants` in this set, in order.
     #[inline(always)]
-    pub(crate) const fn goals(self, count: usize) -> Positions {
-        Self(self.0 >> TRACKED).invariants(count)
+    pub(crate) fn for_invariants<T>(self, invariants: &mut [T], mut visit: impl FnMut(&mut T)) {
+        self.find_in_invariants(invariants, |invariant| {
+            visit(invariant);
+            None::<()>
+        });
+    }
+
+    /// Calls `visit` for each of the liveness checkers in this set, in order.
+    #[inline(always)]
+    pub(crate) fn for_goals<T>(self, goals: &mut [T], visit: impl FnMut(&mut T)) {
+        Self(self.0 >> TRACKED).for_invariants(goals, visit);
     }
 
     /// Returns this set if `condition` holds, and otherwise the empty set.
@@ -58,26 +83,6 @@ impl BitOrAssign for CheckerSet {
     #[inline(always)]
     fn bitor_assign(&mut self, other: Self) {
         self.0 |= other.0;
-    }
-}
-
-/// The positions of checkers, in ascending order.
-pub(crate) struct Positions {
-    bits: u32,
-    untracked: Range<usize>,
-}
-
-impl Iterator for Positions {
-    type Item = usize;
-
-    #[inline(always)]
-    fn next(&mut self) -> Option<usize> {
-        if self.bits == 0 {
-            return self.untracked.next();
-        }
-        let position = self.bits.trailing_zeros();
-        self.bits &= self.bits - 1;
-        Some(position as usize)
     }
 }
 
@@ -125,7 +130,9 @@ impl Subscribers {
         state: Option<&P>,
         changes: &mut UnobservedChanges,
     ) -> CheckerSet {
-        let Some(state) = state.filter(|_| self.every_step != self.all) else { return self.all };
+        let Some(state) = state.filter(|_| self.every_step != self.all) else {
+            return CheckerSet::EVERY;
+        };
         let mut due = CheckerSet(std::mem::take(&mut changes.due).0 & self.all.0);
         due |= self.every_step;
         for (position, aspect) in P::ASPECTS.iter().enumerate() {

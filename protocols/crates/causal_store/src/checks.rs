@@ -1,6 +1,7 @@
 //! Checks the store's correctness. The handling of concurrent values is checked against the nodes' disk records, and
 //! the session guarantees are checked against the history of client operations.
 
+use sim_core::check::Subscription;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
@@ -43,6 +44,10 @@ impl KeyHistory {
 }
 
 impl Invariant<CausalStore> for NoLostUpdates {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         if let Some(state) = step.state
             && self.incarnations.insert(step.node, step.incarnation) != Some(step.incarnation)
@@ -93,6 +98,10 @@ impl KnownWriteIds {
 }
 
 impl Invariant<CausalStore> for NoResurrectedValues {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, copies) = self.nodes.entry(step.node).or_default();
@@ -128,6 +137,10 @@ pub struct UniqueWriteIds {
 }
 
 impl Invariant<CausalStore> for UniqueWriteIds {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for record in step.records() {
             for (&dot, &value) in &record.siblings.values {
@@ -153,6 +166,10 @@ pub struct AtMostOnceWrites {
 }
 
 impl Invariant<CausalStore> for AtMostOnceWrites {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         for write in step.records().filter_map(|record| record.write.as_ref()) {
             if !self.written.insert(write.id) {
@@ -170,6 +187,10 @@ pub struct WriteDurability {
 }
 
 impl Invariant<CausalStore> for WriteDurability {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         let (incarnation, acknowledged) = self.nodes.entry(step.node).or_default();

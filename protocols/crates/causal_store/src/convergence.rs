@@ -1,6 +1,7 @@
 //! An incremental version of [`ReplicaConvergence`](sim_protocol_parts::copies::ReplicaConvergence), which copies and
 //! compares only the keys that a step wrote.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::{CausalStore, Siblings};
@@ -28,6 +29,10 @@ impl Convergence {
 }
 
 impl LivenessChecker<CausalStore> for Convergence {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, CausalStore>) {
         let Some(state) = step.state else { return };
         match self.nodes.get_mut(&step.node) {

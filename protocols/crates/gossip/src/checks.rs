@@ -1,5 +1,6 @@
 //! The invariants and liveness properties of gossip, which are checked against the nodes' records and messages.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::peers::names;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
@@ -17,6 +18,10 @@ pub struct MonotonicVersions {
 }
 
 impl Invariant<GossipNode> for MonotonicVersions {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for record in step.records() {
             let (node, item, stored) = (step.node, record.item, record.stored);
@@ -40,6 +45,10 @@ pub struct OneValuePerVersion {
 }
 
 impl Invariant<GossipNode> for OneValuePerVersion {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for record in step.records() {
             let (item, stored) = (record.item, record.stored);
@@ -63,6 +72,10 @@ pub struct AtMostOnceWrites {
 }
 
 impl Invariant<GossipNode> for AtMostOnceWrites {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         for id in step.records().filter_map(|record| record.written_for) {
             if !self.written.insert(id) {
@@ -82,6 +95,10 @@ pub struct WriteDurability {
 }
 
 impl Invariant<GossipNode> for WriteDurability {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, GossipNode>) -> Result<(), String> {
         let (incarnation, acknowledged) = grow_to(&mut self.nodes, step.node.index());
         if let Some(state) = step.state

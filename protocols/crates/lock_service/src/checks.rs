@@ -1,5 +1,6 @@
 //! Safety and liveness checks for the lock service.
 
+use sim_core::check::Subscription;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
@@ -53,6 +54,10 @@ pub struct OneHolderPerToken {
 }
 
 impl Invariant<LockServiceNode> for OneHolderPerToken {
+    fn subscription(&self) -> Subscription {
+        Subscription::REPLIES
+    }
+
     fn observe(&mut self, step: &Step<'_, LockServiceNode>) -> Result<(), String> {
         for (id, reply) in step.replies() {
             let Reply::Held { token, .. } = reply else { continue };

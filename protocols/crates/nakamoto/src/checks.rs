@@ -1,11 +1,15 @@
 //! The invariants and the liveness property of proof of work. They apply only to honest nodes.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::rows::grow_to;
 
 use super::block::{Block, BlockId, CoinId, Payment};
 use super::wire::{Record, Timer};
 use super::{Config, MiningStrategy, NakamotoNode, TieBreakRule};
+
+/// The name of the aspect that holds the tip of a node's chain.
+pub(super) const TIP: &str = "nakamoto.tip";
 
 /// Returns the state of a node after a step, if the node is honest.
 fn honest<'a>(step: &Step<'a, NakamotoNode>) -> Option<&'a NakamotoNode> {
@@ -80,6 +84,10 @@ pub struct HeaviestChainRule {
 }
 
 impl Invariant<NakamotoNode> for HeaviestChainRule {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP]).and_writes()
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let received = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
@@ -116,6 +124,10 @@ pub struct FirstSeenRule {
 }
 
 impl Invariant<NakamotoNode> for FirstSeenRule {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP]).and_writes()
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let _ = self.work.learn(step);
         let Some(state) = honest(step) else { return Ok(()) };
@@ -156,6 +168,10 @@ pub struct NoDoubleSpend {
 }
 
 impl Invariant<NakamotoNode> for NoDoubleSpend {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP])
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let (tree, tip) = (state.tree(), state.tree().tip());
@@ -188,6 +204,10 @@ impl Invariant<NakamotoNode> for NoDoubleSpend {
 pub struct NoUnconfirmedShipments;
 
 impl Invariant<NakamotoNode> for NoUnconfirmedShipments {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         for payment in shipped(step) {
@@ -219,6 +239,10 @@ pub(super) struct ExactlyOnceShipment {
 }
 
 impl Invariant<NakamotoNode> for ExactlyOnceShipment {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP]).and_writes()
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let node = step.node;
         for payment in shipped(step) {
@@ -297,6 +321,10 @@ pub struct PaymentFinality {
 }
 
 impl Invariant<NakamotoNode> for PaymentFinality {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP]).and_writes()
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let (Some(state), node) = (honest(step), step.node) else { return Ok(()) };
         let tip = state.tree().tip();
@@ -349,6 +377,10 @@ impl MiningFairness {
 }
 
 impl Invariant<NakamotoNode> for MiningFairness {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP])
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) -> Result<(), String> {
         let Some(state) = honest(step) else { return Ok(()) };
         let height = state.tree().height(state.tree().tip());
@@ -393,6 +425,10 @@ impl ChainConvergence {
 }
 
 impl LivenessChecker<NakamotoNode> for ChainConvergence {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[TIP])
+    }
+
     fn observe(&mut self, step: &Step<'_, NakamotoNode>) {
         let Some(state) = honest(step) else { return };
         let tip = state.tree().tip();

@@ -68,6 +68,7 @@ mod validation;
 mod wallet;
 mod wire;
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::prelude::*;
 
 use self::double_spend::DoubleSpendAttack;
@@ -120,6 +121,9 @@ impl Protocol for NakamotoNode {
     type Request = Request;
     type Reply = Reply;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] =
+        &[Aspect::new(checks::TIP, |node| content(&node.tree().tip()))];
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let names = |one: NodeId, other: NodeId| match &cluster.config(one).peers {

@@ -3,12 +3,16 @@
 
 use std::ops::Bound;
 
+use sim_core::check::Subscription;
 use sim_core::hash::OrderInsensitive;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
 
 use super::{Ballot, Config, Message, NodesByRole, Paxos, Proposal, Record, Request, Value};
+
+/// The name of the aspect that holds the proposal that a node has accepted.
+pub(super) const ACCEPTED: &str = "paxos.accepted";
 
 /// Returns the proposal that the node has accepted. If the node crashed during the step, its state is unavailable, so
 /// the proposal is taken from the messages that it sent or, if it sent none, from the records that it synced.
@@ -68,6 +72,10 @@ impl Agreement {
 }
 
 impl Invariant<Paxos> for Agreement {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[ACCEPTED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let Some(new) = self.acceptances.newly_chosen(step) else { return Ok(()) };
         let first = *self.chosen.get_or_insert(new);
@@ -89,6 +97,10 @@ pub struct OneValuePerBallot {
 }
 
 impl Invariant<Paxos> for OneValuePerBallot {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[ACCEPTED])
+    }
+
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let Some(Proposal { ballot, value }) = accepted(step) else { return Ok(()) };
         let (first, other) = *self.accepted.entry(ballot).or_insert((step.node, value));
@@ -205,6 +217,10 @@ impl ReplyValidity {
 }
 
 impl Invariant<Paxos> for ReplyValidity {
+    fn subscription(&self) -> Subscription {
+        Subscription::to(&[ACCEPTED]).and_replies()
+    }
+
     fn observe(&mut self, step: &Step<'_, Paxos>) -> Result<(), String> {
         let new = self.acceptances.newly_chosen(step);
         self.chosen.extend(new.map(|proposal| proposal.value));

@@ -56,6 +56,7 @@ mod subject;
 mod testing;
 mod wire;
 
+use sim_core::check::Aspect;
 use sim_protocol_parts::prelude::*;
 
 pub use self::checks::{
@@ -131,6 +132,9 @@ impl Protocol for Paxos {
     type Request = Request;
     type Reply = Value;
     type Record = Record;
+
+    const ASPECTS: &'static [Aspect<Self>] =
+        &[Aspect::new(checks::ACCEPTED, |node| content(&node.accepted))];
 
     fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
         let config = cluster.config(me).clone();

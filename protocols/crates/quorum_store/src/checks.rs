@@ -1,5 +1,6 @@
 //! Invariants of the quorum store. Linearizability is checked separately, against the history.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Record, Version, VersionedValue};
@@ -135,6 +136,10 @@ pub struct MonotonicVersions {
 }
 
 impl Invariant<QuorumStore> for MonotonicVersions {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         for &Record { key, stored: VersionedValue { version, .. }, .. } in step.records() {
             let latest = self.latest.entry((step.node, key)).or_insert(version);
@@ -158,6 +163,10 @@ pub struct OneValuePerVersion {
 }
 
 impl Invariant<QuorumStore> for OneValuePerVersion {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, QuorumStore>) -> Result<(), String> {
         for &Record { key, stored, .. } in step.records() {
             let values = self.values.entry(key).or_default();

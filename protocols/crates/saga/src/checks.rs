@@ -1,5 +1,6 @@
 //! The invariants and liveness property of sagas, checked against the disk records of all nodes.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::wire::{Message, Outcome, Record};
@@ -110,6 +111,10 @@ impl SagaAtomicity {
 }
 
 impl<P: SagaProtocol> Invariant<P> for SagaAtomicity {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         self.seats.update(step, |id| self.changed.push(id));
         for record in step.records() {
@@ -131,6 +136,10 @@ pub struct NoDuplicateSteps {
 }
 
 impl<P: SagaProtocol> Invariant<P> for NoDuplicateSteps {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             if let Some(Record::Done { id, .. }) = P::record(record)
@@ -151,6 +160,10 @@ pub struct ReverseCompensationOrder {
 }
 
 impl<P: SagaProtocol> Invariant<P> for ReverseCompensationOrder {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, P>) -> Result<(), String> {
         for record in step.records() {
             let Some(Record::Undone(id)) = P::record(record) else { continue };
@@ -233,6 +246,10 @@ impl SagaTermination {
 }
 
 impl LivenessChecker<SagaNode> for SagaTermination {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, SagaNode>) {
         self.update(step);
     }
@@ -260,6 +277,10 @@ impl LivenessChecker<SagaNode> for SagaTermination {
 pub struct NamedSagaTermination(SagaTermination);
 
 impl LivenessChecker<NamedSagaNode> for NamedSagaTermination {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, NamedSagaNode>) {
         self.0.update(step);
     }

@@ -1,5 +1,6 @@
 //! The invariants and liveness property of atomic commit, checked against messages and disk records.
 
+use sim_core::check::Subscription;
 use sim_core::hash::OrderInsensitive;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::waiting::BlockedNodeTracker;
@@ -32,6 +33,10 @@ pub struct Atomicity {
 }
 
 impl Invariant<TwoPhaseCommitNode> for Atomicity {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         for (id, outcome) in settled(step) {
             let (first, other) = *self.first.entry(id).or_insert((step.node, outcome));
@@ -133,6 +138,10 @@ pub struct ReplyMatchesOutcome {
 }
 
 impl Invariant<TwoPhaseCommitNode> for ReplyMatchesOutcome {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES.and_replies()
+    }
+
     fn observe(&mut self, step: &Step<'_, TwoPhaseCommitNode>) -> Result<(), String> {
         let compare = |id: RequestId, outcomes: (Option<Outcome>, Option<Outcome>)| match outcomes {
             (Some(reported), Some(actual)) if reported != actual => Err(format!(

@@ -2,6 +2,8 @@
 
 use std::fmt::Debug;
 
+use sim_core::check::Subscription;
+
 use crate::prelude::*;
 
 /// A node that holds a replica of some data, where all replicas should eventually become equal. Implementations must
@@ -37,6 +39,10 @@ impl<C: PartialEq> ReplicaConvergence<C> {
 }
 
 impl<P: ConvergentReplica> LivenessChecker<P> for ReplicaConvergence<P::Copy> {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, P>) {
         let Some(state) = step.state else { return };
         if self.nodes.contains_key(&step.node) && step.records().next().is_none() {

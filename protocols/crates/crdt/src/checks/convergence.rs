@@ -1,5 +1,6 @@
 //! Checks that replicas converge.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::received::UpdateTracker;
@@ -80,6 +81,10 @@ pub struct StrongEventualConsistency {
 }
 
 impl Invariant<Replica> for StrongEventualConsistency {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let Some(summary) = self.replicas.after(step) else { return Ok(()) };
         let node = step.node;
@@ -133,6 +138,10 @@ impl ReplicaConvergence {
 }
 
 impl LivenessChecker<Replica> for ReplicaConvergence {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) {
         if let Some(summary) = self.replicas.after(step) {
             self.set(step.time, step.node, Some(summary));

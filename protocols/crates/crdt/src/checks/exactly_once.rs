@@ -1,5 +1,6 @@
 //! Checks that every update is applied exactly once and is never lost.
 
+use sim_core::check::Subscription;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::prelude::*;
@@ -16,6 +17,10 @@ pub struct UniqueUpdateIds {
 }
 
 impl Invariant<Replica> for UniqueUpdateIds {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             let (node, id, dot) = (step.node, update.id, update.dot);
@@ -38,6 +43,10 @@ pub struct AtMostOnceUpdates {
 }
 
 impl Invariant<Replica> for AtMostOnceUpdates {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         for update in step.records().filter_map(|record| record.update) {
             if !self.done.insert(update.id) {
@@ -58,6 +67,10 @@ pub struct UpdateDurability {
 }
 
 impl Invariant<Replica> for UpdateDurability {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let (incarnation, known) = self.replicas.entry(step.node).or_default();
         if let Some(state) = step.state

@@ -1,5 +1,6 @@
 //! Checks, for each data type, that a replica's value is consistent with the updates that the replica has received.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::prelude::*;
 
 use super::received::{UpdateTracker, client_updates};
@@ -60,6 +61,10 @@ impl ReceivedAdditions {
 }
 
 impl Invariant<Replica> for AddWinsSemantics {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let additions = self.replicas.entry(step.node).or_default();
         for (update, _) in client_updates(step) {
@@ -152,6 +157,10 @@ impl Invariant<Replica> for LastWriteWins {
 pub struct LocalWriteVisibility;
 
 impl Invariant<Replica> for LocalWriteVisibility {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, Replica>) -> Result<(), String> {
         let Some(state) = step.state else { return Ok(()) };
         for (update, record) in client_updates(step) {

@@ -1,5 +1,6 @@
 //! Invariants of writes and stored copies. Each one examines only the keys that a step wrote.
 
+use sim_core::check::Subscription;
 use sim_protocol_parts::dots::{Dot, DotSet};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replica::LastObservedValues;
@@ -195,6 +196,10 @@ pub struct MonotonicReplicaState {
 }
 
 impl Invariant<DynamoNode> for MonotonicReplicaState {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         let (node, incarnation) = (step.node, step.incarnation);
         for record in step.records() {
@@ -256,6 +261,10 @@ impl KeyHistory {
 }
 
 impl Invariant<DynamoNode> for NoLostUpdates {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         if let Some(state) = step.state
             && has_just_started(&mut self.incarnations, step)
@@ -295,6 +304,10 @@ pub struct UniqueWriteVersions {
 }
 
 impl Invariant<DynamoNode> for UniqueWriteVersions {
+    fn subscription(&self) -> Subscription {
+        Subscription::WRITES
+    }
+
     fn observe(&mut self, step: &Step<'_, DynamoNode>) -> Result<(), String> {
         for record in step.records() {
             let Record::Copy { key, write: Some(WriteMetadata { id, dot, .. }), .. } = record
