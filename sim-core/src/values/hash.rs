@@ -117,11 +117,11 @@ impl Hasher for ContentHasher {
 
     #[inline]
     fn write(&mut self, bytes: &[u8]) {
-        let mut words = bytes.chunks_exact(8);
-        for word in &mut words {
-            self.write_u64(u64::from_le_bytes(word.try_into().expect("a chunk of eight")));
+        let (words, remainder) = bytes.as_chunks();
+        for word in words {
+            self.write_u64(u64::from_le_bytes(*word));
         }
-        let last = words.remainder().iter().rfold(0, |word, byte| word << 8 | u64::from(*byte));
+        let last = remainder.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte));
         self.write_u64(last ^ ((bytes.len() as u64) << 56));
     }
 
