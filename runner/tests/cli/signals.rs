@@ -104,13 +104,23 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
     }
 }
 
+/// Interrupts `sim` after longer and longer delays, until the output shows that it was in the middle of a run.
+fn retry_with_later_signals(
+    interrupted: impl Fn(std::time::Duration) -> CommandOutput,
+    waited: impl Fn(&CommandOutput) -> bool,
+) -> CommandOutput {
+    let delays = (0..50).map(|attempt| std::time::Duration::from_millis(20 * attempt));
+    delays.map(interrupted).find(waited).expect("a run had begun in time")
+}
+
 #[test]
 fn the_second_interrupt_ends_it_at_once() {
     let sandbox = Sandbox::new();
     // Make each run take hours, so that `sim` is still waiting for a run to finish after the first interrupt.
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000"];
-    let interrupted = || {
+    let interrupted = |delay| {
         let mut child = start_sweep(&sandbox, &[&LONG[..], &hours].concat());
+        std::thread::sleep(delay);
         // Keep sending signals until the process exits. Two may not be enough, because signals that arrive together are
         // merged.
         while child.try_wait().expect("the process status is available").is_none() {
@@ -120,7 +130,7 @@ fn the_second_interrupt_ends_it_at_once() {
     };
     // Retry if the first signal arrived before any seed had started, because `sim` then exits without waiting.
     let waited = |output: &CommandOutput| !output.out.contains("INTERRUPTED: after 0 ");
-    let output = (0..50).map(|_| interrupted()).find(waited).expect("a seed had begun in time");
+    let output = retry_with_later_signals(interrupted, waited);
     assert!(
         output.err.starts_with("INTERRUPTED: stopped immediately by a second signal"),
         "{}",
@@ -136,14 +146,15 @@ fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
     let sandbox = Sandbox::new();
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000", "--seeds=9..20"];
     let arguments = ["run", "scenarios/small/agree.yaml", "--jobs", "2"];
-    let interrupted = || {
+    let interrupted = |delay| {
         let child = start_sweep(&sandbox, &[&arguments[..], &hours].concat());
+        std::thread::sleep(delay);
         send("-TERM", &child);
         wait_for_output(child).assert_code(143)
     };
     // Retry if the signal arrived before both threads had started a seed.
     let waited = |output: &CommandOutput| output.err.contains("(seeds 9 and 10, up to ");
-    let output = (0..50).map(|_| interrupted()).find(waited).expect("the seeds had begun in time");
+    let output = retry_with_later_signals(interrupted, waited);
     assert!(output.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{output:?}");
     let verdict = output.words();
     let verdict = verdict
@@ -339,14 +350,15 @@ fn a_search_does_not_wait_forever_for_a_long_run() {
          run: { for: 100_000h, seeds: 7..8 }\nexpect: { always: [one_leader_per_term] }\n",
     );
     let arguments = ["shrink", "late.yaml", "--jobs", "1", "--out", "small.yaml"];
-    let interrupted = || {
+    let interrupted = |delay| {
         let child = started(&sandbox, &arguments, is_searching);
+        std::thread::sleep(delay);
         send("-TERM", &child);
         wait_for_output(child).assert_code(143)
     };
     // Retry if the signal arrived before the shrinker had started one of the long runs.
     let waited = |output: &CommandOutput| output.err.contains("(seed 7, for ");
-    let output = (0..50).map(|_| interrupted()).find(waited).expect("a run had begun in time");
+    let output = retry_with_later_signals(interrupted, waited);
     assert!(output.err.starts_with("INTERRUPTED: waiting for running seeds ("), "{output:?}");
     assert_eq!(
         output.last_line(),
