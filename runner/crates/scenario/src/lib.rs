@@ -481,6 +481,13 @@ impl<'s> ParsedScenario<'s> {
         Err(source.errors(vec![problem]))
     }
 
+    /// Like [`new`](Self::new), but much faster. The text of `source` must be the [`sim_yaml::document`] of `tree`.
+    pub fn written_from(source: &'s ScenarioSource, tree: Node) -> Result<Self, ScenarioErrors> {
+        let Some(mut tree) = sim_yaml::locate(tree, &source.text) else { return Self::new(source) };
+        quantities::normalise(&mut tree);
+        Ok(Self { source, tree })
+    }
+
     /// Returns the scenario's protocol, which must be in `known`.
     pub fn protocol(
         &self,

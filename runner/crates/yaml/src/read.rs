@@ -145,7 +145,7 @@ fn bytes(text: &str, location: &Location) -> Range<usize> {
     })
 }
 
-const MAX_NODES: usize = 20_000;
+pub(crate) const MAX_NODES: usize = 20_000;
 const MAX_DEPTH: usize = 64;
 /// The parser's stack size. Unoptimised builds need about 40 KB per level of nesting.
 const STACK: usize = 16 << 20;

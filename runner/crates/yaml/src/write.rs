@@ -130,7 +130,7 @@ const fn is_scalar(node: &Node) -> bool {
 
 /// Formats a scalar, adding quotes if needed. `in_brackets` says whether the scalar is inside a flow collection, where
 /// the quoting rules differ.
-fn word(node: &Node, in_brackets: bool) -> String {
+pub(crate) fn word(node: &Node, in_brackets: bool) -> String {
     match &node.value {
         Value::Scalar { text, quoted } => {
             let plain = !quoted && is_plain(text, in_brackets);
@@ -141,6 +141,10 @@ fn word(node: &Node, in_brackets: bool) -> String {
 }
 
 fn is_plain(text: &str, in_brackets: bool) -> bool {
+    // Most values are single words, and the checks below are slow in a debug build.
+    if !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_') {
+        return true;
+    }
     let begins = |c: char| c.is_alphanumeric() || "_.+-/(".contains(c);
     let ends_badly = text.ends_with(':') || text.ends_with(' ');
     let is_dash = text == "-" || text.starts_with("- ") || text.starts_with("---");

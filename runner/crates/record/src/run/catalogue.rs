@@ -150,11 +150,19 @@ impl Catalogue {
         &self,
         source: &ScenarioSource,
     ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
-        let parsed = ParsedScenario::new(source)?;
+        self.prepare_parsed(&ParsedScenario::new(source)?)
+    }
+
+    /// Like [`prepare`](Self::prepare), for a scenario that has been parsed.
+    #[doc(hidden)]
+    pub fn prepare_parsed(
+        &self,
+        parsed: &ParsedScenario<'_>,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
         let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
-        entry.expect("the scenario names a known protocol").compile(&parsed)
+        entry.expect("the scenario names a known protocol").compile(parsed)
     }
 }
 

@@ -51,7 +51,7 @@ impl MidStepCrashes {
     ) -> Option<CandidateScenario> {
         let (mut crashes, others): (Vec<Node>, Vec<Node>) =
             draft.list("schedule").iter().cloned().partition(|entry| crash(entry).is_some());
-        let mut recounted = draft.with_list("schedule", others.clone());
+        let unaffected_until = self.first_displaced(oracle, draft);
         let mut schedule = others;
         let mut is_other = false;
         for ScheduledCrash { node, step, at, rank } in &self.0 {
@@ -61,17 +61,40 @@ impl MidStepCrashes {
             let is_same = |entry: &Node| crash(entry) == Some((node.as_str(), step.as_str()));
             let Some(place) = crashes.iter().position(is_same) else { continue };
             let mut entry = crashes.remove(place);
+            if *at < unaffected_until {
+                schedule.push(entry);
+                continue;
+            }
             // A crash changes the steps that follow it, so rerun the scenario with all earlier crashes already
             // scheduled.
+            let recounted = draft.with_list("schedule", schedule.clone());
             let steps = oracle.load(&recounted)?.spell_out(draft.seed).steps;
             let now =
                 steps.iter().filter(|start| start.node == *node && start.at == *at).nth(*rank)?;
             is_other |= now.step != *step;
             entry.get_mut("when")?.set("step", Some(scalar(now.step.as_str())));
             schedule.push(entry);
-            recounted = draft.with_list("schedule", schedule.clone());
         }
-        is_other.then_some(recounted)
+        is_other.then(|| draft.with_list("schedule", schedule))
+    }
+
+    /// Returns a time before which all crashes of `draft` happen in their original steps. Finding it takes one run,
+    /// and saves one for each of those crashes.
+    fn first_displaced(&self, oracle: CandidateTester<'_>, draft: &CandidateScenario) -> Time {
+        let kept: Vec<(&str, &str)> = draft.list("schedule").iter().filter_map(crash).collect();
+        let Some(scenario) = (kept.len() > 2).then(|| oracle.load(draft)).flatten() else {
+            return Time::ZERO;
+        };
+        let steps = scenario.spell_out(draft.seed).steps;
+        let displaced =
+            self.0.iter().filter(|it| kept.contains(&(&it.node, &it.step))).filter_map(|crash| {
+                let of_node = || steps.iter().filter(|start| start.node == crash.node);
+                let original = of_node().filter(|start| start.at == crash.at).nth(crash.rank);
+                let actual = of_node().find(|start| start.step == crash.step);
+                let earliest = actual.map_or(crash.at, |start| start.at.min(crash.at));
+                original.is_none_or(|start| start.step != crash.step).then_some(earliest)
+            });
+        displaced.min().unwrap_or(Time::MAX)
     }
 }
 

@@ -11,7 +11,6 @@ use crate::budget::Deadline;
 use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
-use sim_scenario::ScenarioSource;
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
@@ -283,8 +282,8 @@ impl CandidateTester<'_> {
 
     /// Compiles a candidate. Returns `None` if the loader rejects it.
     pub(super) fn load(&self, draft: &CandidateScenario) -> Option<Box<dyn PreparedScenario>> {
-        let text = if self.bounds(draft) { self.bounded(draft).text() } else { draft.text() };
-        self.catalogue.prepare(&ScenarioSource::new("shrunk.yaml", text)).ok()
+        let bounded = self.bounds(draft).then(|| self.bounded(draft));
+        bounded.as_ref().unwrap_or(draft).prepare(self.catalogue)
     }
 
     /// Returns whether the shrinker should add its event limit to the candidate. Candidates that set their own event
