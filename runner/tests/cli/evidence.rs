@@ -148,6 +148,10 @@ fn nodes_without_clients_must_communicate() {
     run(&[swarm]).assert_code(0);
     let lost = "--set=network.links={ 'A -> B': { loss: 100% }, 'B -> A': { loss: 100% } }";
     assert!(run(&[swarm, lost]).assert_code(3).words().contains("no message was delivered"));
+    assert_eq!(
+        sandbox.json("results/s/summary.json")["missing_evidence"][0]["kind"],
+        "no_message_delivered"
+    );
     assert!(
         run(&[lost, "--set=run={ for: 6s, seeds: 4 }"])
             .assert_code(0)

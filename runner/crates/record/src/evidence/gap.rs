@@ -7,7 +7,7 @@ use sim_text::words::{grouped, many};
 
 use super::ENOUGH_FAILURES;
 
-/// Something that the requests of a sweep or a history have failed to show.
+/// Something that a sweep or a history has failed to show.
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum EvidenceGap {
@@ -77,6 +77,13 @@ pub enum EvidenceGap {
     RecoveryNotTested,
     /// Some runs come from the shards of a release that collected no evidence.
     NotCollected,
+    /// No node received a message from another in any run.
+    NoMessageDelivered {
+        /// Whether any node sent one.
+        was_sent: bool,
+        /// Whether the faults are random. Fixed faults may isolate the nodes on purpose.
+        is_swarm: bool,
+    },
 }
 
 impl EvidenceGap {
@@ -88,6 +95,7 @@ impl EvidenceGap {
             Self::NoWriteSucceeded { .. }
             | Self::NoWriteObserved { .. }
             | Self::KindStopped { .. } => true,
+            Self::NoMessageDelivered { is_swarm, .. } => *is_swarm,
             // An occasional slow recovery is a matter for the `reply` property, which has a time limit.
             Self::StoppedAnswering { stalled, tested, .. } => *stalled > *tested / 2,
             Self::OnlyReads
@@ -115,6 +123,7 @@ impl EvidenceGap {
             Self::Overloaded => "overloaded",
             Self::RecoveryNotTested => "recovery_not_tested",
             Self::NotCollected => "not_collected",
+            Self::NoMessageDelivered { .. } => "no_message_delivered",
         }
     }
 
@@ -131,7 +140,8 @@ impl EvidenceGap {
             | Self::StoppedUnderFault { .. }
             | Self::Overloaded
             | Self::RecoveryNotTested
-            | Self::NotCollected => None,
+            | Self::NotCollected
+            | Self::NoMessageDelivered { .. } => None,
         }
     }
 }
@@ -173,6 +183,12 @@ impl fmt::Display for EvidenceGap {
             Self::NotCollected => f.write_str(
                 "shards of an earlier release do not record which kinds of requests succeeded",
             ),
+            Self::NoMessageDelivered { was_sent: true, .. } => {
+                f.write_str("no message was delivered")
+            }
+            Self::NoMessageDelivered { was_sent: false, .. } => {
+                f.write_str("no node sent a message")
+            }
         }?;
         self.error().map_or(Ok(()), |error| write!(f, " (most frequent reply: \"{error}\")"))
     }

@@ -6,13 +6,15 @@ use crate::evidence::{EvidenceGap, MessageRule, RequestCounts};
 use crate::property_results::ExpectationKind;
 use sim_text::words::listed;
 
-const OPT_OUT: &str = "set `expect.evidence: optional` if this is intended";
-
 impl SweepSummary {
-    /// Returns everything that the sweep's requests have failed to show. A sweep that found a violation needs no further
+    /// Returns everything that the sweep has failed to show. A sweep that found a violation needs no further
     /// evidence.
     #[doc(hidden)]
     pub fn evidence_gaps(&self) -> Vec<EvidenceGap> {
+        self.message_gap().into_iter().chain(self.request_gaps()).collect()
+    }
+
+    fn request_gaps(&self) -> Vec<EvidenceGap> {
         match self.conditions.evidence.as_ref().filter(|_| self.broken_runs() == 0) {
             Some(rule) if self.evidence.covers(self.ran) => {
                 self.evidence.gaps(rule, |quantile| self.latencies.permille(quantile))
@@ -31,47 +33,44 @@ impl SweepSummary {
     /// The properties that count as not checked, because the requests do not show that the system worked.
     pub(crate) fn unproven(&self) -> &[&'static str] {
         match &self.conditions.evidence {
-            Some(rule) if self.evidence_gaps().iter().any(EvidenceGap::prevents_pass) => {
+            Some(rule) if self.request_gaps().iter().any(EvidenceGap::prevents_pass) => {
                 &rule.properties
             }
             _ => &[],
         }
     }
 
-    /// Reports a sweep in which the nodes never communicated. Nodes that serve clients need not try to.
-    fn record_silence(&self, checklist: &mut Checklist) {
-        let (what, advice) = match self.totals.sent {
-            _ if self.totals.delivered > 0 || self.broken_runs() > 0 => return,
-            0 if self.expectations.has_clients => return,
-            0 => ("no node sent a message", "replay a seed to see why"),
-            _ => ("no message was delivered", "check `network` and `faults`"),
+    /// Returns a gap if the nodes never communicated. Nodes that serve clients need not try to.
+    fn message_gap(&self) -> Option<EvidenceGap> {
+        let is_swarm = match self.conditions.messages {
+            MessageRule::Exempt => return None,
+            MessageRule::Expected => false,
+            MessageRule::Required => true,
         };
-        match self.conditions.messages {
-            MessageRule::Exempt => {}
-            MessageRule::Expected => checklist.qualify([what.to_owned()]),
-            MessageRule::Required => checklist.doubt([format!("{what}; {advice}, or {OPT_OUT}")]),
-        }
+        let was_sent = self.totals.sent > 0;
+        let is_missing = self.totals.delivered == 0
+            && self.broken_runs() == 0
+            && (was_sent || !self.expectations.has_clients);
+        is_missing.then_some(EvidenceGap::NoMessageDelivered { was_sent, is_swarm })
     }
 
     /// Adds the missing evidence to a checklist that already has the result of each property.
     pub(crate) fn record_evidence(&self, checklist: &mut Checklist) {
-        self.record_silence(checklist);
-        let (serious, minor): (Vec<_>, Vec<_>) =
-            self.evidence_gaps().into_iter().partition(EvidenceGap::prevents_pass);
-        checklist.qualify(minor.iter().map(ToString::to_string));
-        let advice = match serious.first() {
-            None => return,
-            Some(EvidenceGap::StoppedAnswering { .. }) => {
-                "replay that seed to see why, allow more time"
+        match self.message_gap() {
+            Some(gap) if gap.prevents_pass() => {
+                checklist.doubt([format!("{gap}; {}", advice(&gap))])
             }
-            Some(EvidenceGap::NoWriteObserved { .. }) => "use fewer keys, run more seeds",
-            Some(_) => "replay a seed to see why",
-        };
+            gap => checklist.qualify(gap.iter().map(ToString::to_string)),
+        }
+        let (serious, minor): (Vec<_>, Vec<_>) =
+            self.request_gaps().into_iter().partition(EvidenceGap::prevents_pass);
+        checklist.qualify(minor.iter().map(ToString::to_string));
+        let Some(advice) = serious.first().map(advice) else { return };
         let unproven = self.unproven();
         let names: Vec<_> = unproven.iter().map(|name| self.renames().property(name)).collect();
         let reasons: Vec<String> = serious.iter().map(ToString::to_string).collect();
         let why = format!(
-            "{}, so {} could not be checked; {advice}, or {OPT_OUT}",
+            "{}, so {} could not be checked; {advice}",
             reasons.join(" and "),
             listed(&names),
         );
@@ -81,4 +80,17 @@ impl SweepSummary {
                 .record((ExpectationKind::Always, property), CheckStatus::NotChecked(why.clone()));
         }
     }
+}
+
+/// Says what to do about a gap that prevents a pass.
+fn advice(gap: &EvidenceGap) -> String {
+    let remedy = match gap {
+        EvidenceGap::StoppedAnswering { .. } => {
+            "add `reply` to `expect.eventually` to get a failure to explain, allow more time"
+        }
+        EvidenceGap::NoWriteObserved { .. } => "use fewer keys, run more seeds",
+        EvidenceGap::NoMessageDelivered { was_sent: true, .. } => "check `network` and `faults`",
+        _ => "replay a seed to see why",
+    };
+    format!("{remedy}, or set `expect.evidence: optional` if this is intended")
 }

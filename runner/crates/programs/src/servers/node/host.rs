@@ -410,9 +410,7 @@ impl Host {
         let plain = without_colours(line);
         probe::log("server", &plain);
         self.events.push(HostOutput::ServerLog(plain.to_string()));
-        // A pattern may be written with or without the colour codes.
-        let matches =
-            |pattern: &Regex| pattern.is_match(&plain) || plain != line && pattern.is_match(line);
+        let matches = |pattern: &Regex| matches_line(pattern, line, &plain);
         if let ServerPhase::Starting(job) = self.phase
             && self.plan.ready.as_ref().is_some_and(matches)
         {
@@ -430,7 +428,7 @@ impl Host {
         let plain = without_colours(line);
         if !self.is_installing
             && let Some(pattern) =
-                self.plan.forbidden.iter().find(|it| it.is_match(&plain) || it.is_match(line))
+                self.plan.forbidden.iter().find(|it| matches_line(it, line, &plain))
         {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",
@@ -569,4 +567,9 @@ fn not_simulated(plan: &LaunchPlan, end: &Termination) -> ConfigError {
         what,
         "look for a setting that avoids this; docs/guides/linux.md lists the limits",
     )
+}
+
+/// Whether `pattern` matches a log line, either as it was written or as `plain`, without its colour codes.
+fn matches_line(pattern: &Regex, line: &str, plain: &str) -> bool {
+    pattern.is_match(plain) || plain != line && pattern.is_match(line)
 }

@@ -11,22 +11,27 @@ use super::RunnableScenario;
 use crate::evidence::{EvidenceRule, MIN_SILENCE, MessageRule, RecoveryRule};
 
 impl RunnableScenario {
-    /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
+    /// Whether the scenario can pass without any evidence.
     ///
     /// Scripts and schedules, which include replays and shrunk cases, describe one particular run. Its requests may well
     /// be meant to fail.
+    fn is_exempt_from_evidence(&self) -> bool {
+        self.scenario.is_evidence_optional
+            || !self.scenario.asks.is_empty()
+            || !self.outline().schedule.is_empty()
+    }
+
+    /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
     pub(crate) fn evidence_rule(&self) -> Option<EvidenceRule> {
         let (scenario, outline) = (&self.scenario, self.outline());
         let assertions = Some(builtin::ASSERTIONS)
             .filter(|it| outline.expect.judges(it) && self.terms.declarations().is_some());
         let properties: Vec<_> =
             self.checked_properties(PropertyKind::History).chain(assertions).collect();
-        let has_workload = outline.world.clients.count > 0 && scenario.asks.is_empty();
-        let is_exempt = scenario.is_evidence_optional
-            || !has_workload
-            || !outline.schedule.is_empty()
-            || properties.is_empty();
-        if is_exempt {
+        if self.is_exempt_from_evidence()
+            || outline.world.clients.count == 0
+            || properties.is_empty()
+        {
             return None;
         }
         let cluster = scenario.configs.cluster(outline.world.nodes);
@@ -48,10 +53,7 @@ impl RunnableScenario {
     /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
     pub(crate) fn message_rule(&self) -> MessageRule {
         let outline = self.outline();
-        let is_exempt = self.scenario.is_evidence_optional
-            || outline.world.nodes < 2
-            || !self.scenario.asks.is_empty()
-            || !outline.schedule.is_empty();
+        let is_exempt = self.is_exempt_from_evidence() || outline.world.nodes < 2;
         match (is_exempt, &outline.swarm) {
             (true, _) => MessageRule::Exempt,
             (false, None) => MessageRule::Expected,
