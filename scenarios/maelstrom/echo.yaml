@@ -9,7 +9,7 @@ nodes:
   - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: echo }
 network: { latency: 1ms..10ms }
-clients: { count: 1, think: 20ms..200ms, until: 5s, mix: { echo: 1 } }
+clients: { count: 1, think: 20ms..200ms, until: 8s, mix: { echo: 1 } }
 swarm:
   enable_chance: 70%
   network: { latency: 1ms..100ms }

@@ -11,7 +11,7 @@ nodes:
   - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: lin-kv }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 3, mix: { read: 40%, write: 30%, cas: 30% } }
+clients: { count: 3, think: 20ms..200ms, until: 8s, keys: 3, mix: { read: 40%, write: 30%, cas: 30% } }
 # Every kind of request must succeed once, and a random `cas` rarely expects the right value.
 script:
   - { at: 6s, through: n0, do: write 3 1 }

@@ -11,7 +11,7 @@ nodes:
   - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: txn-list-append }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 5, mix: { append: 1 } }
+clients: { count: 3, think: 20ms..200ms, until: 8s, keys: 5, mix: { append: 1 } }
 swarm:
   enable_chance: 70%
   network: { latency: 1ms..100ms }

@@ -12,7 +12,7 @@ nodes:
   - { name: lin-tso, config: { service: lin-tso }, no_random_faults: true }
 config: { workload: txn-rw-register }
 network: { latency: 1ms..10ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, keys: 5, mix: { register: 1 } }
+clients: { count: 3, think: 20ms..200ms, until: 8s, keys: 5, mix: { register: 1 } }
 swarm:
   enable_chance: 70%
   network: { latency: 1ms..100ms }

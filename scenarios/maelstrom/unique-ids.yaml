@@ -13,7 +13,7 @@ nodes:
 config: { workload: unique-ids }
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms..5ms }
-clients: { count: 3, think: 20ms..200ms, until: 5s, mix: { generate: 1 } }
+clients: { count: 3, think: 20ms..200ms, until: 8s, mix: { generate: 1 } }
 swarm:
   enable_chance: 70%
   network: { latency: 1ms..100ms }
