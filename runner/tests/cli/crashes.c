@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/msg.h>
+#include <unistd.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int count, *missing;
@@ -20,6 +21,7 @@ static void *handle(void *mode) {
     if (IS("null-call")) ((void (*)(void))missing)();
     if (IS("deadlock")) pthread_mutex_lock(&lock);
     if (IS("unsupported")) msgget(0, 0);
+    if (IS("hang")) for (;;) sleep(1);
     if (IS("loop")) for (;;) {}
     pthread_mutex_unlock(&lock);
     return NULL;

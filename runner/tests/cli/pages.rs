@@ -19,7 +19,9 @@ fn a_page_holds_everything_and_is_the_same_every_time() {
     let one = page("one.html");
     assert_eq!(one, page("other.html"));
     assert!(one.contains("\"verdict\":\"violated\",\"property\":\"one_holder\""));
-    assert!(one.contains("sim replay scenarios/ring.yaml --seed 0 --set config.flaw=keeps_a_copy"));
+    assert!(one.contains(
+        "own_protocol replay scenarios/ring.yaml --seed 0 --set config.flaw=keeps_a_copy"
+    ));
     assert!(one.contains(r#"content="default-src 'none';"#), "the browser may load nothing else");
     for outside in ["src=", "@import", "url("] {
         assert!(!one.contains(outside), "{outside}");

@@ -48,6 +48,48 @@ fn each_kind_of_failure_names_its_line_under_ptrace() {
 }
 
 #[test]
+#[ignore = "needs ptrace and cc"]
+fn a_hung_program_does_not_pass_and_is_explained_with_its_stack_under_ptrace() {
+    let sandbox = sandbox(CRASHES, PROGRAM);
+    let hang = "--set=config.args=[hang]";
+    let sweep = [
+        "run",
+        "maelstrom/unique-ids",
+        "--program=program",
+        "--seeds=3",
+        "--set=expect.always=[well_formed]",
+        hang,
+    ];
+    assert_in_order(&sandbox.sim(&sweep).assert_code(3).words(), &["stopped answering"]);
+
+    let explain = [
+        "explain",
+        "a.yaml",
+        "--no-shrink",
+        "--budget=1ms",
+        "--set=expect.answered_within=500ms",
+        hang,
+    ];
+    let frame = format!("handle at {}", position_of("\"hang\""));
+    assert_in_order(&sandbox.sim(&explain).assert_code(0).words(), &["The final state", &frame]);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn an_inconclusive_run_is_neither_a_pass_nor_a_violation_under_ptrace() {
+    let sandbox = sandbox(CRASHES, PROGRAM);
+    let sim = |command| {
+        sandbox.sim(&[command, "a.yaml", "--set=config.args=[unsupported]"]).assert_code(3)
+    };
+    assert_in_order(&sim("run").out, &["could not be decided", "replay a.yaml --seed 0"]);
+    let replay = sim("replay").out;
+    assert!(replay.contains("STOPPED") && !replay.contains("VIOLATED"), "{replay}");
+    for command in ["explain", "shrink"] {
+        assert_in_order(&sim(command).err, &["inconclusive", &position_of("\"unsupported\"")]);
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace, cc and gdb"]
 fn a_core_file_of_c_has_all_threads_and_their_memory_in_gdb() {
     let sandbox = sandbox(CRASHES, PROGRAM);
@@ -115,6 +157,18 @@ fn explain_shows_the_bytes_that_were_lost_after_a_reply_under_ptrace() {
             "ext4 model. If all unsynced changes survive, the property holds.",
         ],
     );
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn explain_does_not_blame_a_loss_that_makes_no_difference_under_ptrace() {
+    let resets =
+        "--set=config.command=sh -c 'head -c 8 /dev/zero > count; exec /app/program {{ mode }}'";
+    let output =
+        server().sim(&[&["explain", "--no-shrink", "--budget=1ms", resets][..], &LOSS].concat());
+    let text = output.assert_code(0).words();
+    assert_in_order(&text, &["also fails if they all survive", "n0 restarts"]);
+    assert!(!text.contains("no sync of these changes"), "{text}");
 }
 
 #[test]

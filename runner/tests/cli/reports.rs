@@ -1,6 +1,6 @@
 //! Tests the length and the order of a sweep's terminal report.
 
-use super::sandbox::{CommandOutput, Sandbox, fastest_sim};
+use super::sandbox::{CommandOutput, RING, Sandbox, fastest_sim};
 
 /// Runs a command whose arguments contain no spaces.
 fn sim(sandbox: &Sandbox, command: &str, code: i32) -> CommandOutput {
@@ -48,4 +48,50 @@ fn a_grid_shows_its_throughput_and_its_expected_violations() {
     let runs = failed("value 0 script ").zip(failed("value 1 script "));
     assert_eq!(runs.map(|(one, zero)| one + zero), Some(20), "{words}");
     assert!(words.contains("former names: `both_outcomes` for this scenario"), "{words}");
+}
+
+#[test]
+fn a_grid_describes_each_violation_once() {
+    let sandbox = Sandbox::new();
+    let grid = "run raft/lost_vote --seeds 10 --set config.flaw=vote_not_durable --set matrix={config.max_batch:\t[1,2,3]}";
+    let report = sim(&sandbox, grid, 1).out;
+    assert_eq!(report.matches(" violated on ").count(), 1, "{report}");
+    assert!(report.contains("violated in 2 more cells"), "{report}");
+    assert_eq!(
+        sim(&sandbox, &format!("{grid} --verbose"), 1).out.matches(" violated on ").count(),
+        3
+    );
+}
+
+#[test]
+fn a_pass_says_if_clients_give_up_before_a_reply_is_due() {
+    let sandbox = Sandbox::new();
+    sandbox.write("all.yaml", "protocol: raft\nswarm: all\n");
+    let mentions_it =
+        |command| sim(&sandbox, command, 0).words().contains("requests that a fault leaves stuck");
+    assert!(mentions_it("run all.yaml --seeds 1"));
+    assert!(!mentions_it(
+        "run all.yaml --seeds 1 --set clients.timeout=30s --set expect.eventually.reply=20s"
+    ));
+}
+
+#[test]
+fn the_files_of_a_users_program_name_that_program() {
+    let sandbox = Sandbox::new();
+    sandbox.write("ring.yaml", RING);
+    // The second time, the first result must be recognised as a file that may be replaced.
+    for _ in 0..2 {
+        sandbox
+            .ring(&[
+                "shrink",
+                "ring.yaml",
+                "--seed=0",
+                "--set=config.flaw=keeps_a_copy",
+                "--runs=20",
+                "--out=small.yaml",
+            ])
+            .assert_code(0);
+    }
+    let text = sandbox.read("small.yaml");
+    assert!(text.contains("#   own_protocol replay small.yaml"), "{text}");
 }

@@ -41,7 +41,7 @@ fn the_failures_folder_holds_those_of_the_latest_sweep() {
     let kept = sandbox.json("results/ring/failures/one_holder-50.json");
     assert_eq!(kept["violation"]["seed"], "50");
     assert_eq!(kept["violation"]["node"], "B");
-    let line = "sim replay scenarios/ring.yaml --seed 50 --set config.flaw=keeps_a_copy";
+    let line = "own_protocol replay scenarios/ring.yaml --seed 50 --set config.flaw=keeps_a_copy";
     assert_eq!(kept["replay"], line);
     // The saved failure is self-contained: its embedded scenario reproduces the run.
     let lines = kept["text"].as_array().expect("the value is an array").iter();

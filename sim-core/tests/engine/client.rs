@@ -329,7 +329,10 @@ fn requests_must_be_answered_in_time_after_the_last_fault() {
     let violation = broken.violation().unwrap();
     assert_eq!(violation.property, builtin::REPLY);
     assert!(violation.time > at(1_100) && violation.time < at(2_200), "{violation:?}");
-    assert!(violation.message.ends_with("was not answered (outcome: unknown)"), "{violation:?}");
+    assert!(
+        violation.message.ends_with("was not answered (outcome: unknown); `clients.timeout` is 1s"),
+        "{violation:?}"
+    );
 }
 
 #[test]
@@ -342,7 +345,12 @@ fn a_request_given_up_after_its_answer_was_due_is_a_violation() {
     setup.reply_within = Some(ms(1_000));
     let violation = simulate(setup).0.violation().cloned().unwrap();
     assert_eq!((violation.property, violation.time), (builtin::REPLY, at(1_900)), "{violation:?}");
-    assert!(violation.message.ends_with("was not answered (outcome: unknown)"), "{violation:?}");
+    assert!(
+        violation
+            .message
+            .ends_with("was not answered (outcome: unknown); `clients.timeout` is 1500ms"),
+        "{violation:?}"
+    );
 }
 
 #[test]

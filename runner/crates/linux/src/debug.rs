@@ -70,6 +70,10 @@ impl ProcessImage for StoppedProcess<'_> {
         stacks.map(|(label, stack)| format!("{label}:{}\n", frames::complete(&stack))).collect()
     }
 
+    fn brief_stacks(&self) -> String {
+        summarise(self.frames(usize::MAX))
+    }
+
     fn write_core(&self, file: &File) -> io::Result<()> {
         core_file::write(self, file)
     }
@@ -133,29 +137,36 @@ impl Guest {
 
     /// Kills a job that [is deadlocked](Self::is_deadlocked), and returns its stacks as lines to append to a message.
     pub fn kill_deadlocked(&mut self, job: JobId) -> String {
-        // Each distinct stack, with the threads that have it.
-        let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+        let mut stacks = Vec::new();
         for process in self.members(job).map(|it| self.stopped(it)) {
             process.report_failure("it deadlocked");
-            for (label, stack) in process.frames(usize::MAX) {
-                let stack = frames::brief(&stack);
-                match groups.iter_mut().find(|(known, _)| *known == stack) {
-                    Some((_, labels)) => labels.push(label),
-                    None => groups.push((stack, vec![label])),
-                }
-            }
+            stacks.extend(process.frames(usize::MAX));
         }
         self.kill_job(job);
-        // Many threads in one place are usually an idle pool, or victims of the deadlock.
-        groups.sort_by_key(|(_, labels)| labels.len());
-        let omitted: usize = groups.iter().skip(QUOTED_STACKS).map(|it| it.1.len()).sum();
-        let quoted = groups.iter().take(QUOTED_STACKS).map(|(stack, labels)| match labels.len() {
-            1 => format!("\nstack of {}:{stack}", labels[0]),
-            count => format!("\nstack of {} and {} more:{stack}", labels[0], count - 1),
-        });
-        let rest = (omitted > 0).then(|| format!("\nand {}", many(omitted as u64, "other thread")));
-        quoted.chain(rest).collect()
+        summarise(stacks)
     }
+}
+
+/// Formats the most informative of several threads' stacks, as lines to append to a message.
+fn summarise(stacks: Vec<(String, Vec<Frame>)>) -> String {
+    // Each distinct stack, with the threads that have it.
+    let mut groups: Vec<(String, Vec<String>)> = Vec::new();
+    for (label, stack) in stacks {
+        let stack = frames::brief(&stack);
+        match groups.iter_mut().find(|(known, _)| *known == stack) {
+            Some((_, labels)) => labels.push(label),
+            None => groups.push((stack, vec![label])),
+        }
+    }
+    // Many threads in one place are usually an idle pool, or victims of a deadlock.
+    groups.sort_by_key(|(_, labels)| labels.len());
+    let omitted: usize = groups.iter().skip(QUOTED_STACKS).map(|it| it.1.len()).sum();
+    let quoted = groups.iter().take(QUOTED_STACKS).map(|(stack, labels)| match labels.len() {
+        1 => format!("\nstack of {}:{stack}", labels[0]),
+        count => format!("\nstack of {} and {} more:{stack}", labels[0], count - 1),
+    });
+    let rest = (omitted > 0).then(|| format!("\nand {}", many(omitted as u64, "other thread")));
+    quoted.chain(rest).collect()
 }
 
 impl Drop for Guest {

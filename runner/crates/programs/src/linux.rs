@@ -70,7 +70,6 @@ impl Executable {
     }
 }
 
-#[derive(Debug)]
 struct LinuxProcess {
     guest: Guest,
     job: JobId,
@@ -78,6 +77,12 @@ struct LinuxProcess {
     owes_output: bool,
     log: LogExcerpt,
     stack: String,
+}
+
+impl std::fmt::Debug for LinuxProcess {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.guest.fmt(f)
+    }
 }
 
 impl RunningProgram for LinuxProcess {

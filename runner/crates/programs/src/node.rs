@@ -107,7 +107,6 @@ impl Wake {
 }
 
 /// A node of the `maelstrom` protocol.
-#[derive(Debug)]
 pub struct Node {
     me: NodeId,
     /// The node names that programs see: `n0`, `n1` and so on, or a service name such as `lin-kv`.
@@ -121,6 +120,13 @@ pub struct Node {
     recovered: Vec<FileOperation>,
     /// The time for which the wake-up timer is currently set, if any.
     wake_time: Option<Time>,
+}
+
+/// Traces and explanations show this as the node's state, so it leaves out the simulator's own bookkeeping.
+impl fmt::Debug for Node {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Node").field("process", &self.process).field("state", &self.state).finish()
+    }
 }
 
 /// The implementation that handles a node's messages.

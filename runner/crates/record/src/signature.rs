@@ -60,7 +60,9 @@ impl FailureGroupKey {
             }
             Self::Steps(_) => self.to_string(),
             // `node` is the default role for protocols that do not define any.
-            Self::Roles(roles) if *roles == ["node"] => String::from("at the end of the run"),
+            Self::Roles(roles) if *roles == ["node"] => {
+                String::from("detected between the steps of the nodes")
+            }
             Self::Roles(roles) => format!("final node states: {}", roles.join(", ")),
             Self::Panic(place) => format!("panic at {place}"),
         }

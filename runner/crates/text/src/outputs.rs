@@ -75,7 +75,14 @@ impl FileKind {
                 Some(_) => has_line("<details><summary>"),
             },
             Self::Scenario => has_line("protocol:") && !has_line("```"),
-            Self::ShrunkScenario => has_line("#   sim replay ") && !has_line("```"),
+            Self::ShrunkScenario => {
+                let is_command = |line: &str| {
+                    line.starts_with("#   ")
+                        && line.contains(" replay ")
+                        && line.contains(" --seed ")
+                };
+                head.lines().any(is_command) && !has_line("```")
+            }
             Self::Edn => head.trim_start_matches(['[', ' ', '\n']).starts_with("{:"),
             Self::JsonLines => head.starts_with("{\""),
             Self::Mermaid => head.starts_with("sequenceDiagram"),

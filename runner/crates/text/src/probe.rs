@@ -130,6 +130,8 @@ pub trait ProcessImage {
     fn executable(&self) -> PathBuf;
     /// Formats the stack of every thread.
     fn stacks(&self) -> String;
+    /// Formats the most informative stacks, as lines to append to a message.
+    fn brief_stacks(&self) -> String;
     /// Writes an ELF core file.
     fn write_core(&self, file: &File) -> io::Result<()>;
 }

@@ -22,9 +22,20 @@ impl CommandPrefix {
         Self { words }
     }
 
-    /// Returns the bare command `sim`, with no path. Use this in files that may be read on other machines.
+    /// Returns the command without a path, for files that may be read on other machines. This is `sim`, unless the
+    /// program is a user's own, whose protocols `sim` does not have.
     pub fn installed() -> Self {
-        Self { words: vec![String::from("sim")] }
+        let program = std::env::current_exe().unwrap_or_default();
+        let is_test = program.parent().is_some_and(|folder| folder.ends_with("deps"));
+        let name = program.file_stem().filter(|_| !is_test).unwrap_or("sim".as_ref());
+        Self { words: vec![name.to_string_lossy().into_owned()] }
+    }
+
+    /// Like [`installed`](Self::installed), but keeps `cargo run` for a user's own program, which is rarely installed.
+    /// Use this in files for people, which need not be the same for every build.
+    pub fn portable() -> Self {
+        let installed = Self::installed();
+        cargo_run().filter(|_| installed.words != ["sim"]).map_or(installed, |words| Self { words })
     }
 
     /// Builds the shell command that replays a scenario with the given seed.

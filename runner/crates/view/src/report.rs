@@ -104,8 +104,8 @@ impl<'a> SweepReport<'a> {
         paths::anywhere(&path_under(Path::new(self.path), self.identifier))
     }
 
-    /// Returns a replay command that also works on other machines. The command assumes that `sim` is installed and that
-    /// the scenario is at the same relative path.
+    /// Returns a replay command that also works on other machines. The command assumes that the program is installed and
+    /// that the scenario is at the same relative path.
     pub fn replay_anywhere(&self, seed: u64) -> String {
         let path = self.stable_path();
         CommandPrefix::installed().replay(&path, seed, self.overrides)

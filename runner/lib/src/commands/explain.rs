@@ -45,8 +45,11 @@ pub(super) fn explain(
     args: &ExplainArgs,
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    let Some(original) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
-        return Ok(failing::report_none(&args.scenario, args.seed, "explain", color));
+    let original = match failing::find_run(catalogue, &args.scenario, args.seed)? {
+        Ok(run) => run,
+        Err(why) => {
+            return Ok(failing::report_none(&why, &args.scenario, args.seed, "explain", color));
+        }
     };
     let clock = Stopwatch::start();
     let control = original.control(catalogue, &args.control)?;

@@ -242,7 +242,7 @@ impl CounterexampleWriter<'_> {
             from: &paths::anywhere(&self.source.path),
             overrides: &self.source.overrides,
             origin: FailureOrigin::Search { steps },
-            replay: &CommandPrefix::installed().replay(&paths::anywhere(&path), seed, &[]),
+            replay: &CommandPrefix::portable().replay(&paths::anywhere(&path), seed, &[]),
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
         let text = tidied.text(&opening.about(), is_lesson);

@@ -39,12 +39,20 @@ pub(super) struct FailingRun {
     pub(super) renames: Renames,
 }
 
-/// Reproduces the run identified by a seed or a saved failure. Returns `None` if the run does not fail.
+/// Why a run has no failure to examine.
+pub(super) enum NoFailure {
+    /// The run passes, or violates another property than the saved failure did.
+    NotReproduced,
+    /// The run could not be decided, for this reason.
+    Undecided(String),
+}
+
+/// Reproduces the run identified by a seed or a saved failure.
 pub(super) fn find_run(
     catalogue: &Catalogue,
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
-) -> anyhow::Result<Option<FailingRun>> {
+) -> anyhow::Result<Result<FailingRun, NoFailure>> {
     let path = scenario.path();
     if !saved_failure::is_saved_failure(path) {
         let (source, prepared) = prepare(catalogue, scenario)?;
@@ -74,38 +82,44 @@ pub(super) fn find_run(
 fn reproduce_saved(
     catalogue: &Catalogue,
     kept: &SavedFailure,
-) -> anyhow::Result<Option<FailingRun>> {
+) -> anyhow::Result<Result<FailingRun, NoFailure>> {
     let plan = kept.run.as_ref().map_or(&kept.source, |(plan, _)| plan);
     let scenario = catalogue.prepare(plan)?;
-    let is_same_failure =
-        |run: &FailingRun| kept.property.as_deref().is_none_or(|was| was == run.property);
+    let same_failure = |run: FailingRun| match &kept.property {
+        Some(was) if was != run.property => Err(NoFailure::NotReproduced),
+        _ => Ok(run),
+    };
     let text = scenario.as_scenario(&plan.text, kept.seed, None);
-    let drawn = FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_same_failure);
-    let Some((_, recording)) = kept.run.as_ref().filter(|_| drawn.is_none()) else {
+    let drawn = FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.and_then(same_failure);
+    let Some((_, recording)) = kept.run.as_ref().filter(|_| drawn.is_err()) else {
         return Ok(drawn);
     };
     let retraced = scenario.retrace(kept.seed, recording).map_err(anyhow::Error::msg)?;
     let text = scenario.as_scenario(&plan.text, kept.seed, Some(&retraced));
-    Ok(FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.filter(is_same_failure))
+    Ok(FailingRun::of(catalogue, plan.clone(), kept.seed, text)?.and_then(same_failure))
 }
 
 /// Tells the user that the run did not fail, and returns the exit code for the command.
 pub(super) fn report_none(
+    why: &NoFailure,
     scenario: &args::ScenarioArgs,
     seed: Option<u64>,
     to_do: &str,
     color: ColorMode,
 ) -> u8 {
     let path = paths::shown(scenario.path());
-    let text = match seed {
-        Some(seed) if saved_failure::is_saved_failure(scenario.path()) => format!(
+    let text = match (why, seed) {
+        (NoFailure::Undecided(reason), _) => format!(
+            "this run of {path} is inconclusive, so there is no failure to {to_do}; `replay` shows it\n{reason}"
+        ),
+        (_, Some(seed)) if saved_failure::is_saved_failure(scenario.path()) => format!(
             "seed {seed} of {path} does not fail; omit --seed to use the seed of the saved \
              failure"
         ),
-        Some(seed) => {
+        (_, Some(seed)) => {
             format!("seed {seed} of {path} does not fail, so there is nothing to {to_do}")
         }
-        None => {
+        (_, None) => {
             format!(
                 "{path} no longer fails in the same way with this build, so there is nothing to \
                  {to_do}"
@@ -174,24 +188,27 @@ impl FailingRun {
         }
     }
 
-    /// Runs the scenario in `text` with the given seed. Returns `None` if the run does not fail.
+    /// Runs the scenario in `text` with the given seed.
     pub(super) fn of(
         catalogue: &Catalogue,
         source: ScenarioSource,
         seed: u64,
         text: String,
-    ) -> anyhow::Result<Option<Self>> {
+    ) -> anyhow::Result<Result<Self, NoFailure>> {
         let explicit = ScenarioSource::new(source.path.clone(), text);
         let scenario = catalogue.prepare(&explicit)?;
         let notes = WorkerOptions { signatures: true, ..WorkerOptions::default() };
         let outcome = scenario.worker_noting(notes).report(seed);
-        let Some((property, evidence)) = outcome.violated() else { return Ok(None) };
+        let Some((property, evidence)) = outcome.violated() else {
+            let reason = outcome.undecided().map(|(_, reason)| reason.text.clone());
+            return Ok(Err(reason.map_or(NoFailure::NotReproduced, NoFailure::Undecided)));
+        };
         let message = evidence.text.clone();
         let is_lesson = scenario.expectations().violated.contains(&property);
         let flaw = catalogue.flaw_of(&*scenario, &explicit.text);
         let text = explicit.text;
         let has_drawn_faults = source.has_swarm();
-        Ok(Some(Self {
+        Ok(Ok(Self {
             source,
             seed,
             text,

@@ -1,6 +1,7 @@
 //! Implements `sim run` for a scenario that has a `matrix`. It runs each combination of settings (called a cell) and
 //! presents the results in a table.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 
@@ -105,8 +106,11 @@ pub(super) fn run(
             let word = report.ending.word;
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
-            let cell_reports = (word != VerdictKind::Passed)
-                .then(|| format!("{labels}:\n{}", human::brief(&report, &session)));
+            let cell_reports = (word != VerdictKind::Passed).then(|| CellReport {
+                violated: (word == VerdictKind::Failed)
+                    .then(|| summary.failures.keys().copied().collect()),
+                text: format!("{labels}:\n{}", human::brief(&report, &session)),
+            });
             let broken = scenario_report::broken(&report, &session, written);
             let seeds =
                 |point: &&'static str| summary.reached.get(point).map_or(0, |hits| hits.seeds);
@@ -175,6 +179,27 @@ fn about(labels: &str, summary: &SweepSummary, running: &[SeedProgress]) -> Stri
     format!("now running ({labels}): {}{long}", so_far(summary))
 }
 
+/// The report of a cell that did not pass.
+struct CellReport {
+    /// If the cell failed, the properties that it violated.
+    violated: Option<Vec<&'static str>>,
+    text: String,
+}
+
+/// Joins the reports. Of the cells that violate the same properties, only the first is shown, unless `is_verbose`.
+fn distinct_reports(reports: &[CellReport], is_verbose: bool) -> String {
+    let mut seen = BTreeSet::new();
+    let (shown, omitted): (Vec<_>, Vec<_>) = reports.iter().partition(|&report| {
+        is_verbose || report.violated.as_ref().is_none_or(|it| seen.insert(it))
+    });
+    let mut text: String = shown.iter().map(|report| format!("{}\n", report.text)).collect();
+    if !omitted.is_empty() {
+        let cells = many(omitted.len() as u64, "more cell");
+        text += &format!("The same properties were violated in {cells} (see --verbose).\n\n");
+    }
+    text
+}
+
 /// The results of the matrix cells so far, with the context needed to report them.
 struct MatrixResults<'a> {
     args: &'a RunArgs,
@@ -184,7 +209,7 @@ struct MatrixResults<'a> {
     matrix: &'a Matrix,
     rows: Vec<MatrixRow<'a>>,
     /// The reports for cells that did not pass.
-    cell_reports: Vec<String>,
+    cell_reports: Vec<CellReport>,
     /// The expectations that at least one cell did not meet, without duplicates.
     broken: Vec<UnmetExpectation>,
     /// Describes the seeds that were cut short by `--budget`, with one entry per affected cell.
@@ -196,7 +221,7 @@ impl<'a> MatrixResults<'a> {
     /// Adds the results of one matrix cell. If the cell did not pass, its report is stored as well.
     fn add(
         &mut self,
-        (row, cell_reports, broken): (MatrixRow<'a>, Option<String>, Vec<UnmetExpectation>),
+        (row, cell_reports, broken): (MatrixRow<'a>, Option<CellReport>, Vec<UnmetExpectation>),
     ) {
         for one in broken {
             if self.broken.iter().all(|known| known.line != one.line) {
@@ -231,7 +256,7 @@ impl<'a> MatrixResults<'a> {
         }
         let path = paths::shown(&source.path);
         let verdict = human::verdict(&ending).join("\n");
-        let cell_reports: String = cell_reports.iter().map(|text| format!("{text}\n")).collect();
+        let cell_reports = distinct_reports(cell_reports, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
         let results = human::results_folder(&folder, &path, &source.name).join("\n");

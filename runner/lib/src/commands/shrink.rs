@@ -33,8 +33,11 @@ pub(super) fn shrink(
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let clock = Stopwatch::start();
-    let Some(run) = failing::find_run(catalogue, &args.scenario, args.seed)? else {
-        return Ok(failing::report_none(&args.scenario, args.seed, "shrink", color));
+    let run = match failing::find_run(catalogue, &args.scenario, args.seed)? {
+        Ok(run) => run,
+        Err(why) => {
+            return Ok(failing::report_none(&why, &args.scenario, args.seed, "shrink", color));
+        }
     };
     let path = args.out.clone().unwrap_or_else(|| default_path(&run, args.scenario.path()));
     outputs::check(&path, FileKind::ShrunkScenario, &[&run.source.path])?;
@@ -95,7 +98,7 @@ pub(super) fn write(
     path: &Path,
     as_lesson: bool,
 ) -> anyhow::Result<()> {
-    let replay = CommandPrefix::installed().replay(&paths::anywhere(path), shrunk.seed(), &[]);
+    let replay = CommandPrefix::portable().replay(&paths::anywhere(path), shrunk.seed(), &[]);
     files::write_atomically(path, &file_text(run, shrunk, &replay, as_lesson))
 }
 
@@ -132,7 +135,7 @@ pub(super) fn check(
     let source = ScenarioSource::read(path)?;
     let text = source.text.clone();
     match FailingRun::of(catalogue, source, shrunk.seed(), text)? {
-        Some(written) if written.property == run.property => Ok(written),
+        Ok(written) if written.property == run.property => Ok(written),
         other => bail!(
             "the shrunk scenario {} violates {} instead of {}. This is a bug in sim",
             paths::shown(path),
@@ -203,6 +206,7 @@ fn summary(
     let seeds = match shrunk.failing_seeds {
         _ if shrunk.fails_on_every_seed() => String::from("every seed fails"),
         None => String::from("this seed fails"),
+        Some(0) => format!("this seed fails, but none of {} others", shrink::SAMPLE),
         Some(failing) => format!("{failing} of {} seeds fail", shrink::SAMPLE),
     };
     lines.push(format!(
@@ -250,6 +254,11 @@ fn summary(
     }
     lines.extend([String::from("to replay it:"), format!("  {replay}"), String::new()]);
     let (style, word, why) = match shrunk.ending {
+        StopReason::Smallest | StopReason::BudgetSpent
+            if matches!(shrunk.control, ReferenceRunResult::Failed(_)) =>
+        {
+            (DOUBTFUL, "NOT CONFIRMED", "the control fails too; check that it is correct")
+        }
         StopReason::Smallest => (GOOD, "SHRUNK", "no further simplification was found"),
         StopReason::BudgetSpent if !shrunk.after().is_simpler_than(&shrunk.before) => {
             (DOUBTFUL, "NOT SHRUNK", "it may get smaller with a higher --budget or --runs")

@@ -1,4 +1,4 @@
-//! Recognises the most common violation of linearizability: a read that misses an acknowledged write.
+//! Recognises the most common violation of linearizability: a read that misses a write that has taken effect.
 //!
 //! If a later read returns the write, the first read was stale. Otherwise the write is lost as far as any client can
 //! tell. A history cannot rule out that a replica still had it, so the name of that anomaly admits both.
@@ -19,14 +19,22 @@ pub(super) fn recognise(history: &[&HistoryEntry], violation: &Evidence) -> Opti
         .filter(|entry| value_read(entry).is_some())
         .max_by_key(|entry| entry.ended)?;
     let (key, returned) = value_read(read)?;
-    let write = offending.iter().rfind(|entry| {
-        precedes(entry, read) && value_written(entry).is_some_and(|(written, _)| written == key)
-    })?;
-    let (_, missed) = value_written(write)?;
     let writers = |value: &Value| -> Vec<_> {
         let writes_it = |(written, number): (u32, u64)| written == key && *value == number;
         history.iter().filter(|entry| value_written(entry).is_some_and(writes_it)).collect()
     };
+    // A write has taken effect once it is acknowledged, or once another read has returned its value.
+    let earlier = || offending.iter().rev().filter(|entry| precedes(entry, read));
+    let acknowledged =
+        earlier().find(|entry| value_written(entry).is_some_and(|(written, _)| written == key));
+    let (write, witness) = acknowledged.map(|write| (*write, *write)).or_else(|| {
+        earlier().find_map(|entry| {
+            let (_, value) = value_read(entry).filter(|(other, _)| *other == key)?;
+            let [write] = writers(value)[..] else { return None };
+            Some((write, *entry))
+        })
+    })?;
+    let (_, missed) = value_written(write)?;
 
     let mut sources = writers(returned);
     sources.retain(|source| !precedes(read, source));
@@ -37,9 +45,13 @@ pub(super) fn recognise(history: &[&HistoryEntry], violation: &Evidence) -> Opti
     if !is_older {
         return None;
     }
-    let (acknowledged, invoked) = (write.ended?.time, read.invoked.time);
+    let (known, invoked) = (witness.ended?.time, read.invoked.time);
+    let (how, shown) = match acknowledged {
+        Some(_) => (String::from("acknowledged"), vec![*write, **read]),
+        None => (format!("seen by {}", witness.id), vec![*write, *witness, **read]),
+    };
     let facts = format!(
-        "{} was acknowledged at {acknowledged}, but {}, sent at {invoked}, did not see it",
+        "{} was {how} at {known}, but {}, sent at {invoked}, did not see it",
         write.id, read.id
     );
     let missed = Value::from(missed);
@@ -53,7 +65,7 @@ pub(super) fn recognise(history: &[&HistoryEntry], violation: &Evidence) -> Opti
         Some(_) => (LOST_WRITE, facts),
         None => (LOST_WRITE, format!("{facts}, and neither did any later read")),
     };
-    Some(evidence(anomaly, &details, &[write, read]))
+    Some(evidence(anomaly, &details, &shown))
 }
 
 const LOST_WRITE: &str = "lost write or stale read";
@@ -103,6 +115,9 @@ mod tests {
         assert_eq!(anomaly("2 5 6 read 0 => 1"), "lost write or stale read");
         assert_eq!(anomaly("2 5 6 read 0 => null"), "lost write or stale read");
         assert_eq!(anomaly("2 5 6 read 0 => 1; 2 7 8 read 0 => 2"), "stale read");
+        let overlapping = "1 5 20 write 0 3 => null; 2 6 7 read 0 => 3; 2 8 9 read 0 => 2";
+        assert_eq!(anomaly(overlapping), "lost write or stale read");
+        assert_eq!(anomaly(&format!("{overlapping}; 2 21 22 read 0 => 3")), "stale read");
         assert_eq!(anomaly("2 5 6 read 0 => 9"), "garbage read");
     }
 }

@@ -3,6 +3,7 @@
 use std::io;
 use std::ops::Range;
 
+use sim_core::Duration;
 use sim_core::explore::{Counterexample, Exploration};
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::Renames;
@@ -47,6 +48,12 @@ pub trait PreparedScenario: Send + Sync {
     #[doc(hidden)]
     fn unvaried(&self) -> &[String] {
         &[]
+    }
+    /// The clients' timeout, if they give up before the limit of `reply`. A request that a fault leaves stuck then never
+    /// becomes overdue.
+    #[doc(hidden)]
+    fn timeout_below_reply_limit(&self) -> Option<Duration> {
+        None
     }
     /// What the nodes take from their configs.
     #[doc(hidden)]

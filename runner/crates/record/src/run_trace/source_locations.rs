@@ -52,9 +52,20 @@ pub fn short(line: SourceLocation) -> String {
 
 /// Returns whether a source location is in the code under test rather than in a dependency. Cargo uses relative paths
 /// for workspace members and absolute paths for dependencies. The simulator's engine and its runner for external
-/// programs never count as code under test, even when they are workspace members.
+/// programs never count as code under test, even when they are workspace members. The packages of the built-in protocols
+/// always do.
 pub fn is_under_test(line: SourceLocation) -> bool {
-    !Path::new(line.file()).is_absolute() && !is_in_simulator(line)
+    let file = Path::new(line.file());
+    (!file.is_absolute() || is_in_protocol_package(file)) && !is_in_simulator(line)
+}
+
+/// Returns whether a file is in a package of `sim`, other than those that run or drive the code under test.
+fn is_in_protocol_package(file: &Path) -> bool {
+    let package = file.ancestors().find(|folder| folder.ends_with("src")).and_then(Path::parent);
+    let name = package.and_then(|folder| folder.file_name()?.to_str()?.strip_prefix("sim-"));
+    name.is_some_and(|name| {
+        !["core", "programs", "tokio", "workloads"].iter().any(|it| name.starts_with(it))
+    })
 }
 
 /// Returns whether a source location is in the simulator's engine or in its runner for external programs, whether these
@@ -115,5 +126,23 @@ impl SourceLocationRecorder {
 
     pub(super) fn finish(self) -> EffectSourceLocations {
         self.known
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn packaged_protocols_are_told_from_other_dependencies() {
+        for (package, expected) in [
+            ("sim-raft-0.1.0", true),
+            ("sim-raft", true),
+            ("sim-tokio-0.1.0", false),
+            ("raft-0.7.0", false),
+        ] {
+            let file = format!("/sim-user/src/registry/{package}/src/checks/log.rs");
+            assert_eq!(is_in_protocol_package(Path::new(&file)), expected, "{package}");
+        }
     }
 }

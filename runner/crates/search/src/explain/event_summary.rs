@@ -22,6 +22,9 @@ pub struct EventSummary {
     /// The messages sent in this event that never arrived. Only filled in when explaining a missing reply.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undelivered: Vec<String>,
+    /// If the event begins a fault that has an end, the time of that end.
+    #[serde(skip)]
+    pub lasts_until: Option<Time>,
 }
 
 impl EventSummary {
@@ -35,6 +38,10 @@ impl EventSummary {
             becomes: run.becomes(id),
             travelled_ns: travelled(run, id).map(Duration::as_nanos),
             undelivered: Vec::new(),
+            lasts_until: match &event.what {
+                EventKind::FaultBegins { fault, .. } => fault.until,
+                _ => None,
+            },
         }
     }
 

@@ -6,7 +6,7 @@
 //! are then [ranked](ranking). The report shows the [details] of each.
 //!
 //! Data loss and stalls are not visible in any single message. To explain them, separate searches look for [restarts],
-//! stopped [timers] and the last [exchange] of messages with a lagging node.
+//! stopped [timers], the [final changes](final_changes) to the state and the last [exchange] of messages with a lagging node.
 
 #![expect(
     clippy::float_arithmetic,
@@ -16,6 +16,7 @@
 mod describer;
 mod details;
 mod exchange;
+mod final_changes;
 mod focus;
 mod ranking;
 mod restarts;
@@ -132,7 +133,8 @@ pub(super) struct EvidenceSelector<'a> {
     terms: TermIndex,
     /// A row for the input and for each effect of every step, in chronological order.
     rows: Vec<EvidenceRow>,
-    /// Rows that show why progress stopped: timers that were never set again, and the last messages exchanged or lost.
+    /// Rows that show why progress stopped: timers that were never set again, the last messages exchanged or lost, and
+    /// the last changes to the state.
     stuck: Vec<EvidenceRow>,
 }
 
@@ -148,6 +150,7 @@ impl<'a> EvidenceSelector<'a> {
         evidence.stuck = evidence.stopped_timers(lines);
         evidence.stuck.extend(evidence.last_exchange(message));
         evidence.stuck.extend(evidence.unrepeated_messages());
+        evidence.stuck.extend(evidence.final_changes());
         Some(evidence)
     }
 

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
+use sim_core::world::Endpoint;
 
 use super::evidence::{kind_of_input, step_start};
 use super::recorded::RecordedRun;
@@ -42,8 +43,8 @@ impl SourcePosition {
 pub(super) struct HandlerPositions<'a> {
     run: &'a RunTrace,
     by_step: BTreeMap<EventId, SourceLocation>,
-    /// The latest position for each role and kind of input.
-    by_input: BTreeMap<(&'static str, String), SourceLocation>,
+    /// The latest position for each role and kind of input, on each node and (under `None`) on any node.
+    by_input: BTreeMap<(Option<Endpoint>, (&'static str, String)), SourceLocation>,
 }
 
 impl<'a> HandlerPositions<'a> {
@@ -52,13 +53,20 @@ impl<'a> HandlerPositions<'a> {
         for (event, line) in lines.iter().filter(|(_, it)| source_locations::is_under_test(it)) {
             by_step.entry(step_start(run, event)).or_insert(line);
         }
-        let by_input = by_step.iter().map(|(step, line)| (input(run, *step), *line)).collect();
+        let mut by_input = BTreeMap::new();
+        for (&step, &line) in &by_step {
+            by_input.extend(
+                [run.event(step).place, None].map(|place| ((place, input(run, step)), line)),
+            );
+        }
         Self { run, by_step, by_input }
     }
 
     pub(super) fn get(&self, step: EventId) -> Option<SourcePosition> {
         let own = self.by_step.get(&step);
-        let line = own.or_else(|| self.by_input.get(&input(self.run, step)))?;
+        // Another node may take a branch that this one never does.
+        let similar = |place| self.by_input.get(&(place, input(self.run, step)));
+        let line = own.or_else(|| similar(self.run.event(step).place)).or_else(|| similar(None))?;
         Some(SourcePosition { is_approximate: own.is_none(), ..SourcePosition::of(line) })
     }
 }

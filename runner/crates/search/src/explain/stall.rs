@@ -9,10 +9,11 @@ use sim_core::history::Outcome;
 use sim_core::report::FailureKind;
 use sim_core::world::Endpoint;
 
+use super::ExplainOptions;
 use super::evidence::{RankedText, StepDescriber, kind_of_input};
+use super::final_stacks::final_stacks;
 use super::handlers::{HandlerPositions, SourcePosition};
 use super::recorded::RecordedRun;
-use sim_record::report::RunReport;
 use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
 use sim_record::state::outline;
 
@@ -39,6 +40,9 @@ pub struct FinalState {
     /// The fields, as `path = value`, except for those that have their initial value on every node. Short values
     /// that few nodes share rank best.
     pub fields: Vec<RankedText>,
+    /// Where the threads of the node's Linux processes are, if it has any.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub stacks: String,
 }
 
 /// A kind of message that a node or client keeps sending, or a timer that keeps firing without sending anything.
@@ -78,7 +82,8 @@ pub enum RepetitionResult {
 
 impl Stall {
     /// Returns `None` unless the violation is a lack of progress.
-    pub(super) fn of(recorded: &RecordedRun, outcome: &RunReport) -> Option<Self> {
+    pub(super) fn of(recorded: &RecordedRun, options: &ExplainOptions<'_>) -> Option<Self> {
+        let outcome = &options.outcome;
         let is_stuck = match &outcome.violated()?.1.kind {
             FailureKind::Liveness { .. } | FailureKind::LateReply => true,
             FailureKind::Script { got, .. } => !matches!(got, Some(Outcome::Ok(_))),
@@ -86,7 +91,8 @@ impl Stall {
         };
         is_stuck.then(|| {
             let since = settled_at(&recorded.run, outcome.ended);
-            let (nodes, repeated) = (final_states(recorded), repeated_inputs(recorded, since));
+            let nodes = final_states(recorded, final_stacks(options));
+            let repeated = repeated_inputs(recorded, since);
             Self { nodes, since_ns: since.as_nanos(), repeated }
         })
     }
@@ -94,7 +100,7 @@ impl Stall {
 
 /// Returns the middle of the time for which the cluster was undisturbed. What still repeats then is no longer part of a
 /// normal recovery.
-fn settled_at(run: &RunTrace, end: Time) -> Time {
+pub(super) fn settled_at(run: &RunTrace, end: Time) -> Time {
     let disturbances = run.events.iter().filter(|event| {
         use EventKind::{FaultBegins, FaultEnds, Start};
         event.time < end
@@ -105,7 +111,10 @@ fn settled_at(run: &RunTrace, end: Time) -> Time {
     Time::from_nanos(last.unwrap_or(0).midpoint(end.as_nanos()))
 }
 
-fn final_states(RecordedRun { run, states, .. }: &RecordedRun) -> Vec<FinalState> {
+fn final_states(
+    RecordedRun { run, states, .. }: &RecordedRun,
+    mut stacks: BTreeMap<String, String>,
+) -> Vec<FinalState> {
     let roles: BTreeMap<Endpoint, &str> =
         run.events.iter().filter_map(|event| Some((event.place?, event.role))).collect();
     let (mut nodes, mut changed) = (Vec::new(), BTreeSet::new());
@@ -121,13 +130,14 @@ fn final_states(RecordedRun { run, states, .. }: &RecordedRun) -> Vec<FinalState
         }
         nodes.push((run.name(place), role, last));
     }
-    let state = |(who, role, fields): (_, _, Vec<(String, String)>)| {
+    let state = |(who, role, fields): (String, _, Vec<(String, String)>)| {
         let fields = fields.iter().filter(|(path, _)| changed.contains(path)).map(|field| {
             let (path, value) = field;
             let text = if path.is_empty() { value.clone() } else { format!("{path} = {value}") };
             RankedText { rank: holders[field] * text.len(), text, position: None }
         });
-        FinalState { who, role, fields: fields.collect() }
+        let stacks = stacks.remove(&who).unwrap_or_default().trim().to_owned();
+        FinalState { who, role, fields: fields.collect(), stacks }
     };
     nodes.into_iter().map(state).collect()
 }

@@ -18,8 +18,11 @@ struct Row<'a> {
     text: String,
 }
 
-/// Formats the losses that are closest to the violation, or returns `None` if nothing suggests that they matter.
+/// Formats the losses that are closest to the violation, or returns `None` if the run also fails without any loss.
 pub(super) fn brief(data: &LostData) -> Option<Vec<String>> {
+    if data.without_losses == RerunResult::Fails {
+        return None;
+    }
     let first_request = data.requests.iter().map(|it| it.invoked_ns).min().unwrap_or(0);
     let relevance = |loss: &Loss| match loss.acknowledged().next() {
         Some(_) => 3,
@@ -28,9 +31,7 @@ pub(super) fn brief(data: &LostData) -> Option<Vec<String>> {
     };
     let best = data.losses.iter().map(relevance).max()?;
     let losses: Vec<&Loss> = data.losses.iter().filter(|it| relevance(it) == best).collect();
-    let is_acknowledged = losses[0].acknowledged().next().is_some();
-    (is_acknowledged || data.without_losses != RerunResult::Fails)
-        .then(|| timeline(data, &losses[losses.len().saturating_sub(FEW)..], FEW))
+    Some(timeline(data, &losses[losses.len().saturating_sub(FEW)..], FEW))
 }
 
 /// Formats all losses.
@@ -64,7 +65,7 @@ fn timeline(data: &LostData, losses: &[&Loss], limit: usize) -> Vec<String> {
     };
     let mut summary = format!("The disk follows the {} model. {rerun}", losses[0].model);
     if losses.len() < data.losses.len() {
-        summary += &format!(" Use --all to see all {} losses.", data.losses.len());
+        summary += &format!(" There were {} losses, which --all lists.", data.losses.len());
     }
     lines.push(String::new());
     lines.extend(wrapped(&summary, WIDTH));

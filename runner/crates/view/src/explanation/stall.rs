@@ -6,17 +6,20 @@ use super::layout::{Detail, hanging, listed, more, with_position};
 use super::{INDENT, heading, time, with_short_durations};
 use sim_search::explain::{FinalState, RepeatedInput, RepetitionResult, Stall};
 
-/// The limits of the short explanation: the number of different states, the characters for each, and the number of
-/// repeated inputs.
+/// The limits of the short explanation: the number of different states, the characters and the lines of stacks for
+/// each, and the number of repeated inputs.
 const MAX_STATES: usize = 9;
 const MAX_FIELDS: usize = 240;
+const MAX_STACK_LINES: usize = 10;
 const MAX_REPEATED: usize = 8;
 
 const BODY: &str = "    ";
 
 pub(super) fn lines(stall: &Stall, detail: Detail) -> Vec<String> {
     let mut lines = heading("The final state of each node");
-    let alike = |a: &FinalState, b: &FinalState| (a.role, &a.fields) == (b.role, &b.fields);
+    let alike = |a: &FinalState, b: &FinalState| {
+        (a.role, &a.fields, &a.stacks) == (b.role, &b.fields, &b.stacks)
+    };
     let mut groups = stall.nodes.chunk_by(alike);
     for nodes in groups.by_ref().take(detail.limit(MAX_STATES)) {
         let names = nodes.iter().map(|node| &*node.who).collect::<Vec<_>>().join(", ");
@@ -26,6 +29,10 @@ pub(super) fn lines(stall: &Stall, detail: Detail) -> Vec<String> {
         };
         lines.extend(detail.limited(hanging(INDENT, &title)));
         lines.extend(listed(BODY, &nodes[0].fields, detail.limit(MAX_FIELDS), "field"));
+        let mut stacks = nodes[0].stacks.lines();
+        let shown = stacks.by_ref().take(detail.limit(MAX_STACK_LINES));
+        lines.extend(shown.flat_map(|line| hanging(BODY, line)));
+        lines.extend(omitted(stacks.count(), "line").map(|note| format!("{INDENT}{note}")));
     }
     lines.extend(omitted(groups.flatten().count(), "node"));
 

@@ -24,7 +24,7 @@ const MAX_RESTART_CHANGES: usize = 720;
 /// The step that violates the property or differs from the control shows more effects, since the bug may be that one is
 /// missing.
 const MAX_DECISIVE_EFFECTS: usize = 15;
-/// The short explanation shows this many of the latest starts and ends of faults.
+/// The short explanation shows this many of the latest starts and ends of faults, and the starts that belong to them.
 const MAX_FAULT_EVENTS: usize = 12;
 
 const BODY: &str = "    ";
@@ -37,7 +37,10 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
     let faults: Vec<_> = faults.filter(|it| it.time() <= time(explanation.broken_ns)).collect();
     let omitted = faults.len().saturating_sub(detail.limit(MAX_FAULT_EVENTS));
     let mut events = BTreeMap::new();
-    for fault in &faults[omitted..] {
+    let (early, late) = faults.split_at(omitted);
+    let cutoff = early.last().map(|fault| fault.time());
+    let still_active = early.iter().rev().filter(|fault| fault.lasts_until > cutoff);
+    for fault in still_active.take(MAX_FAULT_EVENTS).chain(late) {
         let head = format!("{} {} ", fault.time(), RunTrace::place_label(&fault.who));
         events.insert(fault.event, detail.limited(beside(&head, &fault.what)));
     }
@@ -52,8 +55,8 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
         earlier.push(it);
     }
     let mut lines: Vec<String> = events.into_values().flatten().collect();
-    if let Some(last) = faults[..omitted].last() {
-        lines.insert(0, format!("(Faults up to {} are not shown.)", last.time()));
+    if let Some(cutoff) = cutoff {
+        lines.insert(0, format!("(Some faults up to {cutoff} are not shown.)"));
     }
     if let Some(restart) = &explanation.trial_restart {
         lines.extend(heading(&format!(

@@ -135,7 +135,7 @@ impl EditResult {
 
     fn download(&self) -> ScenarioDownload {
         let file = format!("{}.yaml", self.stem());
-        let sweep = sweep(&CommandPrefix::installed(), &file);
+        let sweep = sweep(&CommandPrefix::portable(), &file);
         ScenarioDownload { file, text: self.played.source.text.clone(), sweep }
     }
 }

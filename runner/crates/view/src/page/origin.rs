@@ -48,7 +48,7 @@ impl<'a> RunOrigin<'a> {
             flaw: catalogue
                 .flaw_of(scenario, &source.text)
                 .map(|flaw| (scenario.renames().flaw(flaw.name), flaw.about)),
-            replay: CommandPrefix::installed().replay(&path, run.outcome.seed, &source.overrides),
+            replay: CommandPrefix::portable().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
             excerpt: excerpt.clone(),

@@ -18,7 +18,7 @@ class Words {
 
   /** Formats a time in milliseconds with microsecond precision, unless the run lasts for minutes. */
   clock(nanos) {
-    return this.run.isSlow ? dial(nanos, 3) : (nanos / 1e6).toFixed(3) + "ms";
+    return this.run.isSlow ? dial(nanos, 3) : (Math.trunc(nanos / 1e3) / 1e3).toFixed(3) + "ms";
   }
 
   /** A short description of an event. */

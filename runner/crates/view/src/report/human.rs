@@ -16,7 +16,7 @@ use anstyle::Style;
 use self::activity::{exercised, unapplied_decisions};
 use self::coverage::{coverage, untested};
 pub(super) use self::failures::{causes, example};
-use self::failures::{difference, failures};
+use self::failures::{difference, failures, undecided};
 use self::layout::Layout;
 use self::properties::{measured, properties};
 pub use self::results::results_folder;
@@ -52,7 +52,7 @@ pub fn summary(
             script::script(&requests, summary.seeds.start, layout.requests),
         ];
         sections.extend(failures(report, session, layout));
-        sections.push(difference(report));
+        sections.extend([undecided(report, session), difference(report)]);
         let body = [
             properties(report, layout),
             measured(summary),

@@ -1,6 +1,7 @@
 //! Counts the runs in which a property held, was violated or was not checked. Every report format uses these counts.
 
 use serde::Serialize;
+use sim_core::check::builtin;
 
 use sim_record::property_results::{ExpectationKind, PropertyResult, property_results};
 use sim_record::summary::SweepSummary;
@@ -19,8 +20,16 @@ impl Tally {
     /// Returns the tally of a property, or `None` for a coverage point or a quantity.
     pub(super) fn of(row: &PropertyResult, summary: &SweepSummary) -> Option<Self> {
         use ExpectationKind::{Always, Eventually, Violated};
-        let not_checked = summary.ran.saturating_sub(row.runs + row.broken);
-        let tally = Self { held: row.runs, violated: row.broken, not_checked };
+        let held = match row.property {
+            // Every run checks these properties, but only records that if the scenario lists them.
+            builtin::NO_PANIC | builtin::NO_RUNAWAY => {
+                let undecided: u64 = summary.undecided.values().map(|runs| runs.count).sum();
+                row.runs.max(summary.ran.saturating_sub(summary.broken_runs() + undecided))
+            }
+            _ => row.runs,
+        };
+        let not_checked = summary.ran.saturating_sub(held + row.broken);
+        let tally = Self { held, violated: row.broken, not_checked };
         matches!(row.tense, Always | Eventually | Violated).then_some(tally)
     }
 

@@ -43,6 +43,7 @@ pub(super) fn check(
     let source = source.with_overrides(&grader::overrides(wrong))?;
     let text = grader.catalogue.prepare(&source)?.as_scenario(&source.text, seed, None);
     let run = FailingRun::of(grader.catalogue, source, seed, text)?
+        .ok()
         .context("the seed no longer fails")?;
     let (stop, progress) = (AtomicBool::new(false), Spinner::new(true, "shrinking"));
     let shrunk = shrink::shrink(&ShrinkOptions {

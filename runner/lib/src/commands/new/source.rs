@@ -38,7 +38,10 @@ impl DependencySource {
         match (&args.path, &args.git) {
             (Some(path), _) if is_checkout(path) => Ok(Self::Checkout(shown(&absolute(path)))),
             (Some(path), _) => {
-                bail!("{} is not a checkout of sim: it has no sim-core/Cargo.toml", path.display())
+                bail!(
+                    "{} is not a checkout of sim: it has no sim-core/Cargo.toml or runner/Cargo.toml",
+                    path.display()
+                )
             }
             (None, Some(url)) if !url.contains("://") => bail!(
                 "Cargo cannot use `{url}` as a git URL: begin it with https://, ssh:// or file://"
@@ -105,7 +108,8 @@ impl DependencySource {
 }
 
 fn is_checkout(path: &Path) -> bool {
-    path.join("sim-core/Cargo.toml").is_file()
+    // A folder of unpacked packages has the first of these too.
+    ["sim-core", "runner"].iter().all(|folder| path.join(folder).join("Cargo.toml").is_file())
 }
 
 /// Returns whether `url` is a `file://` URL of a folder that does not exist. Other problems with a URL are left for

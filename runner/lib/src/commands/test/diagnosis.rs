@@ -55,7 +55,7 @@ impl TestSession<'_> {
             let path = self.location.regressions.join(name);
             let file = ScenarioSource::new(&path, &text);
             let run = FailingRun::of(&self.test.catalogue, file, shrunk.seed(), text.clone())?;
-            let run = run.context(NOT_REPRODUCED)?;
+            let run = run.ok().context(NOT_REPRODUCED)?;
             let saved = files::write_atomically(&path, &text);
             lines.extend(self.explain(&run)?);
             saved?;
@@ -118,7 +118,7 @@ impl TestSession<'_> {
         seed: u64,
     ) -> anyhow::Result<FailingRun> {
         let text = scenario.as_scenario(&source.text, seed, None);
-        FailingRun::of(&self.test.catalogue, source, seed, text)?.context(NOT_REPRODUCED)
+        FailingRun::of(&self.test.catalogue, source, seed, text)?.ok().context(NOT_REPRODUCED)
     }
 
     fn shrink(&self, run: &FailingRun) -> ShrinkResult {

@@ -5,6 +5,7 @@ use std::io;
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
 
+use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{PropertyKind, Simulator};
@@ -75,6 +76,11 @@ impl PreparedScenario for RunnableScenario {
 
     fn unvaried(&self) -> &[String] {
         &self.scenario.unvaried
+    }
+
+    fn timeout_below_reply_limit(&self) -> Option<Duration> {
+        let timeout = self.outline().world.clients.timeout;
+        (timeout <= self.outline().expect.within(builtin::REPLY)?).then_some(timeout)
     }
 
     fn config_usage(&self) -> ConfigUsage {
@@ -222,8 +228,11 @@ impl PreparedScenario for RunnableScenario {
         let _seed_guard = panics::enter_seed(seed);
         let _notes = log_capture::capture(self.log_level(options.everything));
         let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
-        let (outcome, recorder) =
+        let (outcome, mut recorder) =
             self.run_observed(seed, |runner| runner.begin_replay(seed, recording), recorder);
+        if outcome.violated().is_none() {
+            recorder.mark_undecided();
+        }
         let offending = outcome.offending_requests().iter().copied().collect();
         let outcome = self.on_its_own(outcome.into());
         let (trace_buffer, environment) = recorder.trace_buffer();

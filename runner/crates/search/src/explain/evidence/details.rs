@@ -5,6 +5,7 @@ use std::iter::successors;
 
 use serde::Serialize;
 use sim_core::RequestId;
+use sim_core::check::builtin;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
 use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
@@ -97,20 +98,29 @@ impl EvidenceSelector<'_> {
             _ => self.recorded.states.changes(self.describer.end(step)),
         };
         let events = self.describer.events(step);
+        let is_violating = self.focus.violating_step(run) == Some(step);
+        // The message of a panic has the exact position, which a guess would contradict.
+        let has_panicked = is_violating
+            && run.violation.is_some_and(|id| {
+                matches!(
+                    run.event(id).what,
+                    EventKind::Violation { property: builtin::NO_PANIC, .. }
+                )
+            });
         StepDetails {
             event: step.0,
             time_ns: event.time.as_nanos(),
             who: run.whose(step),
             rank: usize::MAX,
             input: self.describer.input(step).map_or_else(|| run.headline(step), |it| it.what),
-            handler: self.handlers.get(step),
+            handler: self.handlers.get(step).filter(|it| !(has_panicked && it.is_approximate)),
             changes: changes.map(|changes| self.ranked_changes(&changes)),
             is_restart: matches!(event.what, EventKind::Start { found: Some(_) }),
             effects: events
                 .flat_map(|event| self.effects(event, passing))
                 .chain(self.lost_write(step))
                 .collect(),
-            is_violating: self.focus.violating_step(run) == Some(step),
+            is_violating,
             view: None,
             is_first_difference,
         }
