@@ -405,3 +405,23 @@ fn an_acknowledged_record_that_a_crash_loses_is_called_a_lost_write() {
     let output = sandbox.sim(&["explain", "loss.yaml", "--no-shrink"]).assert_code(0).words();
     assert!(output.contains("lost write: c1#1 caused it, and was acknowledged at"), "{output}");
 }
+
+#[test]
+fn a_stuck_cluster_is_explained_with_the_last_changes_to_its_state() {
+    let explain = ["explain", "replicated_log/flaws/never_shrinks_isr", "--no-shrink", ENOUGH_TIME];
+    let text = sandbox().sim(&explain).assert_code(0).out;
+    assert!(text.contains("state: leadership.followers.C.due 0 -> 1"), "{text}");
+}
+
+#[test]
+fn many_short_faults_do_not_hide_one_that_is_still_active() {
+    let pauses: Vec<_> =
+        (1..10).map(|at| format!("{{ pause: A, at: {at}0ms, until: {at}1ms }}")).collect();
+    let faults = format!(
+        "--set=faults=[{{ partition: 'A,B | C,D', at: 0s, until: 2s }}, {}]",
+        pauses.join(", ")
+    );
+    let text =
+        sandbox().sim(&[&OF_EVEN[..7], &[&faults, "--budget=1ms"]].concat()).assert_code(0).out;
+    assert!(text.contains("are not shown") && text.contains("partition A,B | C,D"), "{text}");
+}

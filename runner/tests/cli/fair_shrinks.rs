@@ -93,6 +93,7 @@ fn the_user_can_name_a_control() {
     assert!(output.contains("control passes on 20 seeds with config.flaw=none"), "{output}");
     let output = shrunk("--control-set=config.flaw=vote_not_durable");
     assert!(output.contains("either, so this scenario may not show the bug"), "{output}");
+    assert!(output.contains("NOT CONFIRMED: the control fails too"), "{output}");
     let output = sandbox.sim(&["shrink", "small.yaml", "--control-program=good"]).assert_code(2);
     assert!(output.err.contains("replaces `config.program`"), "{}", output.err);
     let unknown = ["shrink", "small.yaml", "--control-set=config.fixed=true"];

@@ -95,3 +95,15 @@ fn the_files_of_a_users_program_name_that_program() {
     let text = sandbox.read("small.yaml");
     assert!(text.contains("#   own_protocol replay small.yaml"), "{text}");
 }
+
+#[test]
+fn runs_without_a_panic_count_as_checked() {
+    let sandbox = Sandbox::new();
+    sandbox.write("ring.yaml", RING);
+    // Only some of these short runs get as far as the panic.
+    let output = sandbox
+        .ring(&["run", "ring.yaml", "--set=config.flaw=counts_to_ten", "--for=400ms"])
+        .assert_code(1);
+    let verdict = output.last_line();
+    assert!(verdict.ends_with(" of 20 runs") && !verdict.contains("20 of 20"), "{verdict}");
+}

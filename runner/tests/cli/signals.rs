@@ -104,6 +104,11 @@ fn an_interrupted_sweep_prints_a_summary_of_its_runs() {
     }
 }
 
+#[expect(clippy::disallowed_methods, reason = "the other process runs in real time")]
+fn wait(delay: std::time::Duration) {
+    std::thread::sleep(delay);
+}
+
 /// Interrupts `sim` after longer and longer delays, until the output shows that it was in the middle of a run.
 fn retry_with_later_signals(
     interrupted: impl Fn(std::time::Duration) -> CommandOutput,
@@ -120,7 +125,7 @@ fn the_second_interrupt_ends_it_at_once() {
     let hours = ["--for", "100_000h", "--set", "limits.events=1_000_000_000_000"];
     let interrupted = |delay| {
         let mut child = start_sweep(&sandbox, &[&LONG[..], &hours].concat());
-        std::thread::sleep(delay);
+        wait(delay);
         // Keep sending signals until the process exits. Two may not be enough, because signals that arrive together are
         // merged.
         while child.try_wait().expect("the process status is available").is_none() {
@@ -148,7 +153,7 @@ fn a_sweep_does_not_wait_forever_for_a_long_seed_and_names_it() {
     let arguments = ["run", "scenarios/small/agree.yaml", "--jobs", "2"];
     let interrupted = |delay| {
         let child = start_sweep(&sandbox, &[&arguments[..], &hours].concat());
-        std::thread::sleep(delay);
+        wait(delay);
         send("-TERM", &child);
         wait_for_output(child).assert_code(143)
     };
@@ -352,7 +357,7 @@ fn a_search_does_not_wait_forever_for_a_long_run() {
     let arguments = ["shrink", "late.yaml", "--jobs", "1", "--out", "small.yaml"];
     let interrupted = |delay| {
         let child = started(&sandbox, &arguments, is_searching);
-        std::thread::sleep(delay);
+        wait(delay);
         send("-TERM", &child);
         wait_for_output(child).assert_code(143)
     };

@@ -76,12 +76,10 @@ impl FileKind {
             },
             Self::Scenario => has_line("protocol:") && !has_line("```"),
             Self::ShrunkScenario => {
-                let is_command = |line: &str| {
-                    line.starts_with("#   ")
-                        && line.contains(" replay ")
-                        && line.contains(" --seed ")
-                };
-                head.lines().any(is_command) && !has_line("```")
+                // A user's own program writes its name in place of `sim`.
+                let has_header = head.starts_with("# ")
+                    && (has_line("# Shrunk ") || has_line("# Found by an exhaustive search "));
+                (has_line("#   sim replay ") || has_header) && !has_line("```")
             }
             Self::Edn => head.trim_start_matches(['[', ' ', '\n']).starts_with("{:"),
             Self::JsonLines => head.starts_with("{\""),

@@ -27,7 +27,7 @@ impl CommandPrefix {
     pub fn installed() -> Self {
         let program = std::env::current_exe().unwrap_or_default();
         let is_test = program.parent().is_some_and(|folder| folder.ends_with("deps"));
-        let name = program.file_stem().filter(|_| !is_test).unwrap_or("sim".as_ref());
+        let name = program.file_stem().filter(|_| !is_test).unwrap_or_else(|| "sim".as_ref());
         Self { words: vec![name.to_string_lossy().into_owned()] }
     }
 

@@ -6,7 +6,8 @@
 //! are then [ranked](ranking). The report shows the [details] of each.
 //!
 //! Data loss and stalls are not visible in any single message. To explain them, separate searches look for [restarts],
-//! stopped [timers], the [final changes](final_changes) to the state and the last [exchange] of messages with a lagging node.
+//! stopped [timers], the [final changes](final_changes) to the state and the last [exchange] of messages with a
+//! lagging node.
 
 #![expect(
     clippy::float_arithmetic,
