@@ -119,7 +119,7 @@ fn step(step: &StepDetails, detail: Detail) -> Vec<String> {
     let mut previous = step.handler.as_ref();
     let mut lines = row(&head, &step.input, previous);
     match step.changes.as_deref() {
-        Some([]) if step.is_restart => lines.push(format!("{BODY}state: as before the crash")),
+        Some([]) if step.is_restart => lines.push(format!("{BODY}state: no visible change")),
         Some([]) if step.effects.is_empty() => lines.push(format!("{BODY}no visible effect")),
         Some(changes) => {
             let head = format!("{BODY}state: ");
