@@ -59,7 +59,7 @@ pub fn is_under_test(line: SourceLocation) -> bool {
     (!file.is_absolute() || is_in_protocol_package(file)) && !is_in_simulator(line)
 }
 
-/// Returns whether a file is in a package of `sim`, other than those that run or drive the code under test.
+/// Returns whether a file is in the package of a built-in protocol, judging by the package's name.
 fn is_in_protocol_package(file: &Path) -> bool {
     let package = file.ancestors().find(|folder| folder.ends_with("src")).and_then(Path::parent);
     let name = package.and_then(|folder| folder.file_name()?.to_str()?.strip_prefix("sim-"));

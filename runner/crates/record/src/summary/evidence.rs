@@ -7,7 +7,7 @@ use crate::property_results::ExpectationKind;
 use sim_text::words::listed;
 
 impl SweepSummary {
-    /// Returns everything that the sweep has failed to show. A sweep that found a violation needs no further
+    /// Returns the missing evidence that the system worked. A sweep that found a violation needs no further
     /// evidence.
     #[doc(hidden)]
     pub fn evidence_gaps(&self) -> Vec<EvidenceGap> {

@@ -82,7 +82,7 @@ impl MidStepCrashes {
     /// and saves one for each of those crashes.
     fn first_displaced(&self, oracle: CandidateTester<'_>, draft: &CandidateScenario) -> Time {
         let kept: Vec<(&str, &str)> = draft.list("schedule").iter().filter_map(crash).collect();
-        // With only one or two crashes, the extra run would not pay.
+        // With only one or two crashes, the extra run costs about as much time as it saves.
         let Some(scenario) = (kept.len() > 2).then(|| oracle.load(draft)).flatten() else {
             return Time::ZERO;
         };
