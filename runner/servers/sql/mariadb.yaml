@@ -1,7 +1,8 @@
 about: >
   Transactions on lists and bank accounts in MariaDB. With `--set config.vars.snapshots=OFF`, which
   is the default in 10.11, REPEATABLE READ loses updates. In some runs, a power cut corrupts a
-  table even without that: see docs/guides/published-bugs.md.
+  table even without that. This may be a false alarm, because the simulated disk loses direct
+  overwrites that ext4 keeps: see docs/guides/published-bugs.md.
 protocol: linux
 nodes: [n0]
 config:
