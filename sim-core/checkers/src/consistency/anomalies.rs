@@ -100,7 +100,9 @@ impl TransactionHistory {
             let mut edges =
                 dependencies::known(&self.transactions, versions, level, required_order);
             if !edges.has_cycle() {
-                self.infer(versions, &mut edges, effort);
+                // If no order exists, the heuristic that runs between rounds of inference uses up its whole budget.
+                let short = effort.at_most(8 * u64::from(edges.count));
+                self.infer(versions, &mut edges, short);
             }
             found.extend(cycle::all(&edges, versions));
         } else if level >= ConsistencyModel::ReadCommitted {
