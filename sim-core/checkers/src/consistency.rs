@@ -7,6 +7,7 @@
 //!   written by an aborted transaction, was later overwritten within the writing transaction, or was never written
 //!   (Adya 1999, G1a and G1b). If several transactions wrote the same value, `choices` tries each possible writer in
 //!   turn, and `states` searches for an order without choosing the writers first.
+//! * `conditions` decides which compare-and-set operations with an unknown outcome took effect.
 //! * `sessions` checks the session guarantees.
 //! * `dependencies` builds the dependency graph. List reads reveal the order of the writes to an object, but register
 //!   reads reveal only part of it. `inference` adds the edges that the model implies (Biswas & Enea, OOPSLA 2019),
@@ -20,6 +21,7 @@
 mod anomalies;
 mod budget;
 mod choices;
+mod conditions;
 mod cycle;
 mod dependencies;
 mod graph;
@@ -311,6 +313,32 @@ impl TransactionHistory {
         self.reads.add(index, fate, accesses);
     }
 
+    /// Adds a compare-and-set whose outcome is unknown. If it wrote `new`, the register must have held `expected`. In
+    /// contrast, [`add`](Self::add) ignores the reads of a transaction whose outcome is unknown.
+    ///
+    /// ```
+    /// use sim_core::check::consistency::{Access, CommitStatus, ConsistencyModel, TransactionHistory, Verdict};
+    ///
+    /// // Nothing wrote 7, so the compare-and-set cannot have written 5.
+    /// let mut history = TransactionHistory::default();
+    /// history.add_unknown_cas(0, 0..1, 0, Some(7), 5);
+    /// assert_eq!(history.judge(ConsistencyModel::Causal, 1_000), Verdict::Holds);
+    /// history.add(1, CommitStatus::Committed, 2..3, &[Access::Read { object: 0, value: Some(5) }]);
+    /// assert!(matches!(history.judge(ConsistencyModel::Causal, 1_000), Verdict::Violated(_)));
+    /// ```
+    pub fn add_unknown_cas(
+        &mut self,
+        session: u32,
+        open: Range<u64>,
+        object: u32,
+        expected: Option<u32>,
+        new: u32,
+    ) {
+        let index = u32::try_from(self.transactions.len()).expect("fewer than 2^32 transactions");
+        self.add(session, CommitStatus::Unknown, open, &[Access::Write { object, value: new }]);
+        self.reads.add_condition(index, object, expected);
+    }
+
     /// Returns the number of transactions.
     #[must_use]
     pub fn len(&self) -> usize {
@@ -400,16 +428,18 @@ impl TransactionHistory {
         }
         let mut is_certain = matches!(likeliest, Verdict::Violated(_));
         let mut left = effort;
+        let mut happened = versions.happened.clone();
         while left.spend(self.len() as u64 + 1).is_some() {
-            if !choices.advance() {
+            if !choices.advance(&happened) {
                 return if is_certain { proved(likeliest) } else { Verdict::Exhausted };
             }
-            let verdict = sources
-                .versions(&choices)
-                .map(|versions| self.check_versions(&versions, level, required_order, effort));
+            let (versions, invalid) = sources.all_versions(&choices);
+            let check = || self.check_versions(&versions, level, required_order, effort);
+            let verdict = invalid.into_iter().next().unwrap_or_else(check);
+            happened = versions.happened;
             match verdict {
-                Ok(Verdict::Holds) => return Verdict::Holds,
-                Ok(Verdict::Violated(_)) | Err(Verdict::Violated(_)) => {}
+                Verdict::Holds => return Verdict::Holds,
+                Verdict::Violated(_) => {}
                 _ => is_certain = false,
             }
         }

@@ -13,7 +13,8 @@ use super::model::Model;
 use super::symbols::Symbol;
 use super::verdict::{Consistency, ShouldContinue, Verdict, ViolationExplanation};
 use super::{
-    AccessKind, HistoryError, Outcome, RecordedHistory, TransactionAccess, explain_transactions,
+    AccessKind, CallBody, HistoryError, Outcome, RecordedHistory, TransactionAccess,
+    explain_transactions,
 };
 
 /// Converts a history to the checker's representation.
@@ -56,7 +57,15 @@ pub(crate) fn read(
                     AccessKind::Append => CheckerAccess::Append { object, value: value.bits() },
                 }
             });
-        history.add(call.process, call.fate(), call.open(), &converted.collect::<Vec<_>>());
+        match (call.outcome, call.body, &converted.collect::<Vec<_>>()[..]) {
+            // Outside a transaction, only a `cas` both reads and writes.
+            (
+                Outcome::Unknown,
+                CallBody::One { .. },
+                &[CheckerAccess::Read { object, value }, CheckerAccess::Write { value: new, .. }],
+            ) => history.add_unknown_cas(call.process, call.open(), object, value, new),
+            (.., accesses) => history.add(call.process, call.fate(), call.open(), accesses),
+        }
     }
     Ok(history)
 }

@@ -5,8 +5,8 @@
 //! reads to writers makes it valid. For each read, we first try the most likely writer, which is the last writer
 //! invoked before the read returned.
 
-use super::Transaction;
 use super::reads::CandidateWriters;
+use super::{Transaction, conditions};
 
 /// Records which writer each ambiguous read is currently assumed to have read from.
 pub(super) struct WriterAssignment(Vec<AmbiguousRead>);
@@ -18,10 +18,16 @@ struct AmbiguousRead {
     /// The transactions that may have written the value that was read. `None` stands for the object's initial value.
     sources: Vec<Option<u32>>,
     chosen: usize,
+    reader: u32,
+    /// Whether the reader took effect in any assignment that was tried since `chosen` last changed. If it did not,
+    /// another writer would give the same results.
+    is_relevant: bool,
 }
 
 impl WriterAssignment {
     pub(super) fn new(sources: &CandidateWriters<'_>, transactions: &[Transaction]) -> Self {
+        // Without these writers, no choice can lead to an invalid read that another choice avoids.
+        let unsatisfiable = conditions::unsatisfiable(sources);
         let mut choices = Vec::new();
         for (index, read) in sources.reads() {
             let is_initial = sources.may_be_initial(read);
@@ -31,8 +37,9 @@ impl WriterAssignment {
             }
             let returned = transactions[read.transaction as usize].returned;
             let initial = is_initial.then_some(None);
+            let writers = sources.writers(index).filter(|writer| !unsatisfiable.contains(writer));
             let mut found: Vec<Option<u32>> =
-                initial.into_iter().chain(sources.writers(index).map(Some)).collect();
+                initial.into_iter().chain(writers.map(Some)).collect();
             if found.is_empty() {
                 continue;
             }
@@ -41,7 +48,13 @@ impl WriterAssignment {
                 let is_late = invoked > returned;
                 (is_late, if is_late { invoked } else { u64::MAX - invoked })
             });
-            choices.push(AmbiguousRead { read: index, sources: found, chosen: 0 });
+            choices.push(AmbiguousRead {
+                read: index,
+                sources: found,
+                chosen: 0,
+                reader: read.transaction,
+                is_relevant: false,
+            });
         }
         Self(choices)
     }
@@ -56,10 +69,14 @@ impl WriterAssignment {
     }
 
     /// Advances to the next assignment of writers to reads. Returns `false` if every assignment has been tried.
-    pub(super) fn advance(&mut self) -> bool {
+    /// `happened` says which transactions take effect under the current assignment.
+    pub(super) fn advance(&mut self, happened: &[bool]) -> bool {
+        for choice in &mut self.0 {
+            choice.is_relevant |= happened[choice.reader as usize];
+        }
         for choice in &mut self.0 {
             choice.chosen += 1;
-            if choice.chosen < choice.sources.len() {
+            if std::mem::take(&mut choice.is_relevant) && choice.chosen < choice.sources.len() {
                 return true;
             }
             choice.chosen = 0;

@@ -1,7 +1,7 @@
 //! Extracts a subset of the transactions as a self-contained history.
 
 use super::reads::{AccessLog, ObjectVersions, VersionHistory};
-use super::{CommitStatus, Dependency, Finding, Transaction, TransactionHistory};
+use super::{CommitStatus, Dependency, Finding, Transaction, TransactionHistory, conditions};
 
 /// A subset of a history's transactions, renumbered from zero.
 pub(super) struct SubHistory {
@@ -105,6 +105,10 @@ impl SubHistory {
         index: impl Fn(u32) -> Option<u32>,
     ) -> ObjectVersions {
         let mut writers: Vec<u32> = whole.writers.iter().filter_map(|it| index(*it)).collect();
+        // A condition only applies if the subset itself shows that the compare-and-set took effect.
+        let selected = reads.iter().filter_map(|&(reader, source)| Some((reader, index(source?)?)));
+        conditions::mark_observed(&mut self.versions.happened, selected);
+        reads.retain(|(reader, _)| self.versions.happened[*reader as usize]);
         let own = self.names.len();
         for (_, source) in &mut reads {
             let Some(writer) = *source else { continue };
@@ -117,7 +121,6 @@ impl SubHistory {
                 writers.push(other);
                 other
             });
-            self.versions.happened[known as usize] = true;
             *source = Some(known);
         }
         ObjectVersions { name: whole.name, writers, ordered: 0, is_list: false, reads }

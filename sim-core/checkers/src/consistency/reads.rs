@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use super::choices::WriterAssignment;
-use super::{Access, Anomaly, CommitStatus, ConsistencyModel, Finding, Verdict};
+use super::{Access, Anomaly, CommitStatus, ConsistencyModel, Finding, Verdict, conditions};
 
 /// Collects the reads and writes of all transactions that have been added to a history.
 #[derive(Default)]
@@ -16,6 +16,7 @@ pub(super) struct AccessLog {
     reads: Vec<Read>,
     writes: Vec<Write>,
     fates: Vec<CommitStatus>,
+    has_conditions: bool,
     lists: Vec<LongestListRead>,
     /// Maps an object to its index in `lists`.
     indexes: BTreeMap<u32, usize>,
@@ -28,7 +29,8 @@ pub(super) struct AccessLog {
     own: Vec<u32>,
 }
 
-/// A read by a committed transaction. Reads of the transaction's own writes are not recorded.
+/// A read by a committed transaction, or the condition of a compare-and-set whose outcome is unknown. Reads of the
+/// transaction's own writes are not recorded.
 #[derive(Clone, Copy)]
 pub(super) struct Read {
     pub(super) transaction: u32,
@@ -68,6 +70,12 @@ impl AccessLog {
             self.add_object(transaction, fate, group[0].0, accesses);
         }
         self.order = order;
+    }
+
+    /// Records that the latest transaction can only have taken effect if `object` held `value`.
+    pub(super) fn add_condition(&mut self, transaction: u32, object: u32, value: Option<u32>) {
+        self.reads.push(Read { transaction, object, value });
+        self.has_conditions = true;
     }
 
     /// Adds a transaction's accesses to one object, in program order.
@@ -176,9 +184,11 @@ impl AccessLog {
     /// value.
     fn initial(&self, indexes: &[(usize, usize)]) -> BTreeMap<u32, Option<u32>> {
         let mut initial = self.begins.clone();
-        for (Read { object, value, .. }, (_, write)) in self.reads.iter().zip(indexes) {
+        for (Read { transaction, object, value }, (_, write)) in self.reads.iter().zip(indexes) {
             let is_open = !self.indexes.contains_key(object) && !self.begins.contains_key(object);
-            if *write == NOT_FOUND && is_open {
+            // A condition is only what a client expected, so it is no evidence of the initial value.
+            let is_observed = self.fates[*transaction as usize] == CommitStatus::Committed;
+            if *write == NOT_FOUND && is_open && is_observed {
                 let known = initial.entry(*object).or_insert(*value);
                 // Two different values were read without ever being written. They cannot both be the initial value, so
                 // assume that the register started empty.
@@ -264,6 +274,28 @@ impl CandidateWriters<'_> {
         }
     }
 
+    /// Yields each read's transaction, the index of its object, and its writer (`None` for the initial value). The
+    /// writer is an error if the read is invalid.
+    fn resolve(
+        &self,
+        choices: &WriterAssignment,
+    ) -> impl Iterator<Item = (u32, usize, Result<Option<u32>, Verdict>)> {
+        let mut choices = choices.iter().peekable();
+        self.reads().zip(&self.indexes).map(move |((number, read), &(index, write))| {
+            let Read { transaction, object, value } = *read;
+            let source = match (choices.next_if(|(chosen, _)| *chosen == number), value) {
+                (Some((_, chosen)), _) => Ok(chosen),
+                (None, Some(_)) if write == NOT_FOUND && self.may_be_initial(read) => Ok(None),
+                (None, Some(value)) => self
+                    .reads
+                    .writer(self.written.same(write), transaction, object, value)
+                    .map(Some),
+                (None, None) => Ok(None),
+            };
+            (transaction, index, source)
+        })
+    }
+
     /// Like [`versions`](Self::versions), but skips invalid reads and lists instead of failing. Also returns a verdict
     /// for each item that was skipped.
     pub(super) fn all_versions(
@@ -276,24 +308,22 @@ impl CandidateWriters<'_> {
             self.reads.fates.iter().map(|fate| *fate == CommitStatus::Committed).collect();
         let mut objects: Vec<ObjectVersions> =
             written.objects.iter().map(|it| ObjectVersions::new(it.0)).collect();
-        let mut choices = choices.iter().peekable();
-        for ((number, read), &(index, write)) in self.reads().zip(&self.indexes) {
-            let Read { transaction, object, value } = *read;
-            let chosen = choices.next_if(|(chosen, _)| *chosen == number);
-            let source = match (chosen, value) {
-                (Some((_, chosen)), _) => chosen,
-                (None, Some(_)) if write == NOT_FOUND && self.may_be_initial(read) => None,
-                (None, Some(value)) => {
-                    let found = written.same(write);
-                    match self.reads.writer(found, transaction, object, value) {
-                        Ok(writer) => Some(writer),
-                        Err(verdict) => {
-                            wrong.push(verdict);
-                            continue;
-                        }
-                    }
+        if self.reads.has_conditions {
+            let reads = self
+                .resolve(choices)
+                .filter_map(|(reader, _, source)| Some((reader, source.ok()??)));
+            conditions::mark_observed(&mut happened, reads);
+        }
+        for (transaction, index, source) in self.resolve(choices) {
+            if !happened[transaction as usize] {
+                continue;
+            }
+            let source = match source {
+                Ok(source) => source,
+                Err(verdict) => {
+                    wrong.push(verdict);
+                    continue;
                 }
-                (None, None) => None,
             };
             if let Some(writer) = source {
                 happened[writer as usize] = true;

@@ -110,7 +110,13 @@ pub(super) fn find_violation(
                 }
                 (None, _) => {}
             }
-            past.read = Some((transaction, source));
+            // A compare-and-set whose outcome is unknown may take effect after the session's later operations, so its
+            // read only precedes its own write.
+            if fate == CommitStatus::Committed {
+                past.read = Some((transaction, source));
+            } else if level == ConsistencyModel::WritesFollowReads {
+                comes_before(source, transaction, NONE);
+            }
         }
     }
     for (index, object) in (0..).zip(&versions.objects).filter(|(_, object)| object.is_list) {

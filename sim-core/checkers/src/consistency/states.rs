@@ -174,18 +174,21 @@ impl SerialOrderSearch {
                     successors.push((step.returned, after));
                 }
             }
-            let mut tried: Vec<&[(usize, u32)]> = Vec::new();
-            for (index, &(number, sequence, from)) in self.optional.iter().enumerate() {
-                let step = &self.steps[number];
-                let can_come =
-                    !state.1[index] && state.0[sequence] >= from && step.invoked <= earliest;
-                // Optional transactions with the same writes are interchangeable.
-                if can_come
-                    && step.writes.iter().any(|&(object, value)| state.2[object] != Some(value))
-                    && !tried.contains(&&step.writes[..])
-                    && let Some(needed_at) = self.needed_at(&state, step)
+            let available = self.available(&state, earliest);
+            let needed = self.needed_values(&state, &available);
+            let mut tried = Vec::new();
+            for (index, step) in available {
+                // A single write can always be postponed until just before its first reader.
+                let needed_at = match step.writes[..] {
+                    [(object, value)] => needed.get(&(object, Some(value))).copied(),
+                    _ => Some(u64::MAX),
+                };
+                // Optional transactions with the same condition and writes are interchangeable.
+                if let Some(needed_at) = needed_at
+                    && step.reads.iter().all(|&(object, value)| state.2[object] == value)
+                    && !tried.contains(&(&step.reads, &step.writes))
                 {
-                    tried.push(&step.writes);
+                    tried.push((&step.reads, &step.writes));
                     let mut after = applied(step);
                     after.1[index] = true;
                     successors.push((needed_at, after));
@@ -198,14 +201,55 @@ impl SerialOrderSearch {
         Some(false)
     }
 
-    /// Returns the earliest return time among the next transactions that read a value which `optional` writes. Returns
-    /// `None` if applying `optional` can wait: a single write can always be postponed until just before its first reader.
-    fn needed_at(&self, (next, ..): &SearchState, optional: &TransactionAccesses) -> Option<u64> {
-        let [(object, value)] = optional.writes[..] else { return Some(u64::MAX) };
-        let heads =
-            next.iter().zip(&self.sequences).filter_map(|(next, sequence)| sequence.get(*next));
-        let heads = heads.map(|head| &self.steps[*head]);
-        heads.filter(|head| head.reads.contains(&(object, Some(value)))).map(|it| it.returned).min()
+    /// Returns the optional transactions that may come next and would change a value, with their indexes in `optional`.
+    fn available(
+        &self,
+        (next, applied, values): &SearchState,
+        earliest: u64,
+    ) -> Vec<(usize, &TransactionAccesses)> {
+        let mut available = Vec::new();
+        for (index, &(number, sequence, from)) in self.optional.iter().enumerate() {
+            let step = &self.steps[number];
+            if !applied[index]
+                && next[sequence] >= from
+                && step.invoked <= earliest
+                && step.writes.iter().any(|&(object, value)| values[object] != Some(value))
+            {
+                available.push((index, step));
+            }
+        }
+        available
+    }
+
+    /// Maps each (object, value) that one of the next transactions reads to the earliest return time among those
+    /// readers. The condition of an available compare-and-set is needed too if its write is, with a later time so that
+    /// short chains are tried first.
+    fn needed_values(
+        &self,
+        (next, ..): &SearchState,
+        available: &[(usize, &TransactionAccesses)],
+    ) -> BTreeMap<(usize, Option<u32>), u64> {
+        let mut needed = BTreeMap::new();
+        if available.is_empty() {
+            return needed;
+        }
+        let mut conditions: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (_, step) in available {
+            if let (&[condition], &[(object, value)]) = (&step.reads[..], &step.writes[..]) {
+                conditions.entry((object, Some(value))).or_default().push(condition);
+            }
+        }
+        let mut queue = BTreeSet::new();
+        for head in next.iter().zip(&self.sequences).filter_map(|(next, all)| all.get(*next)) {
+            let head = &self.steps[*head];
+            queue.extend(head.reads.iter().map(|read| (head.returned, *read)));
+        }
+        while let Some((time, read)) = queue.pop_first() {
+            needed.entry(read).or_insert(time);
+            let earlier = conditions.remove(&read).unwrap_or_default();
+            queue.extend(earlier.into_iter().map(|condition| (time.saturating_add(1), condition)));
+        }
+        needed
     }
 
     /// Applies one read-only transaction. Returns `false` if none can be applied.
