@@ -1,10 +1,12 @@
 //! Explains transaction anomalies in English.
 
+use std::collections::{BTreeMap, VecDeque};
+
 use sim_core::check::consistency::{Anomaly, Dependency, DependencyKind, Finding, RequiredOrder};
 
 use super::symbols::Symbol;
 use super::verdict::{DependencyEdge, ViolationExplanation};
-use super::{AccessKind, RecordedHistory, TransactionAccess};
+use super::{AccessKind, CallBody, Outcome, RecordedHistory, TransactionAccess};
 
 /// Lists the transactions involved in an anomaly, and explains the role of each.
 pub(crate) fn explanation(
@@ -18,7 +20,7 @@ pub(crate) fn explanation(
     let object = evidence.object(found.object);
     let [first, last] = [found.among.first(), found.among.last()]
         .map(|it| it.map(|it| line(*it)).unwrap_or_default());
-    let because = match found.anomaly {
+    let mut because = match found.anomaly {
         _ if !found.cycle.is_empty() => evidence.reasons(),
         Anomaly::Internal => {
             vec![format!("{last} read {object} but did not see its own write")]
@@ -66,8 +68,15 @@ pub(crate) fn explanation(
         Some(code) => format!("{} ({code})", found.anomaly),
         None => found.anomaly.to_string(),
     };
+    let mut shown = found.among.clone();
+    for read in evidence.proof_of_effect() {
+        because.insert(0, evidence.reason(&read));
+        if let Err(position) = shown.binary_search(&read.to) {
+            shown.insert(position, read.to);
+        }
+    }
     let operations =
-        recorded.format_operations(found.among.iter().map(|index| *index as usize).collect());
+        recorded.format_operations(shown.iter().map(|index| *index as usize).collect());
     let object = found.object.map(|_| object);
     let index = |transaction: u32| found.among.binary_search(&transaction).unwrap_or(0);
     let edge = |it: &Dependency| {
@@ -123,6 +132,48 @@ impl<'a> AnomalyEvidence<'a> {
         let writer = among.iter().find(writes).or_else(|| among.first());
         let reader = among.iter().find(|index| Some(*index) != writer).or(writer);
         [writer, reader].map(|index| index.map_or_else(String::new, |it| self.line(*it)))
+    }
+
+    /// If the invalid read is the condition of a `cas` with an unknown outcome, returns a chain of reads from that `cas`
+    /// to a successful operation, which shows that it took effect.
+    fn proof_of_effect(&self) -> Vec<Dependency> {
+        let Self { recorded, found, .. } = self;
+        let call = |index: u32| &recorded.calls[index as usize];
+        let is_unknown = |index: u32| {
+            call(index).outcome == Outcome::Unknown
+                && matches!(call(index).body, CallBody::One { .. })
+        };
+        let is_direct = found.cycle.is_empty() && found.value.is_some();
+        let Some(&cas) = found.among.iter().find(|it| is_direct && is_unknown(**it)) else {
+            return Vec::new();
+        };
+        // For each value, the operations that read or expected it, and the value that each left in the register.
+        let mut readers: BTreeMap<Symbol, Vec<(u32, Symbol)>> = BTreeMap::new();
+        for (index, call) in
+            (0..).zip(&recorded.calls).filter(|(_, it)| it.outcome != Outcome::Failed)
+        {
+            let mut accesses = Vec::new();
+            if recorded.accesses_of(call, &mut accesses).is_ok()
+                && let (Some(first), Some(last)) = (accesses.first(), accesses.last())
+                && first.kind == AccessKind::Read
+                && Some(first.key.bits()) == found.object
+            {
+                readers.entry(first.value).or_default().push((index, last.value));
+            }
+        }
+        let mut queue = VecDeque::from([(cas, self.written(cas, found.object), Vec::new())]);
+        while let Some((from, value, chain)) = queue.pop_front() {
+            for (to, left) in readers.remove(&value).unwrap_or_default() {
+                let (kind, object) = (DependencyKind::Read, found.object);
+                let chain =
+                    [&chain[..], &[Dependency { from, to, kind, object, since: None }]].concat();
+                if call(to).is_ok() {
+                    return chain;
+                }
+                queue.push_back((to, left, chain));
+            }
+        }
+        Vec::new()
     }
 
     fn line(&self, index: u32) -> String {

@@ -2,6 +2,7 @@
 
 mod incomplete;
 mod random;
+mod registers;
 
 use super::*;
 
@@ -40,6 +41,22 @@ fn checked_against(
     request.model = model.unwrap_or(request.model);
     request.consistency = consistency.unwrap_or(request.consistency);
     history.judge(&request).expect("the check applies")
+}
+
+#[test]
+fn an_unknown_cas_takes_effect_only_if_it_found_its_expected_value() {
+    for consistency in [Consistency::Sequential, Consistency::Causal] {
+        let verdict = |cas: &str| {
+            let operations = format!("0 write 1, {cas}, 2 read nil > 1, 2 read nil > 5");
+            checked_against(&operations, None, Some(consistency))
+        };
+        assert_eq!(verdict("1 cas [7 5] > ?, 3 cas [1 7] > ?"), Verdict::Holds);
+        let Verdict::Violated(found) = verdict("1 cas [7 5] > ?") else {
+            panic!("nothing wrote 7")
+        };
+        assert_eq!(found.because[0], "line 7 read what line 3 wrote to the register");
+        assert_eq!(found.operations.len(), 2);
+    }
 }
 
 #[test]
