@@ -16,6 +16,7 @@
 //!   history against a specification, and `minimise` builds counterexamples for locks and queues.
 //! - `accesses`, `transactions`: convert operations for the transaction checker. `initial` infers initial values.
 //! - `workloads`: converts operations for the Jepsen and Maelstrom workload checkers.
+//! - `unique_values`: detects repeated values, for the checkers that cannot handle them.
 //! - `verdict`: the result and its evidence. `explain_operations` and `explain_transactions` write the explanations.
 //! - `checking`: implements `sim check`, and reports the assumptions that it makes about an incomplete file.
 //! - `exported`: reads the metadata that `sim replay --export` adds to a history to specify how it should be checked.
@@ -64,6 +65,7 @@ mod symbols;
 #[cfg(test)]
 mod tests;
 mod transactions;
+mod unique_values;
 mod unsupported;
 mod verdict;
 mod workloads;
@@ -86,6 +88,8 @@ pub use self::specification::Specified;
 pub use self::specification::{ErasedSpecification, Specification, Value};
 use self::stream::HistoryReader;
 use self::symbols::{Symbol, SymbolTable};
+#[doc(hidden)]
+pub use self::unique_values::UniqueValues;
 pub use self::unsupported::unreadable;
 #[doc(hidden)]
 pub use self::verdict::Explanation;

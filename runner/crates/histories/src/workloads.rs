@@ -14,7 +14,9 @@ use sim_core::check::workload::{
 use super::calls::{CallError, SingleObjectCall};
 use super::symbols::{Symbol, SymbolTable};
 use super::verdict::{Verdict, ViolationExplanation};
-use super::{Call, CallAnnotation, CallResult, HistoryError, Outcome, RecordedHistory};
+use super::{
+    Call, CallAnnotation, CallResult, HistoryError, Outcome, RecordedHistory, UniqueValues,
+};
 
 /// A workload that has a dedicated checker.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -135,6 +137,27 @@ impl Workload {
         ALL.iter().find(|info| info.workload == self).expect("every workload is listed in ALL")
     }
 
+    /// Returns the (partition, value) pairs that a call writes, if the checker needs them to be unique.
+    fn unique_values(self, symbols: &SymbolTable, call: SingleObjectCall<'_>) -> Vec<(u32, u32)> {
+        match self {
+            Self::Kafka => {
+                let [sent, _] = messages(symbols, call.argument).unwrap_or_default();
+                sent.iter().map(|message| (message.key, message.value)).collect()
+            }
+            Self::Comments if call.function == "write" => vec![(0, call.argument.bits())],
+            Self::Comments
+            | Self::GrowOnlySet
+            | Self::TotalQueue
+            | Self::Counter
+            | Self::PnCounter
+            | Self::Bank
+            | Self::OverdraftBank
+            | Self::LongFork
+            | Self::UniqueIds
+            | Self::Echo => Vec::new(),
+        }
+    }
+
     /// Detects the workload from a history's functions and values.
     pub(crate) fn of(history: &RecordedHistory) -> Option<Self> {
         let (mut functions, mut first_read, mut is_marked) = (Vec::new(), None, false);
@@ -227,6 +250,8 @@ pub(crate) struct WorkloadFindings {
     pub(crate) notes: Vec<ViolationExplanation>,
     /// The reason why nothing was tested, if none of the objects could be checked.
     untested: Option<&'static str>,
+    /// The reason why the history cannot pass, if it repeats a value that must be unique.
+    repetition: Option<String>,
     /// The objects that could not be checked, each with the reason.
     pub(crate) unchecked: Vec<(String, &'static str)>,
 }
@@ -235,7 +260,11 @@ impl WorkloadFindings {
     pub(crate) fn verdict(&self) -> Verdict {
         match self.violations.first() {
             Some(found) => Verdict::Violated(found.clone()),
-            None => self.untested.map_or(Verdict::Holds, |why| Verdict::Unknown(why.to_owned())),
+            None => self
+                .repetition
+                .as_deref()
+                .or(self.untested)
+                .map_or(Verdict::Holds, |why| Verdict::Unknown(why.to_owned())),
         }
     }
 
@@ -246,7 +275,7 @@ impl WorkloadFindings {
     ) -> Result<Self, HistoryError> {
         // Group the calls by object, because each object is checked independently. A Kafka log counts as a single
         // object, because its partitions are identified inside the messages rather than by the call's key.
-        let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
+        let mut objects: BTreeMap<Symbol, (Vec<usize>, UniqueValues<_, _>)> = BTreeMap::new();
         for (index, call) in history.calls.iter().enumerate() {
             let single = history.decode_single(call).map_err(|error| call.error(error))?;
             if !workload.workload_info().functions.contains(&single.function) {
@@ -259,13 +288,25 @@ impl WorkloadFindings {
                     format!("its functions are {}", workload.workload_info().functions.join(", "));
                 return Err(call.error((what, help)));
             }
-            objects.entry(single.object).or_default().push(index);
+            let (calls, values) = objects.entry(single.object).or_default();
+            calls.push(index);
+            for value in workload.unique_values(&history.symbols, single) {
+                values.add(value, call.lines[0], call.outcome == Outcome::Failed);
+            }
         }
         let mut findings = Self::default();
         let mut is_tested = false;
-        for (object, calls) in objects {
+        for (object, (calls, values)) in objects {
             let mut reader = CheckerAdapter { history, known, indexes: Vec::new() };
-            let report = reader.report(workload, &calls)?;
+            let mut report = reader.report(workload, &calls)?;
+            if let Some(why) = values.objection(|line| history.location(line)) {
+                findings.repetition.get_or_insert(why);
+                // Only these anomalies do not depend on which write a value came from.
+                report.violations.retain(|it| {
+                    matches!(it.anomaly, Anomaly::Unexpected { .. } | Anomaly::SameOffset { .. })
+                });
+                report.notes.clear();
+            }
             let explain = |finding: &Finding| reader.explain(object, finding);
             findings.violations.extend(report.violations.iter().map(explain));
             findings.kinds.extend(report.violations.iter().map(|finding| finding.anomaly));

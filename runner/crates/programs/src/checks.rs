@@ -106,7 +106,7 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "no_stale_sibling",
             "no value is returned together with one that supersedes it (for `get` requests)",
-            || from_rule(siblings::no_stale_sibling),
+            || check(siblings::no_stale_sibling),
         ),
         Property::of_the_history(
             "same_siblings",

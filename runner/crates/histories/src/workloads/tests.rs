@@ -12,6 +12,7 @@ fn checked(text: &str) -> (&'static str, Verdict) {
         let (invocation, reply) = operation.split_once(" > ").unwrap_or((operation, ""));
         let (function, argument) = invocation.split_once(' ').unwrap_or((invocation, "nil"));
         let (kind, found) = match reply {
+            "failed" => ("fail", argument),
             "?" => ("info", argument),
             "" => ("ok", argument),
             found => ("ok", found),
@@ -75,6 +76,38 @@ fn each_workload_is_detected_and_checked() {
         assert_eq!((name, &*found.anomaly), (model, anomaly), "{wrong}");
         assert!(!found.operations.is_empty() && found.because[0].contains("line"), "{found:?}");
     }
+}
+
+#[test]
+fn a_repeated_value_is_not_a_violation() {
+    let send = |key, offset| format!("send [[:send {key} 7]] > [[:send {key} [{offset} 7]]]");
+    let log = |first: &str, second: &str, polled: &str| {
+        format!("{first}; {second}; poll [[:poll]] > [[:poll {{{polled}}}]]")
+    };
+    let failed = "send [[:send 1 7]] > failed";
+    for text in [
+        "add 1; add 1; read > [1]!",
+        "enqueue 1; enqueue 1; drain > [1 1]",
+        "add 1; add 1; read > 2",
+        "add 1; add 1; read > 2!",
+        "transfer {:from 0 :to 1 :amount 3}; transfer {:from 0 :to 1 :amount 3}; read > {0 4 1 6}",
+        "write [[:w 1 1]]; write [[:w 1 1]]; read > [[:r 1 1] [:r 2 nil]]",
+        "echo 1; echo 1",
+        &log(&send(1, 0), &send(2, 0), "1 [[0 7]] 2 [[0 7]]"),
+        &log(failed, &send(1, 0), "1 [[0 7]]"),
+    ] {
+        assert_eq!(checked(text).1, Verdict::Holds, "{text}");
+    }
+    for text in [
+        "write 1; read > #{1}; write 2; write 1",
+        "txn [[:append 1 7]]; txn [[:append 1 7]]; txn [[:r 1 [7 7]]]",
+        &log(&send(1, 0), &send(1, 1), "1 [[0 7] [1 7]]"),
+        &log(&send(1, 0), failed, "1 [[0 7]]"),
+    ] {
+        assert!(matches!(checked(text).1, Verdict::Unknown(_)), "{text}");
+    }
+    let garbage = log(&send(1, 0), &send(1, 1), "1 [[2 8]]");
+    assert!(matches!(checked(&garbage).1, Verdict::Violated(_)));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The queue workload: each acknowledged element is delivered at least once, at the latest by a final drain.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use serde_json::Value;
 use sim_core::Time;
@@ -39,15 +39,20 @@ fn doubt(operations: &[&HistoryEntry], faults_ended: LastFaultEnd) -> Option<Str
     let Some((drain, _)) = successes().rfind(|(entry, _)| entry.asked == Server(Drain)) else {
         return Some(format!("no drain succeeded; {fix}"));
     };
-    let delivered: BTreeSet<u64> = successes()
+    let mut deliveries: BTreeMap<u64, i64> = BTreeMap::new();
+    successes()
         .flat_map(|(_, value)| {
             value.as_array().map_or_else(|| std::slice::from_ref(value), Vec::as_slice)
         })
         .filter_map(Value::as_u64)
-        .collect();
-    let missing = successes().filter(
-        |(entry, _)| matches!(entry.asked, Server(Enqueue(it)) if !delivered.contains(&it)),
-    );
+        .for_each(|element| *deliveries.entry(element).or_default() += 1);
+    // An element can be enqueued several times, and each delivery accounts for only one of them.
+    let missing = successes().filter(|(entry, _)| {
+        let Server(Enqueue(element)) = entry.asked else { return false };
+        let left = deliveries.entry(element).or_default();
+        *left -= 1;
+        *left < 0
+    });
     let (overdue, recent): (Vec<_>, Vec<_>) = missing.partition(|(entry, _)| {
         entry.ended.is_some_and(|end| end.time + PAUSE <= drain.invoked.time)
     });
@@ -84,6 +89,12 @@ mod tests {
             ("1 4 5 dequeue => unknown; 1 2000 2001 drain => []", "Violated"),
             ("1 4 5 dequeue => unknown; 1 2000 2001 drain => [8]", "NotChecked"),
             ("1 4 5 drain => unknown; 1 2000 2001 drain => []", "NotChecked"),
+            ("1 4 5 enqueue 7 => null; 1 2000 2001 drain => [7,8,7]", "Held"),
+            ("1 4 5 enqueue 7 => null; 1 2000 2001 drain => [7,8]", "Violated"),
+            (
+                "1 4 5 enqueue 7 => null; 1 6 7 dequeue => unknown; 1 2000 2001 drain => [8,7]",
+                "NotChecked",
+            ),
             ("1 4 5 drain => [8]", "NotChecked"),
             ("1 4 5 dequeue => 7", "NotChecked"),
         ] {

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use sim_core::history::Outcome;
 use sim_core::id::ClientId;
-use sim_core::report::{Evidence, PropertyResult};
+use sim_core::report::{Evidence, PropertyResult, ReasonKind};
+use sim_histories::UniqueValues;
 
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
 use super::{HistoryEntry, evidence, result, to_check_result};
@@ -36,6 +37,21 @@ fn check_final_state(
     finals::check(&operations, faults_ended, "get 0 finally", |is_final| {
         to_check_result(rule(history, is_final))
     })
+}
+
+/// Runs `check` unless two puts of a key have the same value, which [`PutOperationIndex`] cannot tell apart.
+fn with_unique_values(
+    history: &[HistoryEntry],
+    check: impl FnOnce() -> PropertyResult,
+) -> PropertyResult {
+    let mut values = UniqueValues::default();
+    for entry in history {
+        if let Operation::Put(key, value) = entry.asked {
+            values.add((key, value), entry.id, entry.outcome == Outcome::Refused);
+        }
+    }
+    let objection = values.objection(|id| id.to_string());
+    objection.map_or_else(check, |why| PropertyResult::not_checked(ReasonKind::Precondition, why))
 }
 
 impl<'a> PutOperationIndex<'a> {
@@ -75,11 +91,13 @@ pub(super) fn no_lost_write(
     history: &[HistoryEntry],
     faults_ended: LastFaultEnd,
 ) -> PropertyResult {
-    if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
-        check_final_state(history, faults_ended, returns_puts)
-    } else {
-        to_check_result(returns_puts(history, &|_| false))
-    }
+    with_unique_values(history, || {
+        if history.iter().any(|entry| finals::is_declared(&entry.asked)) {
+            check_final_state(history, faults_ended, returns_puts)
+        } else {
+            to_check_result(returns_puts(history, &|_| false))
+        }
+    })
 }
 
 fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Result<(), Evidence> {
@@ -111,7 +129,11 @@ fn returns_puts(history: &[HistoryEntry], is_final: FinalReadFilter<'_>) -> Resu
 
 /// Checks that every value returned by a `get` was actually written, appears only once, and is not superseded by
 /// another value in the same result.
-pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> Result<(), Evidence> {
+pub(super) fn no_stale_sibling(history: &[HistoryEntry]) -> PropertyResult {
+    with_unique_values(history, || to_check_result(returns_concurrent_values(history)))
+}
+
+fn returns_concurrent_values(history: &[HistoryEntry]) -> Result<(), Evidence> {
     let puts = PutOperationIndex::of(history);
     for (get, (key, values)) in history.iter().filter_map(|entry| Some((entry, read(entry)?))) {
         let mut siblings = BTreeMap::new();
@@ -202,11 +224,20 @@ mod tests {
 
     #[test]
     fn siblings_are_concurrent() {
-        let verdict_of = |get| verdict(no_stale_sibling(&after_four_puts(get)));
+        let verdict_of = |get| outcome(no_stale_sibling(&after_four_puts(get)));
         assert_eq!(verdict_of("4 20 21 get 0 => [5,9]"), "holds");
         assert_eq!(verdict_of("4 20 21 get 0 => [7,9]"), "stale sibling");
         assert_eq!(verdict_of("4 20 21 get 0 => [9,9]"), "repeated value");
         assert_eq!(verdict_of("4 20 21 get 1 => [9]"), "unknown value");
+    }
+
+    #[test]
+    fn a_repeated_value_is_not_a_violation() {
+        let history =
+            after_four_puts("4 20 21 put 0 8 => null; 4 2000 2001 get 0 finally => [5,8,9]");
+        assert_eq!(outcome(no_stale_sibling(&history)), "unknown");
+        assert_eq!(outcome(no_lost_write(&history, NO_FAULTS)), "unknown");
+        assert_eq!(outcome(same_siblings(&history, NO_FAULTS)), "holds");
     }
 
     #[test]

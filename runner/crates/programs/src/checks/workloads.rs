@@ -490,6 +490,15 @@ mod tests {
     }
 
     #[test]
+    fn a_log_needs_unique_values() {
+        let lines = r#"1 0 1 send 0 7 => 0; 1 2 3 send 0 7 => 1; 1 2000 2001 drain 1 => {"0":[[0,7],[1,7]]}"#;
+        assert_all(
+            |history| logs_keep_order(history, NO_FAULTS),
+            &[(lines, "unknown: c1#2 repeats a value of c1#1")],
+        );
+    }
+
+    #[test]
     fn a_malformed_reply_is_neither_a_result_nor_a_pass() {
         let mut history = history("1 0 1 generate => 1; 1 2 3 generate => 2; 1 4 5 generate => 3");
         assert_eq!(unique_ids(&history), PropertyResult::Held);
