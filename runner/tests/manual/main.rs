@@ -2,7 +2,9 @@
 
 #[cfg(unix)]
 mod commands;
+mod counter;
 mod examples;
+mod gossip;
 mod links;
 mod quotations;
 mod shell;

@@ -29,6 +29,18 @@ fn the_short_scenario_passes() {
     assert_eq!(ran.status.code(), Some(0), "{output}");
 }
 
+/// A reader saves each of these blocks as a file, so an excerpt is not enough.
+#[test]
+fn the_tests_for_an_existing_crate_are_complete() {
+    for (page, file) in [("README.md", "gossip"), ("docs/guides/libraries.md", "counter")] {
+        let shown = block(page, "rust", "use ");
+        let source = read(&format!("runner/tests/manual/{file}.rs"));
+        let code = source.lines().skip_while(|line| !line.starts_with("use "));
+        assert!(code.take(shown.lines().count()).eq(shown.lines()), "{page} differs from {file}");
+        assert!(shown.ends_with(".run();\n}\n"), "{page} omits the test");
+    }
+}
+
 #[test]
 fn the_two_commands_are_those_that_are_checked() {
     let commands = block("README.md", "console", "$ cargo run --no-default-features");

@@ -8,6 +8,8 @@ const SOURCES: &[&str] = &[
     "runner/examples/lock.rs",
     "runner/examples/server/main.rs",
     "runner/examples/service/simulation.rs",
+    "runner/tests/manual/counter.rs",
+    "runner/tests/manual/gossip.rs",
     "runner/tests/manual/stack.rs",
     // The example in its documentation.
     "sim-core/src/contract/process.rs",
