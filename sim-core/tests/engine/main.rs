@@ -19,6 +19,7 @@ mod network;
 mod open_load;
 mod preconditions;
 mod process;
+mod redirects;
 mod schedule;
 mod sketches;
 mod subscriptions;

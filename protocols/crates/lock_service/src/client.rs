@@ -1,6 +1,6 @@
 //! A client that remembers its fencing tokens and presents them to the store.
 
-use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse};
+use sim_core::client::{Client, ClientContext, ClientSetup, NodeResponse, RetryRound};
 use sim_core::history::Outcome;
 use sim_protocol_parts::kv::parse_key;
 use sim_protocol_parts::operations::below;
@@ -46,6 +46,7 @@ pub struct LockClient {
     /// The most recent token received for each lock.
     tokens: SortedMap<Key, FencingToken>,
     running: Option<PendingOperation>,
+    round: RetryRound,
 }
 
 /// An operation in progress, and the request that the client is currently sending for it.
@@ -71,7 +72,8 @@ impl Client<LockServiceNode> for LockClient {
 
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0));
-        let mut client = Self { target, requests: 0, tokens: SortedMap::new(), running: None };
+        let (tokens, round) = (SortedMap::new(), RetryRound::default());
+        let mut client = Self { target, requests: 0, tokens, running: None, round };
         client.select_manager(setup.nodes, target.0);
         client
     }
@@ -132,13 +134,20 @@ impl Client<LockServiceNode> for LockClient {
 
     fn on_timer(&mut self, cx: &mut ClientContext<LockServiceNode, Self>) {
         let Some(running) = &mut self.running else { return };
+        let managers = 1..cx.setup().nodes;
+        let was_backing_off = std::mem::take(&mut running.backing_off);
+        if was_backing_off {
+            // If the operation has timed out, the next one starts at this target.
+            self.target = self.round.next_target(self.target, managers.clone());
+        }
         if cx.now() >= running.deadline {
             let is_refused = running.unanswered == 0 && running.write_result.is_none();
             self.running = None;
             return cx.complete(if is_refused { Outcome::Refused } else { Outcome::Unknown });
         }
-        if !std::mem::take(&mut running.backing_off) {
+        if !was_backing_off {
             self.select_manager(cx.setup().nodes, self.target.0 + 1);
+            self.target = self.round.next_target(self.target, managers);
         }
         self.send_request(cx);
     }
@@ -166,6 +175,7 @@ impl LockClient {
     }
 
     fn on_reply(&mut self, cx: &mut ClientContext<LockServiceNode, Self>, reply: Reply) {
+        self.round.reset();
         let Some(running) = &self.running else { return };
         let (operation, request, write_result) =
             (running.operation, running.request, running.write_result);
@@ -199,6 +209,7 @@ impl LockClient {
         let Some(running) = &mut self.running else { return };
         running.unanswered += 1;
         let to = if let Request::Write { .. } = running.request { STORE } else { self.target };
+        self.round.record_attempt(to);
         cx.send(to, running.id, running.request);
         cx.set_timer(running.deadline.since(cx.now()).min(cx.setup().retry));
     }
