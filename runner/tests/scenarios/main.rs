@@ -8,6 +8,7 @@
 mod as_scenario;
 mod controls;
 mod diagnosis;
+mod empty_keys;
 mod explored;
 mod failures;
 mod fingerprints;

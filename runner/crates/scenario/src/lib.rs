@@ -19,6 +19,7 @@ mod corrected;
 mod counterexample;
 mod de;
 mod declared;
+mod empty_keys;
 mod error;
 mod explicit;
 mod fault_spec;
@@ -601,6 +602,11 @@ pub fn compile(
         compile::scenario(&source.text, tree, facts, terms).map_err(|problems| {
             source.errors(common_mistakes::reword_errors(&source.text, written, problems))
         })?;
+    let settings = compiled.preset.as_ref().map_or(&[][..], |preset| preset.model.config);
+    let empty = empty_keys::errors(&source.text, tree, settings);
+    if !empty.is_empty() {
+        return Err(source.errors(empty));
+    }
     let unused = compiled.config_usage.check_variables(tree, &source.overrides);
     let mut unused = unused.map_err(|problem| source.errors(vec![problem]))?;
     unused.extend(duplicates);

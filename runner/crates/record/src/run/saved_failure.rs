@@ -152,7 +152,7 @@ fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
             .with_operation_renamed("maelstrom", "echo", "echo_number")
             .with_operation_renamed("maelstrom", "read", "read_existing");
     }
-    source
+    source.with_explicit_removals()
 }
 
 #[cfg(test)]
