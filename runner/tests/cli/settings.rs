@@ -20,6 +20,38 @@ fn an_override_that_every_node_replaces_is_reported() {
 }
 
 #[test]
+fn an_override_that_adds_a_name_to_a_free_form_map_is_reported() {
+    let sandbox = Sandbox::new();
+    for (protocol, given, expected) in [
+        (
+            "maelstrom",
+            "config.env.SYNK=no",
+            Some("`SYNK` to `config.env`\n  help: did you mean `SYNC`?"),
+        ),
+        ("linux", "config.env.SYNK=no", Some("did you mean `SYNC`?")),
+        ("linux", "config={ env: { SYNK: no } }", Some("did you mean `SYNC`?")),
+        ("linux", "nodes.0.config.env.SYNK=no", Some("did you mean `SYNC`?")),
+        ("linux", "swarm.config.env=[{ SYNK: no }]", Some("did you mean `SYNC`?")),
+        ("linux", "config.files.motd=hello", Some("`motd` to `config.files`\n  help: check")),
+        ("linux", "groups.lfet=[A]", Some("did you mean `left`?")),
+        ("linux", "config.env.SYNC=no", None),
+        ("linux", "nodes.0.config.env.SYNC=no", None),
+        ("linux", "config.strace=true", None),
+        ("linux", "config.actions.backup.timeout=1s", None),
+    ] {
+        // The warning does not depend on the rest of the scenario, so this one needs no program.
+        let text = "nodes: [{ name: A }]\ngroups: { left: [A] }\n\
+                    config: { env: { SYNC: yes }, actions: { backup: {} } }";
+        sandbox.write("a.yaml", &format!("protocol: {protocol}\n{text}"));
+        let printed = sandbox.sim(&["run", "a.yaml", "--set", given]).err;
+        assert_eq!(printed.contains("adds the new name"), expected.is_some(), "{given}: {printed}");
+        assert!(printed.contains(expected.unwrap_or_default()), "{given}: {printed}");
+    }
+    let run = ["run", "scenarios/small/agree.yaml", "--seeds=1", "--set=groups.left=[A]"];
+    assert!(sandbox.sim(&run).assert_code(0).err.contains("adds the new name `left`"));
+}
+
+#[test]
 fn a_link_fault_that_cannot_affect_a_message_is_reported() {
     for (fault, is_reported) in [
         ("cut: c2 -> c1", true),

@@ -84,7 +84,7 @@ impl ConfigUsage {
 }
 
 /// Returns every `config` section of a scenario, with its node if it is listed under `nodes`.
-fn configs(tree: &Node) -> impl Iterator<Item = (Option<NodeId>, &Node)> {
+pub(crate) fn configs(tree: &Node) -> impl Iterator<Item = (Option<NodeId>, &Node)> {
     let list = |key| tree.get(key).into_iter().flat_map(Node::items);
     let shared = [tree].into_iter().chain(tree.get("swarm")).chain(list("faults"));
     let own = (0..).map(|index| Some(NodeId(index))).zip(list("nodes"));

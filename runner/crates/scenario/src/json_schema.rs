@@ -10,7 +10,7 @@ use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
 use sim_core::subject::{NameKind, Renames};
 
 use super::schema::ScenarioDocument;
-use super::shape::{InferredSchema, shape_of, shape_read_by};
+use super::shape::{InferredSchema, config_shape, shape_of};
 use super::spelling::keys_at;
 use super::swarm_all;
 use super::vocabulary::{ALWAYS_CHECKED, COMMON, runs_programs};
@@ -54,10 +54,7 @@ const NAMED: &str = "definitions";
 
 /// Builds the schema for the parts of a scenario that are specific to the given protocol.
 pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Value {
-    let config = shape_read_by(|offer| {
-        drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
-    });
-    let mut config = of_shape(&config);
+    let mut config = of_shape(&config_shape(terms));
     let renames = facts.renames;
     add_current_keys(&mut config, &["config"], renames);
     let both = |kind, [name, about]: NameAndDescription| {

@@ -10,6 +10,7 @@
 
 mod actions;
 mod added_entries;
+mod added_names;
 mod built_in;
 mod common_mistakes;
 mod compile;
@@ -72,6 +73,7 @@ use sim_core::world::{EnvironmentSettings, TrafficLimits};
 use sim_yaml::{Node, Value};
 
 pub use self::added_entries::{AddedScenarioEntry, LISTS};
+pub use self::added_names::warn_of_added_names;
 pub use self::built_in::BuiltInScenarios;
 pub use self::compile::published_state::required_point;
 pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};

@@ -9,6 +9,7 @@ use serde::de::value::StrDeserializer;
 use serde::de::{
     self, Deserialize, DeserializeSeed, Expected, IntoDeserializer, MapAccess, SeqAccess, Visitor,
 };
+use sim_core::engine::ValueStore;
 
 use super::de::{ONE_OR_MORE, SPANNED};
 
@@ -52,9 +53,16 @@ pub(super) fn keys_of<T: for<'de> Deserialize<'de>>() -> impl Iterator<Item = &'
     shape.keys.into_iter().map(|(key, _)| key)
 }
 
+/// Determines which YAML values a protocol accepts as its config.
+pub(super) fn config_shape(terms: &mut dyn ValueStore) -> InferredSchema {
+    shape_read_by(|offer| {
+        drop(terms.config(&mut <dyn erased_serde::Deserializer<'_>>::erase(offer)));
+    })
+}
+
 /// Determines which YAML values the type-erased deserialization function `read` accepts. Each key is probed in a
 /// separate call, because `read` stops at the first error.
-pub(super) fn shape_read_by(mut read: impl FnMut(ProbingDeserializer<'_>)) -> InferredSchema {
+fn shape_read_by(mut read: impl FnMut(ProbingDeserializer<'_>)) -> InferredSchema {
     let mut shape = traced(None, &mut read);
     for place in 0..shape.keys.len() {
         let alone = traced(Some(place), &mut read).keys.into_iter().nth(place);

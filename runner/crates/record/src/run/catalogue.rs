@@ -83,13 +83,16 @@ impl Catalogue {
     /// Returns the renames of a scenario's protocol, or none if the scenario does not name a known protocol.
     #[doc(hidden)]
     pub fn renames_of(&self, source: &ScenarioSource) -> Renames {
-        let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
-        let protocol = sim_scenario::protocol_of(source, &known).ok();
-        let entry = self.entries().find(|entry| Some(entry.name()) == protocol.as_deref());
-        entry.map_or(Renames::NONE, CatalogueEntry::renames)
+        self.protocol_of(source).map_or(Renames::NONE, |entry| entry.facts.renames)
     }
 
-    /// Applies overrides, each of which may use either name of a renamed key.
+    fn protocol_of(&self, source: &ScenarioSource) -> Option<&RegisteredProtocol> {
+        let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
+        let protocol = sim_scenario::protocol_of(source, &known).ok()?;
+        self.entries.iter().find(|entry| entry.facts.name == protocol)
+    }
+
+    /// Applies overrides, each of which may use either name of a renamed key. Warns about names that may be misspelt.
     #[doc(hidden)]
     pub fn overridden(
         &self,
@@ -99,8 +102,18 @@ impl Catalogue {
         if overrides.is_empty() {
             return Ok(source);
         }
-        let renames = self.renames_of(&source);
-        source.with_overrides_for(renames, overrides)
+        let Some(entry) = self.protocol_of(&source) else {
+            return source.with_overrides(overrides);
+        };
+        let (before, renames) = (source.text.clone(), entry.facts.renames);
+        let source = source.with_overrides_for(renames, overrides)?;
+        sim_scenario::warn_of_added_names(
+            &before,
+            &source.text,
+            renames,
+            &mut *entry.engine.terms(),
+        );
+        Ok(source)
     }
 
     /// The custom models that were added with [`with_model`](Self::with_model).
