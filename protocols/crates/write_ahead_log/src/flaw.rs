@@ -51,4 +51,11 @@ pub enum Flaw {
     #[breaks(log_stays_short)]
     #[flaw(trigger = "checkpoint", scenario = "write_ahead_log/power_cuts")]
     NeverTruncates,
+    /// Recovery relies on changes that a killed process never synced.
+    ///
+    /// It removes log segments although a crash can still undo the rename of the snapshot that covers them, and it serves
+    /// entries that are only in the page cache.
+    #[breaks(answered_is_kept)]
+    #[flaw(trigger = "covered_segment_found", scenario = "write_ahead_log/kill_then_power_cut")]
+    RecoveryTrustsPageCache,
 }

@@ -17,6 +17,10 @@
 //! written. Without this truncation, the next recovery would either stop at the same incomplete entry or replay the
 //! stale entries that follow it.
 //!
+//! A process that is killed leaves its unsynced changes in the page cache, where they look durable to the next one.
+//! Recovery therefore syncs the directory before it removes a segment that the snapshot covers, and syncs the replayed
+//! entries before it serves requests.
+//!
 //! After a failed sync, the operating system marks the affected pages as clean even though they never reached the disk,
 //! so retrying the sync would succeed without writing anything. Before it syncs again, the store therefore rewrites
 //! every entry that is not known to be durable.

@@ -21,11 +21,11 @@ impl WriteAheadLog {
         self.replay(cx, &found, check);
         // Remove the segments that the snapshot covers. The last checkpoint already did so, but a crash may have undone
         // the removal.
-        self.truncate(cx, self.snapshot);
+        self.remove_covered(cx);
         self.remove_unapplied(cx);
         // Remove covered segments once more. The previous call may have deleted an empty segment that followed a gap in
         // the log, which can reveal that the snapshot also covers the preceding segment.
-        self.truncate(cx, self.snapshot);
+        self.remove_covered(cx);
         self.begin_segment(cx);
         // Take any overdue checkpoint now. Otherwise, the log would grow without bound if the process always crashed
         // before its next checkpoint.
@@ -61,7 +61,16 @@ impl WriteAheadLog {
         }
     }
 
-    /// Removes all data after the last complete entry.
+    /// Removes the segments that the recovered snapshot covers.
+    fn remove_covered(&mut self, cx: &mut Context<Self>) {
+        if self.removable(self.snapshot).is_some() {
+            cx.reached("covered_segment_found");
+            self.sync_recovered_snapshot(cx);
+            self.truncate(cx, self.snapshot);
+        }
+    }
+
+    /// Removes all data after the last complete entry, and makes the rest of the log durable.
     pub(super) fn truncate_tail(&mut self, cx: &mut Context<Self>) {
         let next = self.last() + 1;
         for first in self.segments.extract_if(.., |first| *first > next) {
@@ -70,6 +79,7 @@ impl WriteAheadLog {
         if let Some(&first) = self.segments.last() {
             let file = segment(first);
             cx.write(FileOperation::Truncate { file: file.clone(), length: offset(first, next) });
+            self.sync_earlier_segments(cx);
             // Sync the truncation before starting a new segment. Otherwise, a crash could undo the truncation but keep
             // the new segment, and the next recovery would stop at the incomplete entry before reaching that segment.
             cx.persist(FileOperation::Sync { file });
@@ -141,6 +151,24 @@ mod tests {
         files.apply(&FileOperation::Write { file: "log.4".into(), at: 0, bytes: Vec::new() });
         let (store, files) = found(files);
         assert_eq!((&*store, files.read("log.1")), ("{x: 1, y: 2}", None));
+    }
+
+    #[test]
+    fn the_snapshot_is_durable_before_a_covered_segment_is_removed() {
+        let mut files = sample_files();
+        files.apply(&FileOperation::Write { file: "log.1".into(), at: 0, bytes: Vec::new() });
+        let (_, effects) = TestStore::starting(100, files);
+        let expected = ["write fsync directory", "flush", "write remove log.1"];
+        assert!(effects.windows(3).any(|steps| steps == expected), "{effects:?}");
+    }
+
+    #[test]
+    fn every_replayed_segment_is_synced() {
+        let mut files = sample_files();
+        files.apply(&FileOperation::Write { file: "log.6".into(), at: 0, bytes: Vec::new() });
+        let (_, effects) = TestStore::starting(100, files);
+        let expected = ["write fsync log.3", "write fsync log.6", "flush"];
+        assert!(effects.windows(3).any(|steps| steps == expected), "{effects:?}");
     }
 
     #[test]

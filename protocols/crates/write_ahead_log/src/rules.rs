@@ -10,6 +10,7 @@ use sim_protocol_parts::prelude::*;
 use super::WriteAheadLog;
 use super::flaw::Flaw;
 use super::format::VerificationMode;
+use super::log::segment;
 
 /// Rules for appending.
 impl WriteAheadLog {
@@ -90,6 +91,28 @@ impl WriteAheadLog {
     /// incomplete entry.
     pub(super) fn applies(&self, is_after_gap: bool) -> bool {
         !is_after_gap || self.flaw == Some(Flaw::GoesOnAfterGap)
+    }
+
+    /// Syncs the directory before recovery removes the segments that the snapshot covers. If the previous process was
+    /// killed during a checkpoint, the snapshot's rename may only be in the page cache. A crash could then undo the rename
+    /// but keep the removal.
+    #[track_caller]
+    pub(super) fn sync_recovered_snapshot(&self, cx: &mut Context<Self>) {
+        if self.flaw != Some(Flaw::RecoveryTrustsPageCache) {
+            cx.persist(FileOperation::SyncDirectory);
+        }
+    }
+
+    /// Starts syncing the segments before the last one. After a failed sync, a killed process may have rewritten entries
+    /// in any of them, and clients are about to see those entries.
+    #[track_caller]
+    pub(super) fn sync_earlier_segments(&self, cx: &mut Context<Self>) {
+        let Some((_, earlier)) = self.segments.split_last() else { return };
+        if self.flaw != Some(Flaw::RecoveryTrustsPageCache) {
+            for &first in earlier {
+                cx.write(FileOperation::Sync { file: segment(first) });
+            }
+        }
     }
 
     /// Removes the log entries that recovery did not apply. Otherwise, the next recovery would stop at the same
