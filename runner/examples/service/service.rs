@@ -37,7 +37,11 @@ struct Store {
 
 pub(crate) async fn serve(flaw: Option<Flaw>) -> io::Result<()> {
     let values = match fs::read("values").await {
-        Ok(bytes) => serde_json::from_slice(&bytes)?,
+        Ok(bytes) => {
+            // A killed process may not have synced its last rename, which a power cut could still undo.
+            File::open(".").await?.sync_all().await?;
+            serde_json::from_slice(&bytes)?
+        }
         Err(_) => Values::new(),
     };
     let store = Store { values: Arc::new(Mutex::new(values)), flaw };

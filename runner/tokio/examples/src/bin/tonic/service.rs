@@ -55,7 +55,11 @@ pub struct Store {
 impl Store {
     pub async fn open(flaw: Option<Flaw>) -> io::Result<Self> {
         let log = match fs::read("log").await {
-            Ok(bytes) => proto::Log::decode(&*bytes)?.entries,
+            Ok(bytes) => {
+                // A killed process may not have synced its last rename, which a power cut could still undo.
+                File::open(".").await?.sync_all().await?;
+                proto::Log::decode(&*bytes)?.entries
+            }
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             Err(error) => return Err(error),
         };
