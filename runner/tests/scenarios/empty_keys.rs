@@ -44,7 +44,7 @@ fn an_empty_key_that_would_remove_defaults_is_an_error_except_in_a_saved_failure
         assert!(error.contains(&format!("`{key}` has no value, which would remove")), "{error}");
         assert_valid(&raft(text).with_explicit_removals());
     }
-    assert!(error(&raft(&upgrade)).contains("would remove the settings that it inherits"));
+    assert!(error(&raft(&upgrade)).contains("`config` has no value, which would remove"));
 }
 
 #[test]
