@@ -14,6 +14,7 @@ mod failures;
 mod fingerprints;
 mod flaws;
 mod index;
+mod ledger;
 mod loader;
 mod mistakes;
 mod one_step;

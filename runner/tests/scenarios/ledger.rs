@@ -1,0 +1,123 @@
+//! Compares the behaviour of every scenario with `tests/ledger.txt`, which is the same for every build and platform.
+//!
+//! | column | what it hashes |
+//! |---|---|
+//! | `runs` | the events of the first two seeds, which is the part that is cheap enough for every `cargo test` |
+//! | `summary` | `summary.json` for ten seeds |
+//! | `schedules` | the faults, scripted requests and settings of 200 seeds, which are not simulated |
+//!
+//! `PROTOCOLS="raft paxos"` selects rows, `SIM` names the binary that simulates, and `BLESS=1` records the results.
+
+mod row;
+mod summary;
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::{env, fs, thread};
+
+use sim_runner::Catalogue;
+
+use self::row::Row;
+use crate::root;
+
+const RECORD: &str = "BLESS=1 cargo test --workspace --test scenarios ledger:: -- --ignored";
+const COLUMNS: [&str; 3] = ["runs", "summary", "schedules"];
+
+/// The hashes of each scenario, in the order of [`COLUMNS`].
+type Ledger = BTreeMap<String, Vec<String>>;
+
+#[test]
+fn every_scenario_has_its_recorded_runs() {
+    let rows = Row::all();
+    assert_recorded(&rows, &measure(&rows, |row| vec![row.runs()]));
+}
+
+#[test]
+#[ignore = "takes minutes without optimisation: `.ci/run ledger`"]
+fn every_scenario_has_its_recorded_behaviour() {
+    let rows = Row::all();
+    let measured = measure(&rows, |row| vec![row.runs(), row.summary(), row.schedules()]);
+    if env::var_os("BLESS").is_some() {
+        let mut ledger = read();
+        ledger.retain(|name, _| rows.contains_key(name));
+        ledger.extend(measured.clone());
+        write(&ledger);
+    }
+    assert_recorded(&rows, &measured);
+}
+
+fn path() -> PathBuf {
+    root().join("runner/tests/ledger.txt")
+}
+
+fn read() -> Ledger {
+    let text = fs::read_to_string(path()).expect("the ledger can be read");
+    let parse = |line: &str| {
+        let mut words = line.split_whitespace().map(String::from);
+        Some((words.next()?, words.collect()))
+    };
+    text.lines().filter(|line| !line.starts_with('#')).filter_map(parse).collect()
+}
+
+fn write(ledger: &Ledger) {
+    let mut text = format!("# Written by `{RECORD}`.\n# scenario {}\n", COLUMNS.join(" "));
+    for (name, hashes) in ledger {
+        writeln!(text, "{name} {}", hashes.join(" ")).expect("writing to a string cannot fail");
+    }
+    fs::write(path(), text).expect("the ledger can be written");
+}
+
+fn selected_protocols() -> Vec<String> {
+    let known: Vec<String> = Catalogue::standard().entries().map(|it| it.name().into()).collect();
+    let names = env::var_os("PROTOCOLS").unwrap_or_default();
+    let names: Vec<String> = names.to_string_lossy().split_whitespace().map(String::from).collect();
+    for name in &names {
+        assert!(known.contains(name), "PROTOCOLS names `{name}`, which is not a protocol");
+    }
+    let mut selected = if names.is_empty() { known } else { names };
+    // Compiling a server's scenario looks up its command on the host.
+    selected
+        .retain(|name| name != "linux" || cfg!(all(target_os = "linux", target_arch = "x86_64")));
+    selected
+}
+
+/// Computes the hashes of the selected rows on all cores.
+fn measure(rows: &BTreeMap<String, Row>, hashes: fn(&Row) -> Vec<String>) -> Ledger {
+    let protocols = selected_protocols();
+    let rows: Vec<_> = rows.iter().filter(|(_, row)| protocols.contains(&row.protocol)).collect();
+    let next = AtomicUsize::new(0);
+    let work = || -> Ledger {
+        std::iter::from_fn(|| rows.get(next.fetch_add(1, Ordering::Relaxed)))
+            .map(|&(name, row)| (name.clone(), hashes(row)))
+            .collect()
+    };
+    let cores = thread::available_parallelism().map_or(1, NonZeroUsize::get);
+    thread::scope(|scope| {
+        let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+        workers.into_iter().flat_map(|it| it.join().expect("every scenario runs")).collect()
+    })
+}
+
+fn assert_recorded(rows: &BTreeMap<String, Row>, measured: &Ledger) {
+    let ledger = read();
+    let removed = ledger.keys().filter(|name| !rows.contains_key(*name));
+    let mut differences: Vec<_> = removed.map(|name| format!("{name}: no such scenario")).collect();
+    for (name, hashes) in measured {
+        for (index, (column, hash)) in COLUMNS.iter().zip(hashes).enumerate() {
+            let recorded = ledger.get(name).and_then(|hashes| hashes.get(index));
+            let recorded = recorded.map_or("nothing", String::as_str);
+            if hash != recorded {
+                differences
+                    .push(format!("{name}: `{column}` is {hash}, but {recorded} is recorded"));
+            }
+        }
+    }
+    assert!(
+        differences.is_empty(),
+        "{}\nIf this change of behaviour is intended, run `{RECORD}`.",
+        differences.join("\n")
+    );
+}
