@@ -1,11 +1,13 @@
 # The starters for applications, Antithesis's SDKs, and a sample of the published bugs. This uses servers.sh.
 
 check_crash() {
+    released_starter_passes crash
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 20
     violates assertions swarm.yaml --set config.env.SYNC=no
 }
 
 check_web() {
+    released_starter_passes web
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 10
     violates assertions swarm.yaml --set config.env.IDEMPOTENT=no
     sed -i -E 's/^( +)assert (.*)/\1__import__("unittest").TestCase().assertTrue(\2)/' client.py
@@ -13,6 +15,7 @@ check_web() {
 }
 
 check_sql() {
+    released_starter_passes sql
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 2
     violates balanced swarm.yaml --set 'config.env.ISOLATION=READ COMMITTED'
 }

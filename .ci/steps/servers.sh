@@ -52,11 +52,14 @@ explains_loss() { # a pattern for the file that lost data
     expect_sim 0 "writes bytes [0-9.]+ of $1" explain "$failure" --no-shrink --budget 1s
 }
 
-# The starter that a release wrote still passes.
+# The starters that releases wrote still pass.
 released_starter_passes() {
-    (cd "$released_starters/$1" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1")
+    local folder
+    for folder in "$released_files"/*/"$1"; do
+        (cd "$folder" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1")
+    done
 }
-released_starters=$PWD/runner/tests/released/f9257e88
+released_files=$PWD/runner/tests/released
 
 check_redis() {
     passes_twice

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use serde_json::Value;
+use sim_core::hash::content;
 
 use super::sandbox::{CommandOutput, SIM, Sandbox};
 
@@ -19,15 +20,22 @@ fn fixture(path: &str) -> PathBuf {
     workspace().join("runner/tests/released").join(path)
 }
 
+fn saved_failure(release: &str, failure: &str) -> Value {
+    let saved = fs::read_to_string(fixture(release).join("failures").join(failure));
+    saved.expect("the saved failure exists").parse().expect("a saved failure is JSON")
+}
+
+fn replay(program: &Path, release: &str, failure: &str) -> CommandOutput {
+    let mut replay = Command::new(program);
+    replay.args(["replay", failure, "--color=never"]);
+    CommandOutput::run(replay.current_dir(fixture(release).join("failures")))
+}
+
 /// Replays a saved failure with `program`, and asserts that the same violation occurs at the same event as in the
 /// original run.
 fn assert_replays(program: &Path, release: &str, failure: &str) {
-    let folder = fixture(release).join("failures");
-    let saved = fs::read_to_string(folder.join(failure)).expect("the saved failure exists");
-    let saved: Value = serde_json::from_str(&saved).expect("a saved failure is JSON");
-    let mut replay = Command::new(program);
-    replay.args(["replay", failure, "--color=never"]).current_dir(folder);
-    let output = CommandOutput::run(&mut replay).assert_code(1).words();
+    let saved = saved_failure(release, failure);
+    let output = replay(program, release, failure).assert_code(1).words();
     let property = saved["property"].as_str().expect("a saved failure names its property");
     let catalogue = sim_runner::Catalogue::standard();
     let protocol = catalogue.entries().find(|it| saved["scenario"]["protocol"] == it.name());
@@ -54,6 +62,7 @@ fn failures_of_protocols_that_embed_raft_replay() {
 #[test]
 fn a_failure_of_swarm_all_replays() {
     assert_replays(Path::new(SIM), "f9257e88", "swarm_all.json");
+    assert_replays(Path::new(SIM), "1ed99455", "swarm_all.json");
 }
 
 #[test]
@@ -61,6 +70,37 @@ fn a_failure_of_swarm_all_replays() {
 fn failures_under_ptrace_replay() {
     assert_replays(Path::new(SIM), "f9257e88", "linux_program.json");
     assert_replays(Path::new(SIM), "f9257e88", "server.json");
+    assert_replays(Path::new(SIM), "1ed99455", "server.json");
+}
+
+/// Returns a file of the host that the saved run read, and that is missing or different here. This does not ask `sim`,
+/// because a bug in its comparison would then switch the test off.
+fn differing_host_file(saved: &Value) -> Option<&String> {
+    let hash = |bytes: Vec<u8>| {
+        format!("{:016x}", bytes.chunks(1 << 20).fold(0_u64, |hash, chunk| content(&(hash, chunk))))
+    };
+    let image = saved["image"].as_object().expect("the saved failure lists its files");
+    let mut host_files = image.keys().filter(|path| path.starts_with('/'));
+    host_files.find(|path| !fs::read(path).is_ok_and(|bytes| image[*path] == hash(bytes)))
+}
+
+#[test]
+#[ignore = "needs ptrace: `.ci/run linux`"]
+#[expect(clippy::print_stdout, reason = "`.ci/run` lists what could not be compared")]
+fn failures_of_glibc_and_python_under_ptrace_replay() {
+    // In this release, a run of Python depends on whether the processor can trap `cpuid`.
+    let processor = fs::read_to_string("/proc/cpuinfo").expect("this is Linux");
+    let cpuid = if processor.contains("cpuid_fault") { "trapped" } else { "rewritten" };
+    for failure in ["threads.json".into(), format!("python_cpuid_{cpuid}.json")] {
+        match differing_host_file(&saved_failure("1ed99455", &failure)) {
+            None => assert_replays(Path::new(SIM), "1ed99455", &failure),
+            Some(file) => {
+                println!("SKIPPED: the exact replay of {failure}, because {file} differs");
+                let output = replay(Path::new(SIM), "1ed99455", &failure);
+                assert!(matches!(output.code, Some(1..=3)), "it must not pass: {output:?}");
+            }
+        }
+    }
 }
 
 /// Asserts that `new` has every key of `old` with the same value. It may have further keys.
@@ -83,7 +123,12 @@ fn assert_extends(new: &Value, old: &Value, path: &str) {
 
 #[test]
 fn shards_merge_into_the_results_that_their_release_reported() {
-    let (sandbox, shards) = (Sandbox::new(), fixture("f9257e88/shards"));
+    assert_merges("f9257e88");
+    assert_merges("1ed99455");
+}
+
+fn assert_merges(release: &str) {
+    let (sandbox, shards) = (Sandbox::new(), fixture(release).join("shards"));
     sandbox.sim(&["merge", shards.to_str().expect("the path is UTF-8")]).assert_code(0);
     let new = sandbox.json("results/partition/summary.json");
     let old = fs::read_to_string(shards.join("summary.json")).expect("the summary exists");
@@ -93,6 +138,16 @@ fn shards_merge_into_the_results_that_their_release_reported() {
     }
 }
 
+fn cargo(command: &str, folder: &Path) -> Command {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args([command, "--target-dir"]).arg(target_folder()).current_dir(folder);
+    cargo
+}
+
+fn target_folder() -> PathBuf {
+    workspace().join("target/starters")
+}
+
 /// Builds a generated crate with its own manifest and profiles, runs its tests, and runs a sweep of `scenario`. Returns
 /// the path of the built executable.
 ///
@@ -100,20 +155,17 @@ fn shards_merge_into_the_results_that_their_release_reported() {
 fn build_and_sweep(folder: &str, lock_file: &str, scenario: &str) -> PathBuf {
     let folder = fixture(folder);
     fs::copy(workspace().join(lock_file), folder.join("Cargo.lock")).expect("a lock file");
-    let target = workspace().join("target/starters");
-    let cargo = |command: &str| {
-        let mut cargo = Command::new(env!("CARGO"));
-        CommandOutput::run(cargo.args([command, "--target-dir"]).arg(&target).current_dir(&folder))
-            .assert_code(0)
-    };
-    let tested = cargo("test");
+    // Releases generated crates of the same name, and Cargo would take the build of one for that of the other.
+    let name = folder.file_name().expect("the folder is named after the crate");
+    CommandOutput::run(cargo("clean", &folder).arg("--package").arg(name)).assert_code(0);
+    let tested = CommandOutput::run(&mut cargo("test", &folder)).assert_code(0);
     let source = fs::read_to_string(folder.join("src/main.rs")).expect("the crate is a program");
     let tests = source.matches("#[test]").count();
     assert!(tests > 0 && tested.out.contains(&format!("{tests} passed")), "{}", tested.out);
-    cargo("build");
+    CommandOutput::run(&mut cargo("build", &folder)).assert_code(0);
 
-    let name = folder.file_name().expect("the folder is named after the crate");
-    let program = target.join("debug").join(name).with_extension(std::env::consts::EXE_EXTENSION);
+    let program =
+        target_folder().join("debug").join(name).with_extension(std::env::consts::EXE_EXTENSION);
     let results = tempfile::tempdir().expect("a temporary folder");
     let mut sweep = Command::new(&program);
     sweep.args(["run", scenario, "--seeds=30", "--out"]).arg(results.path()).current_dir(folder);
@@ -131,9 +183,21 @@ fn a_generated_state_machine_builds_and_sweeps() {
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
+fn a_saved_regression_passes_until_its_bug_returns() {
+    build_and_sweep("1ed99455/payments", "Cargo.lock", "swarm");
+    let mut test = cargo("test", &fixture("1ed99455/payments"));
+    test.args(["--test", "highest"]).env("BUG", "1");
+    let output = CommandOutput::run(&mut test).assert_code(101).words();
+    assert!(output.contains("all_agree was violated"), "{output}");
+    assert!(output.contains("This is a saved regression."), "{output}");
+}
+
+#[test]
+#[ignore = "builds the simulator again: `.ci/run starters`"]
 fn the_generated_crate_of_each_workload_builds_and_sweeps() {
     for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
         build_and_sweep(&format!("f9257e88/{workload}_starter"), "Cargo.lock", "swarm");
+        build_and_sweep(&format!("1ed99455/{workload}_starter"), "Cargo.lock", "swarm");
     }
 }
 
@@ -146,6 +210,7 @@ fn a_generated_async_node_builds_sweeps_and_replays() {
         "async_node.json",
     );
     build_and_sweep("f9257e88/async_payments", "Cargo.lock", "swarm");
+    build_and_sweep("1ed99455/async_payments", "Cargo.lock", "swarm");
 }
 
 #[test]
@@ -154,4 +219,5 @@ fn a_generated_tokio_service_builds_sweeps_and_replays() {
     let program = build_and_sweep("f659712/shop/simulation", "runner/tokio/Cargo.lock", "faults");
     assert_replays(&program, "f659712", "tokio_service.json");
     build_and_sweep("f9257e88/shop/simulation", "runner/tokio/Cargo.lock", "faults");
+    build_and_sweep("1ed99455/shop/simulation", "runner/tokio/Cargo.lock", "faults");
 }

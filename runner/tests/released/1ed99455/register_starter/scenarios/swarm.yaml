@@ -1,0 +1,3 @@
+about: Each seed chooses its own cluster size, network, disks, clocks, load and faults.
+protocol: register_starter
+swarm: all
