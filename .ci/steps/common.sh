@@ -12,14 +12,17 @@ skip() {
 }
 
 is_nightly() { [ "$tier" = nightly ]; }
+is_quick() { [ "$tier" = quick ]; }
 
 # Puts a program on the PATH. If it is missing, installs it from conda-forge, where micromamba is available.
+kept_tools=$PWD/target/tools
+PATH=$PATH:$kept_tools/bin
 has_tool() {
     command -v "$1" >/dev/null && return
-    micromamba create --quiet --yes --prefix "$scratch/conda/$1" --channel conda-forge "$1" >/dev/null 2>&1 || return
-    mkdir -p "$scratch/bin"
-    ln -s "$scratch/conda/$1/bin/$1" "$scratch/bin"
-    PATH=$scratch/bin:$PATH
+    rm -rf "${kept_tools:?}/$1"
+    micromamba create --quiet --yes --prefix "$kept_tools/$1" --channel conda-forge "$1" >/dev/null 2>&1 || return
+    mkdir -p "$kept_tools/bin"
+    ln -sf "$kept_tools/$1/bin/$1" "$kept_tools/bin"
 }
 
 # Installs Debian's packages, unless they are there. That changes the machine, so it needs CI or INSTALL_PACKAGES.
@@ -37,53 +40,58 @@ has_packages() {
 has_target() { [ -d "$(rustc --print target-libdir --target "$1")" ] || rustup target add "$1" >/dev/null 2>&1; }
 
 # Runs a command with the oldest supported Rust. The tests use that version, and everything else the default one.
-oldest_rust=()
+oldest_rust=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
 with_oldest_rust() {
-    if [ ${#oldest_rust[@]} = 0 ]; then
-        local version
-        version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
-        oldest_rust=(env)
-        if rustup toolchain install "$version" --profile minimal --no-self-update >/dev/null 2>&1; then
-            oldest_rust+=("RUSTUP_TOOLCHAIN=$version")
+    if [ ! -f "$scratch/toolchain" ]; then
+        : >"$scratch/toolchain"
+        if rustup toolchain install "$oldest_rust" --profile minimal --no-self-update >/dev/null 2>&1; then
+            echo "$oldest_rust" >"$scratch/toolchain"
         else
-            skip "the oldest supported Rust: $version cannot be installed, so the tests use the default toolchain"
+            skip "the oldest supported Rust: $oldest_rust cannot be installed, so the tests use the default toolchain"
         fi
     fi
-    show "${oldest_rust[@]}" "$@"
+    if [ -s "$scratch/toolchain" ]; then show env "RUSTUP_TOOLCHAIN=$oldest_rust" "$@"; else show "$@"; fi
 }
 
 # The release build comes from the packages as they would be published, because that is what users install.
 release_target=$PWD/target/package/build
 sim=$release_target/release/sim
-release_job=
-start_release_build() {
-    .ci/packages
+step_release_build() {
+    show .ci/packages || return
     # For an example, Cargo also builds the libraries of the tests. Neither program uses these large ones.
     local library unused=()
     for library in wast wasm-encoder http tungstenite libyaml-rs yaml_serde nix portable-pty vt100 clojure-reader; do
         unused+=(--config "profile.release.package.$library.opt-level=0")
     done
-    (
-        cd target/package/crates/sim-runner
-        exec nice -n 19 cargo build --release --bin sim --example peer --target-dir "$release_target" "${unused[@]}"
-    ) >"$scratch/release.log" 2>&1 &
-    release_job=$!
+    (cd target/package/crates/sim-runner &&
+        cargo build --release --bin sim --example peer --target-dir "$release_target" "${unused[@]}")
 }
 
-# Makes sure that `$sim` is built.
+# Makes sure that `$sim` is built, or else ends the step.
 needs_release_build() {
-    [ "$release_job" != finished ] || return 0
-    printf '\n=== release build from the packages\n'
-    [ -n "$release_job" ] || start_release_build
-    wait "$release_job" || { cat "$scratch/release.log"; exit 1; }
-    release_job=finished
+    if is_in_background release_build; then
+        await release_build
+    elif ! has_finished release_build; then
+        run_step release_build
+    fi
+    has_passed release_build || { echo "this step needs the release build, which failed" >&2; exit 1; }
 }
 
-# The files that changed since BASE, committed or not. By default, BASE is the last commit that is at least a day older
-# than HEAD. Without that much history, every file counts as changed.
+# The commit that changes are measured from. A quick run starts from what has been pushed, and the others from the last
+# commit that is at least a day older than HEAD.
+default_base() {
+    if is_quick; then
+        git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null || git rev-parse HEAD
+    else
+        git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD
+    fi
+}
+base_commit=${BASE:-$(default_base)}
+
+# The files that changed since that commit, committed or not. If there is no such commit, every file counts as changed.
 changed_files() {
-    local base=${BASE:-$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD)}
-    git diff --name-only "${base:-none}" -- 2>/dev/null || git ls-files
+    git diff --name-only --no-renames "${base_commit:-none}" -- 2>/dev/null || git ls-files
+    git ls-files --others --exclude-standard
 }
 
 # Whether the path of a changed file matches a regular expression.

@@ -7,29 +7,42 @@ workspaces=(
     sim-core/benches/peers
 )
 
+is_selected() { is_nightly || [ "$1" = . ] || has_changed "^$1/.*\.(rs|toml)$"; }
+
+# The static checks have a target folder of their own, because Cargo locks it and they run beside the other steps.
+lint_target=$PWD/target/lint
+
 step_format() {
     local workspace
     for workspace in "${workspaces[@]}"; do
+        ! is_quick || is_selected "$workspace" || continue
         show cargo fmt --manifest-path "$workspace/Cargo.toml" --all --check
     done
 }
 
 step_lint() {
-    local workspace target=${CARGO_TARGET_DIR:-$PWD/target}
+    local workspace
+    export CARGO_TARGET_DIR=$lint_target
     for workspace in "${workspaces[@]}"; do
-        is_nightly || [ "$workspace" = . ] || has_changed "^$workspace/.*\.(rs|toml)$" || continue
-        # One target folder lets the workspaces share dependencies. Nothing is linked, so libFuzzer need not be built.
-        (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --target-dir "$target" \
+        is_selected "$workspace" || continue
+        # Nothing is linked, so libFuzzer need not be built.
+        (cd "$workspace" && CUSTOM_LIBFUZZER_PATH=unused/libfuzzer.a show cargo clippy --keep-going \
             --workspace --all-targets -- -D warnings)
     done
-    # As a crate from `sim new` uses it.
-    show cargo clippy -p sim-runner-lib --no-default-features -- -D warnings
+    if ! is_quick || has_changed '\.(m?js|ts)$|^\.ci/javascript/'; then lint_scripts; fi
+    ! is_quick || return 0
+
+    export CARGO_INCREMENTAL=0
+    # As a crate from `sim new` uses it. Only files that test the feature have other code then, and the step `starters`
+    # fails on the compiler's own warnings in this configuration.
+    if is_nightly || has_changed "^($(git grep -l 'feature = "debugger"' -- '*.rs' | paste -s -d '|' -))$"; then
+        show cargo clippy -p sim-runner-lib --no-default-features -- -D warnings
+    fi
     if has_target wasm32-unknown-unknown; then
         show cargo clippy -p sim-runner-lib --target wasm32-unknown-unknown -- -D warnings
     else
         skip "lints for the browser: the target wasm32-unknown-unknown cannot be installed"
     fi
-    lint_scripts
 }
 
 # The scripts of the HTML timeline and the HTML report.
@@ -43,35 +56,19 @@ lint_scripts() {
     show "$tools/node_modules/.bin/tsc" --project "$tools"
 }
 
-step_docs() { RUSTDOCFLAGS="-D warnings" show cargo doc --workspace --no-deps; }
-
-# Starts `lint` and `docs` in the background, unless that has happened.
-static_job=
-start_static_checks() {
-    [ -z "$static_job" ] || return 0
-    # Other steps run rustup too, which is not safe to run twice at once.
-    has_target wasm32-unknown-unknown || true
-    (
-        renice -n 19 -p "$(exec sh -c 'echo $PPID')" >/dev/null || true
-        # Cargo locks its target folder, which the other steps need.
-        export CARGO_TARGET_DIR=$PWD/target/lint
-        step_lint
-        step_docs
-    ) >"$scratch/static.log" 2>&1 &
-    static_job=$!
+# Runs a command with the variables that `cargo clippy -- -D warnings` sets. rustdoc needs the metadata of each
+# dependency, and Cargo then reuses what `lint` has compiled.
+with_lint_build() {
+    CARGO_TARGET_DIR=$lint_target RUSTC_WORKSPACE_WRAPPER=$(rustc --print sysroot)/bin/clippy-driver \
+        CLIPPY_ARGS=-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__ "$@"
 }
 
-finish_static_checks() {
-    [ "$static_job" != finished ] || return 0
-    start_static_checks
-    wait "$static_job" || { cat "$scratch/static.log"; exit 1; }
-    cat "$scratch/static.log"
-    static_job=finished
-}
+step_docs() { RUSTDOCFLAGS="-D warnings" with_lint_build show cargo doc --workspace --no-deps --keep-going; }
 
 step_workflows() {
+    ! is_quick || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
     if has_tool shellcheck; then
-        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released} \
+        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,api/check,api/rustdoc,if-affected} \
             sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"

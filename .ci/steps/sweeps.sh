@@ -31,11 +31,13 @@ sweep_sample() {
     local code=0
     sweep "$@" || code=$?
     [ $code = 3 ] || return $code
-    local summaries others
+    local summaries summary kinds
     summaries=$(grep -rl --include=summary.json '^  "verdict": "inconclusive"' "$out")
-    # shellcheck disable=SC2086 # one word for each file
-    others=$(sed -sn '/^  "why": \[/,/^  \]/{/^    /p}' $summaries | grep -v 'is due to chance\|"warning: ' || true)
-    [ -z "$others" ] || { printf 'inconclusive for other reasons:\n%s\n' "$others" >&2; return 3; }
+    while read -r summary; do
+        kinds=$(awk -F '"' '/^  "/ { key = $2 } key == "reasons" && $2 == "kind" && $4 != "warning" { print $4 }' \
+            "$summary" | sort -u | xargs)
+        [ "$kinds" = too_few_seeds ] || { echo "$summary is inconclusive: ${kinds:-no reason}" >&2; return 3; }
+    done <<<"$summaries"
     echo "The measurements of $(wc -l <<<"$summaries") sweeps need more seeds than the sample has."
 }
 

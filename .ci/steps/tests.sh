@@ -3,7 +3,21 @@
 # Tests of the main workspace always name `--workspace`. A single package would get other features, and so would be
 # built again.
 
-step_tests() { with_oldest_rust cargo test --workspace; }
+step_tests() {
+    if is_quick; then affected_tests; else with_oldest_rust cargo test --workspace --no-fail-fast; fi
+}
+
+# `tests` compares the runs of the debug build with the ledger, so the two steps show that both builds agree.
+step_ledger() {
+    local compare=(cargo test --workspace --test scenarios ledger:: -- --ignored) selected
+    if is_quick; then
+        selected=$(affected protocols)
+        [ -z "$selected" ] || PROTOCOLS=$selected show "${compare[@]}"
+    else
+        needs_release_build
+        SIM=$sim with_oldest_rust "${compare[@]}"
+    fi
+}
 
 # The tests of the command line that take long without optimisation. These are all ignored tests that no other step runs.
 step_slow() {
@@ -85,10 +99,12 @@ step_starters() {
 
 # The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
 step_tokio() {
+    # The starters and the tutorial have the same profile, and many of the same dependencies.
+    export CARGO_TARGET_DIR=$PWD/target/starters CARGO_INCREMENTAL=0
     # These two packages build large libraries of other projects.
     local flags=(--exclude sim-tokio-published --exclude sim-tokio-peer)
     ! is_nightly || flags=(--release)
-    (cd runner/tokio && show cargo test --workspace "${flags[@]}")
+    (cd runner/tokio && show cargo test --workspace --no-fail-fast "${flags[@]}")
     (cd runner/tokio/conformance/real && show cargo test)
     if is_nightly; then
         (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)

@@ -11,13 +11,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The recorded fingerprints in runner/tests are the same on each of these.
+        # The ledger in runner/tests is the same on each of these.
         os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
-        # The sample depends on what changed since BASE.
+        # The sample depends on what changed since BASE, and `api` builds the latest release.
         with: { fetch-depth: 0 }
       - run: rustup toolchain install stable --profile minimal --component rustfmt --component clippy
       # `.ci/run` installs its linters with it.
