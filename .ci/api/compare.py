@@ -7,6 +7,7 @@ exactly as it is: a compatible generalisation needs a line in accepted.txt.
 
 from __future__ import annotations
 
+import gc
 import json
 import re
 import sys
@@ -47,6 +48,9 @@ class Item:
         if "id" in value:
             path = self.crate["paths"].get(str(value["id"]), {"path": value["path"].split("::")})
             return [path["path"][-1], self.canonical(value["args"])]
+        if "name" in value and value["name"].startswith("impl "):
+            # The name of such a parameter repeats its bounds, with the paths as they are written.
+            value = {**value, "name": "impl"}
         return {key: self.canonical(it) for key, it in value.items()}
 
 
@@ -76,6 +80,10 @@ class Api:
             return Item(use.crate, identifier)
         if entry["path"][0] not in self.crates:
             return None
+        if entry["kind"].startswith("proc_"):
+            # A procedural macro has different identifiers in its crate's paths and index.
+            crate = self.crates[entry["path"][0]]
+            return dict(self.members(Item(crate, crate["root"])))[entry["path"][-1]]
         return self.definitions[(*entry["path"], entry["kind"])]
 
     def members(self, parent: Item) -> Iterator[tuple[str, Item]]:
@@ -207,4 +215,6 @@ def main(released_folder: str, current_folder: str, *crates: str) -> None:
 
 
 if __name__ == "__main__":
+    # The collector would otherwise scan the parsed JSON again and again, which takes longer than the comparison.
+    gc.disable()
     main(*sys.argv[1:])
