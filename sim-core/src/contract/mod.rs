@@ -9,3 +9,5 @@ pub mod files;
 pub mod process;
 pub mod protocol;
 pub mod signed;
+
+pub(crate) mod aspect;

@@ -1,47 +1,6 @@
 //! Lets a checker skip the steps that cannot affect it.
 
-use std::fmt;
-
 use crate::contract::protocol::Protocol;
-
-/// A named part of a node's state, to which checkers can [subscribe](Subscription). A protocol lists its aspects in
-/// [`Protocol::ASPECTS`].
-///
-/// ```
-/// use sim_core::check::Aspect;
-///
-/// struct Voter {
-///     term: u64,
-/// }
-///
-/// const TERM: Aspect<Voter> = Aspect::new("term", |voter| voter.term);
-/// assert_ne!(TERM.digest(&Voter { term: 1 }), TERM.digest(&Voter { term: 2 }));
-/// ```
-pub struct Aspect<P> {
-    name: &'static str,
-    digest: fn(&P) -> u64,
-}
-
-impl<P> Aspect<P> {
-    /// Declares an aspect. `digest` is called after every step, so it should be cheap. Its result must change whenever
-    /// the aspect does: return the value itself, or its [hash](crate::hash::content).
-    #[must_use]
-    pub const fn new(name: &'static str, digest: fn(&P) -> u64) -> Self {
-        Self { name, digest }
-    }
-
-    /// Returns the digest of this aspect of `state`.
-    #[inline(always)]
-    pub fn digest(&self, state: &P) -> u64 {
-        (self.digest)(state)
-    }
-}
-
-impl<P> fmt::Debug for Aspect<P> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_tuple("Aspect").field(&self.name).finish()
-    }
-}
 
 /// The steps that a checker needs to observe. Skipping the others makes a sweep faster.
 ///
@@ -93,7 +52,7 @@ impl Subscription {
     /// The steps that reply to a client or redirect it.
     pub const REPLIES: Self = Self::to(&[]).and_replies();
 
-    /// Subscribes to the steps that change any of the named [aspects](Aspect) of their node.
+    /// Subscribes to the steps that change any of the named [aspects](crate::check::Aspect) of their node.
     pub const fn to(aspects: &'static [&'static str]) -> Self {
         Self { every_step: false, aspects, writes: false, replies: false, requests: false }
     }

@@ -15,6 +15,7 @@ mod examples;
 mod explore;
 mod fault;
 mod files;
+mod layers;
 mod network;
 mod open_load;
 mod preconditions;
