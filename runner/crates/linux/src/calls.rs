@@ -383,7 +383,7 @@ impl Guest {
         let paths: String = call.paths.iter().map(|path| format!(" {path:?}")).collect();
         let (tid, name) = (self.current, self.call_name());
         let line = format!("[{tid}] {name}({a}, {b}, {c}){paths} {result}");
-        sim_text::probe::log("strace", &line);
+        self.probe.iter().for_each(|probe| probe.log("strace", &line));
         tracing::info!(target: "syscall", "{line}");
     }
 

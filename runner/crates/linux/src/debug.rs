@@ -9,7 +9,7 @@ use std::io;
 use std::path::PathBuf;
 
 use sim_os::Effect;
-use sim_text::probe::{Observation, ProcessImage};
+use sim_probe::{Observation, ProcessImage};
 use sim_text::words::many;
 use syscalls::Sysno;
 
@@ -131,7 +131,7 @@ impl Guest {
     pub fn take_last_line(&mut self) -> Option<String> {
         self.machine.flush_server_log();
         let Effect::ServerLog(line) = self.machine.take_effects().pop()? else { return None };
-        self.probe.iter().for_each(|probe| probe.report(Observation::Log("server", &line)));
+        self.probe.iter().for_each(|probe| probe.log("server", &line));
         Some(line)
     }
 

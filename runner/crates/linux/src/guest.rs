@@ -11,7 +11,7 @@ use sim_core::files::FileOperation;
 use sim_core::{NodeId, Time};
 use sim_os::net::{NetworkStack, Packet};
 use sim_os::{DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine};
-use sim_text::probe::Probe;
+use sim_probe::Probe;
 
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;

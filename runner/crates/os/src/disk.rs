@@ -19,7 +19,7 @@ use sim_core::files::FileOperation;
 use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
 use sim_core::hash::content;
 use sim_core::report::{Warning, warn};
-use sim_text::probe::{DISK_MODEL_TOPIC, Observation, Probe};
+use sim_probe::{DISK_MODEL_TOPIC, Observation, Probe};
 
 use self::cache::PageCache;
 pub(crate) use self::cache::{CrashModel, SyncRequest};

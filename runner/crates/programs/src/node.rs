@@ -11,7 +11,7 @@ use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Reason, ReasonKind, stop_run};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Disk, Effect, SyncTicket};
-use sim_text::probe;
+use sim_probe::Probe;
 
 use crate::config::Config;
 use crate::envelope::{Envelope, client, envelope};
@@ -310,7 +310,9 @@ impl Node {
         match effect {
             Effect::Output(line) => self.route(cx, &line),
             Effect::Log(line) | Effect::ServerLog(line) | Effect::Channel(_, line) => {
-                probe::log("stderr", &line);
+                if let Some(probe) = Probe::current() {
+                    probe.log("stderr", &line);
+                }
                 tracing::info!(target: "stderr", "{line}")
             }
             Effect::Disk(call) => cx.write(call),

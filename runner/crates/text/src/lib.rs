@@ -13,7 +13,6 @@ pub mod intern;
 pub mod names;
 pub mod outputs;
 pub mod paths;
-pub mod probe;
 pub mod suggest;
 pub mod table;
 pub mod words;

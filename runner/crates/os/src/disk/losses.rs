@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::Time;
 use sim_core::files::model::{Completion, Losses};
-use sim_text::probe::{self, DiskLoss, FileLoss, LostWrite, Observation, Probe};
+use sim_probe::{DiskLoss, FileLoss, LostWrite, Observation, Probe};
 
 use super::cache::PageCache;
 use super::crash::Fate;
@@ -74,7 +74,7 @@ impl RequestHistory {
     }
 
     pub(super) fn add_request(&mut self) {
-        self.times.push(probe::now().unwrap_or(Time::ZERO));
+        self.times.push(self.probe.now());
     }
 
     pub(super) fn add_sync(&mut self, ino: InodeId, sync: Sequence, completion: &Completion<'_>) {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use sim_core::files::{FileOperation, SECTOR, SparseFileContents};
-use sim_text::probe::{DiskEntry, EntryKind};
+use sim_probe::{DiskEntry, EntryKind};
 
 use super::CHANGE_OVERHEAD;
 use crate::InodeId;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use sim_core::decide::{DecisionHook, SharedDecider, SurvivingWrites};
 use sim_core::events::{Event, Observer};
 use sim_core::{MachineId, Time};
-use sim_text::probe::{self, Listener, Observation, Probe};
+use sim_probe::{Listener, Observation, Probe};
 
 use super::panics;
 use super::runnable::RunnableScenario;
@@ -44,10 +44,10 @@ impl Inspection<'_> {
         let environment = scenario.named_environment(seed);
         let seats = (0..environment.world.seats()).map(MachineId);
         let names: Vec<String> = seats.map(|seat| environment.seat(seat)).collect();
-        simulation
-            .follow(Box::new(ProbeSelector { listener: listener.clone(), names: names.clone() }));
-        let report = probe::scope(|| runner.finish(seed));
-        names.iter().for_each(|name| listener.observe(name, Observation::End));
+        let probes = Probe::for_machines(listener, names.iter().map(String::as_str));
+        simulation.follow(Box::new(ProbeSelector(probes.clone())));
+        let report = sim_probe::scope(|| runner.finish(seed));
+        probes.iter().for_each(|probe| probe.report(Observation::End));
         // The machines report their final state as they are dropped.
         drop(runner);
         report
@@ -67,15 +67,12 @@ impl DecisionHook for KeepWrites {
 }
 
 /// Makes a machine's probe the current one before its handler runs.
-struct ProbeSelector {
-    listener: Arc<dyn Listener>,
-    names: Vec<String>,
-}
+struct ProbeSelector(Vec<Probe>);
 
 impl Observer for ProbeSelector {
     fn happened(&mut self, time: Time, event: &Event<'_>) {
         if let Event::Input { seat, .. } | Event::DiskLost { seat, .. } = event {
-            Probe::enter(&self.listener, &self.names[seat.index()], time);
+            self.0[seat.index()].enter(time);
         }
     }
 }

@@ -225,7 +225,7 @@ impl<'a> SeedRunner<'a> {
         };
         caveats::overrule(&mut report);
         if report.violated().is_none() {
-            report.warnings.retain(|warning| warning.topic != sim_text::probe::DISK_MODEL_TOPIC);
+            report.warnings.retain(|warning| warning.topic != sim_probe::DISK_MODEL_TOPIC);
         }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use sim_probe::{Listener, Observation};
 use sim_record::run::inspection::Inspection;
-use sim_text::probe::{Listener, Observation};
 
 use super::ExplainOptions;
 

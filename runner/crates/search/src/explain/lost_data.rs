@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde::Serialize;
 use sim_core::Time;
 use sim_core::report::PropertyResult;
+use sim_probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
 use sim_record::run::inspection::Inspection;
 use sim_record::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
-use sim_text::probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
 
 use super::ExplainOptions;
 

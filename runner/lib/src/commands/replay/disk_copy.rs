@@ -5,7 +5,7 @@ use std::io::{self, Seek as _, SeekFrom, Write as _};
 use std::path::{Component, Path};
 
 use sim_core::files::SparseFileContents;
-use sim_text::probe::{DiskEntry, EntryKind};
+use sim_probe::{DiskEntry, EntryKind};
 
 const PAGE: usize = 4_096;
 

@@ -9,9 +9,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, bail};
 use sim_core::Time;
+use sim_probe::{Listener, Observation, ProcessImage};
 use sim_record::report::RunReport;
 use sim_record::run::inspection::Inspection;
-use sim_text::probe::{Listener, Observation, ProcessImage};
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_text::{files, paths};
 use sim_view::invocation::quoted;

@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::bail;
 use sim_core::Time;
+use sim_probe::{Listener, Observation};
 use sim_record::run::catalogue::Catalogue;
-use sim_text::probe::{self, Listener, Observation};
 use sim_text::words::listed;
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
@@ -23,9 +23,14 @@ pub(super) fn replay(
     color: ColorMode,
 ) -> anyhow::Result<u8> {
     let dump = args.dump.as_ref().map(|folder| Dump::new(folder, &args.nodes)).transpose()?;
-    let tracer = Arc::new(Tracer { dump, selected: args.nodes.clone(), hosts: Mutex::default() });
+    let tracer = Arc::new(Tracer {
+        dump,
+        selected: args.nodes.clone(),
+        hosts: Mutex::default(),
+        now: Mutex::new(Time::ZERO),
+    });
     let load = || find_run(catalogue, &args.scenario, None, |_| Ok(0));
-    let loaded = probe::observe_installations(tracer.clone(), load);
+    let loaded = sim_probe::observe_installations(tracer.clone(), load);
     let mut out = BufferedStdout::new(color);
     if let Some(dump) = &tracer.dump {
         out.print(dump.finish()?.into_iter().skip_while(String::is_empty))?;
@@ -49,6 +54,7 @@ struct Tracer {
     dump: Option<Dump>,
     selected: Vec<String>,
     hosts: Mutex<BTreeSet<String>>,
+    now: Mutex<Time>,
 }
 
 impl Listener for Tracer {
@@ -58,10 +64,12 @@ impl Listener for Tracer {
         }
         if let Some(dump) = &self.dump {
             dump.observe(node, observation);
+        } else if let Observation::Step(now) = observation {
+            *self.now.lock().unwrap_or_else(PoisonError::into_inner) = now;
         } else if let Observation::Log(name, line) = observation
             && (self.selected.is_empty() || self.selected.iter().any(|it| it == node))
         {
-            let now = probe::now().unwrap_or(Time::ZERO).to_string();
+            let now = self.now.lock().unwrap_or_else(PoisonError::into_inner).to_string();
             // If the output cannot be written, printing the result reports that.
             let _ = writeln!(io::stdout(), "{now:>11} {node} {name:<6} {line}");
         }

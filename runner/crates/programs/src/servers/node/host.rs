@@ -17,7 +17,7 @@ use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
 use sim_os::{BuiltinFsEntry, Device, Disk, Effect, Snapshot, SyncTicket};
-use sim_text::probe;
+use sim_probe::Probe;
 
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
@@ -121,6 +121,7 @@ pub(super) struct Host {
     pub(super) plan: Arc<LaunchPlan>,
     pub(super) phase: ServerPhase,
     guest: Guest,
+    probe: Option<Probe>,
     server_log: LogExcerpt,
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
     client: Option<JobId>,
@@ -146,6 +147,7 @@ impl Host {
         let guest = Guest::on_disk(plan.image.clone(), plan.machine.clone(), disk, random);
         let mut host = Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
+            probe: Probe::current(),
             phase: ServerPhase::Stopped,
             server_log: LogExcerpt::quoting(QUOTED_LINES),
             client: None,
@@ -405,10 +407,15 @@ impl Host {
         }
     }
 
+    /// Reports a line in the log called `name`, if a tool is listening.
+    pub(super) fn report_log(&self, name: &'static str, line: &str) {
+        self.probe.iter().for_each(|probe| probe.log(name, line));
+    }
+
     fn on_server_log(&mut self, line: &str) {
         self.server_log.add(line);
         let plain = without_colours(line);
-        probe::log("server", &plain);
+        self.report_log("server", &plain);
         self.events.push(HostOutput::ServerLog(plain.to_string()));
         let matches = |pattern: &Regex| matches_line(pattern, line, &plain);
         if let ServerPhase::Starting(job) = self.phase
@@ -443,7 +450,7 @@ impl Host {
         if self.plan.crash_test.is_some() {
             self.fail_if_forbidden("crash test", &line);
         }
-        probe::log("client", &line);
+        self.report_log("client", &line);
         self.client_log.add(&line);
         self.events.push(HostOutput::ClientLog(line));
     }

@@ -14,8 +14,8 @@ use serde_json::json;
 use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_os::{Disk, Snapshot};
+use sim_probe::{Observation, Probe};
 use sim_text::inputs;
-use sim_text::probe::{self, Listener, Observation, Probe};
 
 use super::host::{Host, HostInput, HostOutput, ServerPhase};
 use super::{ConfigError, LaunchPlan};
@@ -110,7 +110,7 @@ impl ClusterInstallation {
     fn installed(&self) -> Result<&InstalledDisks, ConfigError> {
         let installed = self.installed.get_or_init(|| {
             let (disks, inputs) =
-                inputs::collect(|| probe::scope(|| ClusterInstaller::boot(&self.plans)?.run()));
+                inputs::collect(|| sim_probe::scope(|| ClusterInstaller::boot(&self.plans)?.run()));
             Ok(InstalledDisks { disks: disks?, inputs })
         });
         installed.as_ref().map_err(ConfigError::clone)
@@ -126,36 +126,34 @@ struct ClusterInstaller {
     sent: u32,
     /// The reply to the current `setup` request.
     reply: Option<Request>,
-    listener: Option<Arc<dyn Listener>>,
+    /// One probe for each host, or none if no tool is listening.
+    probes: Vec<Probe>,
 }
 
 impl ClusterInstaller {
     fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
-        let listener = probe::installation_listener();
-        let boot = |(seed, plan): (u64, &Arc<LaunchPlan>)| {
-            listener.iter().for_each(|it| Probe::enter(it, plan.host(), Time::ZERO));
+        let names = plans.iter().map(|plan| plan.host());
+        let probes = sim_probe::installation_listener()
+            .map_or_else(Vec::new, |listener| Probe::for_machines(&listener, names));
+        let boot = |(node, plan): (usize, &Arc<LaunchPlan>)| {
+            if let Some(probe) = probes.get(node) {
+                probe.enter(Time::ZERO);
+            }
             let disk = Disk::with_files(None, plan.files.clone());
-            Host::boot(plan.clone(), &disk, ChaCha8Rng::seed_from_u64(seed))
+            Host::boot(plan.clone(), &disk, ChaCha8Rng::seed_from_u64(node as u64))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
-        Ok(Self {
-            hosts,
-            now: Time::ZERO,
-            pending: BTreeMap::new(),
-            sent: 0,
-            reply: None,
-            listener,
-        })
+        Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None, probes })
     }
 
     /// Installs the cluster, and shows its final state to the listener even if that fails.
     fn run(mut self) -> Result<Vec<Snapshot>, ConfigError> {
         let disks = self.install();
-        if let Some(listener) = &self.listener {
-            for host in &mut self.hosts {
+        if !self.probes.is_empty() {
+            for (host, probe) in self.hosts.iter_mut().zip(&self.probes) {
                 let disk = host.disk();
-                listener.observe(host.plan.host(), Observation::End);
-                listener.observe(host.plan.host(), Observation::DroppedDisk(&|| disk.list()));
+                probe.report(Observation::End);
+                probe.report(Observation::DroppedDisk(&|| disk.list()));
             }
             return disks;
         }
@@ -219,13 +217,15 @@ impl ClusterInstaller {
             && let Some((at, node, input)) = self.next_input().filter(|(at, ..)| *at < end)
         {
             self.now = self.now.max(at);
-            if let Some(listener) = &self.listener {
-                Probe::enter(listener, self.hosts[node].plan.host(), self.now);
+            if let Some(probe) = self.probes.get(node) {
+                probe.enter(self.now);
             }
             match &input {
-                HostInput::SetUp => probe::log(STAGES, "the machine starts"),
-                HostInput::Request(..) => probe::log(STAGES, "the client is asked to set up"),
-                HostInput::Stop => probe::log(STAGES, "the machine shuts down"),
+                HostInput::SetUp => self.hosts[node].report_log(STAGES, "the machine starts"),
+                HostInput::Request(..) => {
+                    self.hosts[node].report_log(STAGES, "the client is asked to set up")
+                }
+                HostInput::Stop => self.hosts[node].report_log(STAGES, "the machine shuts down"),
                 _ => {}
             }
             for event in self.hosts[node].step(self.now, self.now, input)? {
@@ -239,10 +239,13 @@ impl ClusterInstaller {
                         self.send(node, LATENCY, HostInput::Synced { ticket, is_durable: true })
                     }
                     HostOutput::Reply(_, reply) => {
-                        probe::log(STAGES, &format!("the client replies {}", reply.body()));
+                        self.hosts[node]
+                            .report_log(STAGES, &format!("the client replies {}", reply.body()));
                         self.reply = Some(reply);
                     }
-                    HostOutput::Reached(READY) => probe::log(STAGES, "the server is ready"),
+                    HostOutput::Reached(READY) => {
+                        self.hosts[node].report_log(STAGES, "the server is ready")
+                    }
                     HostOutput::AssertionFailed(evidence) => {
                         let fix = "this happened during the installation, which has no faults";
                         return Err(self.hosts[node].plan.error("command", evidence.text, fix));

@@ -9,7 +9,7 @@ use sim_core::report::{Warning, warn};
 use sim_core::rng::KeyedRng;
 use sim_core::{RequestId, Time};
 use sim_linux::{JobId, Termination};
-use sim_text::probe::{self, ATTEMPTED_TOPIC};
+use sim_probe::ATTEMPTED_TOPIC;
 
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
@@ -220,7 +220,7 @@ impl Host {
     }
 
     pub(super) fn on_action_log(&mut self, line: String) {
-        probe::log("action", &line);
+        self.report_log("action", &line);
         self.actions.log.add(&line);
         self.events.push(HostOutput::ActionLog(line));
     }

@@ -1,8 +1,8 @@
 //! Turns the reports of a machine's programs into violations and coverage points.
 
 use sim_core::report::{Evidence, Warning, warn};
+use sim_probe::UNREACHED_TOPIC;
 use sim_text::intern::intern;
-use sim_text::probe::UNREACHED_TOPIC;
 
 use super::{ConfigError, Host, HostOutput};
 use crate::log::clipped;

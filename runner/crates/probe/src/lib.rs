@@ -1,7 +1,12 @@
 //! Lets a tool look inside the simulated machines on which programs run.
 //!
 //! The engine knows nothing about inodes, logs or processes, so a machine reports them directly to a [`Listener`]. It
-//! picks up its [`Probe`] from a thread-local when it starts. Sweeps have no listener, and listening never changes a run.
+//! keeps the [`Probe`] that is current when it boots. That handover needs a thread-local, because the engine's `Context`
+//! has no room for a tool's data. Sweeps have no listener, and listening never changes a run.
+//!
+//! This crate is an implementation detail of `sim-runner`.
+
+#![forbid(unsafe_code)]
 
 use std::cell::RefCell;
 use std::fs::File;
@@ -9,6 +14,7 @@ use std::io;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use sim_core::Time;
 use sim_core::files::SparseFileContents;
@@ -60,14 +66,27 @@ pub enum Observation<'a> {
 pub struct Probe {
     listener: Arc<dyn Listener>,
     node: Arc<str>,
-    now: Time,
+    /// The time of the current step in nanoseconds, which all probes of a run share.
+    now: Arc<AtomicU64>,
 }
 
 impl Probe {
-    /// Creates the probe for a step that `node` takes at the time `now`, and makes it the current one.
-    pub fn enter(listener: &Arc<dyn Listener>, node: &str, now: Time) {
-        listener.observe(node, Observation::Step(now));
-        CURRENT.set(Some(Self { listener: listener.clone(), node: node.into(), now }));
+    /// Creates a probe for each machine of a run.
+    pub fn for_machines<'a>(
+        listener: &Arc<dyn Listener>,
+        names: impl Iterator<Item = &'a str>,
+    ) -> Vec<Self> {
+        let now = Arc::new(AtomicU64::new(0));
+        names
+            .map(|name| Self { listener: listener.clone(), node: name.into(), now: now.clone() })
+            .collect()
+    }
+
+    /// Reports that the machine takes a step at the time `now`, and makes this probe the current one.
+    pub fn enter(&self, now: Time) {
+        self.now.store(now.as_nanos(), Ordering::Relaxed);
+        self.report(Observation::Step(now));
+        CURRENT.set(Some(self.clone()));
     }
 
     /// Returns the probe of the node that is taking a step, if anyone is listening.
@@ -81,18 +100,16 @@ impl Probe {
     pub fn report(&self, observation: Observation<'_>) {
         self.listener.observe(&self.node, observation);
     }
-}
 
-/// Returns the simulated time of the current step, if anyone is listening. Unlike a node's clocks, it does not drift.
-#[must_use]
-pub fn now() -> Option<Time> {
-    Probe::current().map(|probe| probe.now)
-}
+    /// Reports a line in the machine's log called `name`.
+    pub fn log(&self, name: &'static str, line: &str) {
+        self.report(Observation::Log(name, line));
+    }
 
-/// Reports a line in the log called `name` of the node that is taking a step.
-pub fn log(name: &'static str, line: &str) {
-    if let Some(probe) = Probe::current() {
-        probe.report(Observation::Log(name, line));
+    /// Returns the simulated time of the current step. Unlike a node's clocks, it does not drift.
+    #[must_use]
+    pub fn now(&self) -> Time {
+        Time::from_nanos(self.now.load(Ordering::Relaxed))
     }
 }
 
