@@ -368,9 +368,7 @@ fn a_restart_shows_the_state_that_it_lost() {
     let flaw = "--set=config.flaw=vote_not_durable";
     let command = ["explain", "raft/lost_vote", flaw, "--seed=0", "--no-control", ENOUGH_TIME];
     let output = Sandbox::new().sim(&command).assert_code(0);
-    // In a build from packages, the handler's position is longer and needs a line of its own.
-    let lines = output.out.lines().filter(|line| !line.trim_start().starts_with("sim-raft"));
-    let after_restart = lines.skip_while(|line| !line.contains("restarts")).nth(1);
+    let after_restart = output.out.lines().skip_while(|line| !line.contains("restarts")).nth(1);
     assert!(
         after_restart
             .is_some_and(|line| line.contains("state: ") && line.ends_with("vote A -> none")),

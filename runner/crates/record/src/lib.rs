@@ -25,6 +25,7 @@ pub(crate) mod log_capture;
 pub mod measure;
 pub(crate) mod named_environment;
 pub mod outcome;
+mod own_source;
 pub mod property_results;
 pub mod recording;
 pub mod released;

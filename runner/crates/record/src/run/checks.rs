@@ -12,6 +12,7 @@ use sim_scenario::required_point;
 
 use super::runnable::RunnableScenario;
 use super::{panics, reply_deadline, watch};
+use crate::own_source::OwnSource;
 use crate::released;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
@@ -227,7 +228,7 @@ impl<'a> PropertyChecks<'a> {
         match evidence.kind {
             // A user's checker may state its property as an assertion. Ours never do.
             FailureKind::CheckerPanic
-                if origin.panic.as_deref().is_some_and(panics::is_in_simulator) =>
+                if origin.panic.as_deref().and_then(OwnSource::of).is_some() =>
             {
                 PropertyResult::not_checked(
                     ReasonKind::CheckerPanic,

@@ -10,7 +10,6 @@
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::io::Write;
-use std::path::Path;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 thread_local! {
@@ -107,40 +106,4 @@ fn add_hint() {
 pub fn payload_message(panic: &(dyn Any + Send)) -> &str {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("no message")
-}
-
-/// Whether a source location is in the engine, the runner's libraries or a built-in protocol.
-pub(super) fn is_in_simulator(place: &str) -> bool {
-    is_beside(Path::new(file!()), Path::new(place))
-}
-
-/// Whether `place` is in one of the packages that are distributed with `this_file`.
-fn is_beside(this_file: &Path, place: &Path) -> bool {
-    let below = |levels| place.strip_prefix(this_file.ancestors().nth(levels)?).ok();
-    if this_file.ends_with("runner/crates/record/src/run/panics.rs") {
-        let folders = ["sim-core", "protocols", "runner/crates"];
-        return below(6)
-            .is_some_and(|place| folders.iter().any(|folder| place.starts_with(folder)));
-    }
-    // Packages from a registry are unpacked side by side.
-    below(4).is_some_and(|place| place.to_string_lossy().starts_with("sim-"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn our_sources_are_recognised_in_a_checkout_and_in_a_registry() {
-        assert!(is_in_simulator("sim-core/src/check.rs:7"));
-        assert!(!is_in_simulator("runner/examples/lock.rs:7"));
-        for (record, raft) in [
-            ("/sim/runner/crates/record", "/sim/protocols/crates/raft"),
-            ("/index/sim-record-0.1.0", "/index/sim-raft-0.1.0"),
-        ] {
-            let this_file = Path::new(record).join("src/run/panics.rs");
-            assert!(is_beside(&this_file, &Path::new(raft).join("src/checks.rs:7")));
-            assert!(!is_beside(&this_file, Path::new("protocols/src/checks.rs:7")));
-        }
-    }
 }

@@ -8,6 +8,7 @@ use sim_core::events::Event as EngineEvent;
 use sim_core::world::Endpoint;
 
 use super::EventId;
+use crate::own_source::OwnSource;
 
 /// A location in the source code.
 pub type SourceLocation = &'static Location<'static>;
@@ -38,16 +39,21 @@ impl EffectSourceLocations {
 /// Formats a source location as a file name and line number, such as `election.rs:211`. If the file has a common name,
 /// its folder is included too, as in `raft/mod.rs:80`.
 pub fn short(line: SourceLocation) -> String {
-    let parts: Vec<&str> = line.file().split(['/', '\\']).collect();
-    let name = parts.last().copied().unwrap_or_default();
-    let is_common = matches!(name, "mod.rs" | "lib.rs" | "main.rs");
-    // Every crate has a `src/lib.rs`, so the name of the crate's folder is needed too.
-    let folders = match parts[..] {
-        [.., "src", "lib.rs"] => 2,
-        _ => usize::from(is_common),
+    format!("{}:{}", short_path(line.file(), protocol_package(line)), line.line())
+}
+
+fn short_path(file: &str, protocol_package: Option<&str>) -> String {
+    let parts: Vec<&str> = file.split(['/', '\\']).collect();
+    let folders = match (&parts[..], protocol_package) {
+        // Every crate has a `src/lib.rs`, so its folder is needed too. A protocol's is shown as it is in the repository.
+        ([.., "src", "lib.rs"], Some(name)) => {
+            return format!("{}/src/lib.rs", name.replace('-', "_"));
+        }
+        ([.., "src", "lib.rs"], None) => 2,
+        ([.., "mod.rs" | "lib.rs" | "main.rs"], _) => 1,
+        _ => 0,
     };
-    let file = parts[parts.len().saturating_sub(1 + folders)..].join("/");
-    format!("{file}:{}", line.line())
+    parts[parts.len().saturating_sub(1 + folders)..].join("/")
 }
 
 /// Returns whether a source location is in the code under test rather than in a dependency. Cargo uses relative paths
@@ -55,29 +61,18 @@ pub fn short(line: SourceLocation) -> String {
 /// programs never count as code under test, even when they are workspace members. The packages of the built-in protocols
 /// always do.
 pub fn is_under_test(line: SourceLocation) -> bool {
-    let file = Path::new(line.file());
-    (!file.is_absolute() || is_in_protocol_package(file)) && !is_in_simulator(line)
+    (Path::new(line.file()).is_relative() || protocol_package(line).is_some())
+        && !is_in_simulator(line)
 }
 
-/// Returns whether a file is in the package of a built-in protocol, judging by the package's name.
-fn is_in_protocol_package(file: &Path) -> bool {
-    let package = file.ancestors().find(|folder| folder.ends_with("src")).and_then(Path::parent);
-    let name = package.and_then(|folder| folder.file_name()?.to_str()?.strip_prefix("sim-"));
-    name.is_some_and(|name| {
-        !["core", "programs", "tokio", "workloads"].iter().any(|it| name.starts_with(it))
-    })
+fn protocol_package(line: SourceLocation) -> Option<&'static str> {
+    OwnSource::of(line.file())?.protocol_package()
 }
 
 /// Returns whether a source location is in the simulator's engine or in its runner for external programs, whether these
 /// come from a checkout or from packages.
 pub fn is_in_simulator(line: SourceLocation) -> bool {
-    let is_simulator = |folder: &Path| {
-        // A registry appends the version to the name of a package's folder.
-        let name = folder.file_name().unwrap_or_default().to_string_lossy();
-        let name = name.trim_end_matches(concat!("-", env!("CARGO_PKG_VERSION")));
-        matches!(name, "sim-core" | "sim-programs") || folder.ends_with("runner/crates/programs")
-    };
-    Path::new(line.file()).ancestors().any(is_simulator)
+    OwnSource::of(line.file()).is_some_and(OwnSource::is_engine)
 }
 
 /// Matches effects with their source locations.
@@ -134,15 +129,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn packaged_protocols_are_told_from_other_dependencies() {
-        for (package, expected) in [
-            ("sim-raft-0.1.0", true),
-            ("sim-raft", true),
-            ("sim-tokio-0.1.0", false),
-            ("raft-0.7.0", false),
-        ] {
-            let file = format!("/sim-user/src/registry/{package}/src/checks/log.rs");
-            assert_eq!(is_in_protocol_package(Path::new(&file)), expected, "{package}");
+    fn a_short_path_is_the_same_in_a_checkout_and_in_a_package() {
+        for (folder, package) in
+            [("protocols/crates/ben_or", None), ("/index/sim-ben-or-0.1.0", Some("ben-or"))]
+        {
+            let short = |file| short_path(&format!("{folder}/src/{file}"), package);
+            assert_eq!(short("lib.rs"), "ben_or/src/lib.rs");
+            assert_eq!(short("checks/mod.rs"), "checks/mod.rs");
+            assert_eq!(short("checks/log.rs"), "log.rs");
         }
     }
 }
