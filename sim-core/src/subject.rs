@@ -226,6 +226,10 @@ pub trait Subject: 'static {
     /// Set by the derive: whether an enum supplied `ROLES`.
     #[doc(hidden)]
     const HAS_DERIVED_ROLES: bool = false;
+    /// Whether the nodes are external programs. The requests, messages and coverage points are then a fixed list that
+    /// serves all programs, and most of them mean nothing for a given one.
+    #[doc(hidden)]
+    const RUNS_PROGRAMS: bool = false;
     /// The operations that clients can request.
     const OPERATIONS: OperationsOf<Self> = OperationTable::NONE;
     /// Lets the config declare further operations and coverage points.

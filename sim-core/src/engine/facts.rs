@@ -34,6 +34,9 @@ pub struct ProtocolMetadata {
     pub timers: &'static [&'static str],
     /// Whether the protocol can write to its disk, which is the case unless its [`Protocol::Record`] is [`Never`].
     pub has_disk: bool,
+    /// Whether the nodes are external programs.
+    #[doc(hidden)]
+    pub runs_programs: bool,
     /// The roles that a process can have.
     pub roles: &'static [&'static str],
     /// The operations that clients can request.
@@ -201,6 +204,7 @@ impl ProtocolMetadata {
             embedded_messages,
             timers: S::TIMERS,
             has_disk: TypeId::of::<<S::Protocol as Protocol>::Record>() != TypeId::of::<Never>(),
+            runs_programs: S::RUNS_PROGRAMS,
             roles: S::ROLES,
             operations: S::OPERATIONS.names,
             usual_operations: S::OPERATIONS.usual(),

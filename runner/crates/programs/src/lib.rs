@@ -106,6 +106,7 @@ impl Subject for MaelstromSubject {
     type Client = WorkloadClient;
 
     const NAME: &'static str = "maelstrom";
+    const RUNS_PROGRAMS: bool = true;
     const RENAMES: subject::Renames = renames::RENAMES;
     const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
     const TIMERS: &'static [&'static str] = &["Wake"];

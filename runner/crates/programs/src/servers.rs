@@ -45,6 +45,7 @@ impl Subject for RealServerSubject {
     type Client = ServerWorkloadClient;
 
     const NAME: &'static str = "linux";
+    const RUNS_PROGRAMS: bool = true;
     const RENAMES: sim_core::subject::Renames = crate::renames::OF_SERVERS;
     const PROMISE: &'static str =
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";

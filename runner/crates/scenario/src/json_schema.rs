@@ -13,7 +13,7 @@ use super::schema::ScenarioDocument;
 use super::shape::{InferredSchema, config_shape, shape_of};
 use super::spelling::keys_at;
 use super::swarm_all;
-use super::vocabulary::{ALWAYS_CHECKED, COMMON, runs_programs};
+use super::vocabulary::{ALWAYS_CHECKED, COMMON};
 
 /// A name and its description.
 type NameAndDescription = [&'static str; 2];
@@ -91,7 +91,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     let named = |what: &str| format!("{}.{what}", facts.name);
     let one = |what: &str| json!({ "$ref": format!("#/{NAMED}/{}", named(what)) });
     // A config with the key `points` declares names of its own.
-    let is_open = config["properties"].get("points").is_some_and(|_| runs_programs(facts.name));
+    let is_open = config["properties"].get("points").is_some() && facts.runs_programs;
     let point_keys = |names: &[NameAndDescription]| if is_open { json!({}) } else { keys(names) };
     let timed = json!({ "const": builtin::ANSWERED_WITHIN });
     let all = json!({ "const": "all", "description": "every invariant of the protocol" });

@@ -11,7 +11,6 @@ use crate::ScenarioSettings;
 use crate::kills_and_jumps::KillsAndJumps;
 use crate::spelling::KEYS;
 use crate::tactics::SwarmRandomizer;
-use crate::vocabulary::runs_programs;
 
 /// The maximum number of unused request types to list by name.
 const MAX_LISTED: usize = 15;
@@ -55,7 +54,7 @@ pub(crate) fn unvaried(
         || has_any(&[FaultCategory::Jump, FaultCategory::ClockStops])
         || !(clocks.skew.1.is_zero() && clocks.drift_ppm.1 == 0 && clocks.fixed.is_empty());
     // With their defaults, these two settings hide a program's classic bugs, such as renaming a file before syncing it.
-    let cuts_power = runs_programs(facts.name) && has_any(&[FaultCategory::Crash]);
+    let cuts_power = facts.runs_programs && has_any(&[FaultCategory::Crash]);
     let syncs_at_once = swarm.fsync.is_none() && world.disk.fsync.longest().is_zero();
     let loses_all =
         swarm.disks.lose_unsynced.is_none() && world.disk.lose_unsynced == Probability::ALWAYS;
@@ -84,7 +83,7 @@ pub(crate) fn unvaried(
     if unsent.len() > MAX_LISTED {
         unsent = vec![format!("no request of the {} other kinds", unsent.len())];
     }
-    if !runs_programs(facts.name) {
+    if !facts.runs_programs {
         fixed.extend(unsent);
     }
 

@@ -71,13 +71,6 @@ pub use self::ProtocolVocabulary as Vocabulary;
 pub(crate) const ALWAYS_CHECKED: [&str; 3] =
     [builtin::NO_PANIC, builtin::NO_RUNAWAY, builtin::SCRIPT];
 
-/// Whether a protocol runs external programs. Its requests, messages and coverage points are then a fixed list that
-/// serves all programs, and most of them mean nothing for a given one.
-#[doc(hidden)]
-pub fn runs_programs(protocol: &str) -> bool {
-    matches!(protocol, "linux" | "maelstrom")
-}
-
 impl ProtocolVocabulary {
     /// Returns the vocabulary of protocol `S`.
     #[must_use]

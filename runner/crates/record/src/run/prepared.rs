@@ -60,6 +60,11 @@ pub trait PreparedScenario: Send + Sync {
     fn config_usage(&self) -> ConfigUsage {
         ConfigUsage::default()
     }
+    /// Whether the nodes are external programs.
+    #[doc(hidden)]
+    fn runs_programs(&self) -> bool {
+        false
+    }
     /// Whether any node runs a program directly on the host's processor.
     #[doc(hidden)]
     fn runs_natively(&self) -> bool {

@@ -1,7 +1,6 @@
 //! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
 use sim_core::fault::FaultCategory;
-use sim_scenario::vocabulary::runs_programs;
 
 use super::SweepReport;
 
@@ -51,7 +50,7 @@ pub(super) fn never_seen(report: &SweepReport<'_>) -> Vec<(&'static str, Vec<&'s
 /// Returns the message types that the system under test declares, but never sent.
 pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
     let messages = report.summary.expectations.words.messages;
-    if runs_programs(report.protocol) || messages == PACKET_TYPES {
+    if report.prepared.runs_programs() || messages == PACKET_TYPES {
         return Vec::new();
     }
     let counts = report.summary.totals.kinds.iter().chain(std::iter::repeat(&0));
@@ -62,7 +61,7 @@ pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
 /// giving it a log pattern.
 pub(super) fn unreached_points(report: &SweepReport<'_>) -> Vec<&'static str> {
     let summary = report.summary;
-    let declared = match runs_programs(report.protocol) {
+    let declared = match report.prepared.runs_programs() {
         true => report.prepared.config_usage().point_patterns.into_iter().collect(),
         false => summary.expectations.words.points.clone(),
     };

@@ -47,6 +47,10 @@ impl PreparedScenario for RunnableScenario {
         self.facts.name
     }
 
+    fn runs_programs(&self) -> bool {
+        self.facts.runs_programs
+    }
+
     fn renames(&self) -> Renames {
         self.facts.renames
     }
