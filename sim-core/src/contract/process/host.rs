@@ -81,3 +81,8 @@ impl HostEnvironment {
 /// The timer name under which task delays are recorded and replayed. It counts as a variant of [`Sleep`](super::Sleep),
 /// so a protocol does not need to declare it.
 pub const TASK_DELAY: &str = "Sleep(TaskDelay)";
+
+/// The packet types of the simulated TCP and UDP stack. A service that declares these has no message types of its own.
+#[doc(hidden)]
+pub const PACKET_KINDS: &[&str] =
+    &["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];

@@ -47,8 +47,7 @@ pub(super) enum PacketType {
 
 impl Packet {
     /// The names of the packet types, for use as [`Subject::MESSAGES`](sim_core::subject::Subject::MESSAGES).
-    pub const KINDS: &'static [&'static str] =
-        &["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];
+    pub const KINDS: &'static [&'static str] = sim_core::process::host::PACKET_KINDS;
 
     /// [`KINDS`](Self::KINDS), under the name that `#[subject(messages = Packet)]` uses.
     #[doc(hidden)]

@@ -1,12 +1,9 @@
 //! Finds the faults, messages and coverage points that never occurred in any run, and so were not tested.
 
 use sim_core::fault::FaultCategory;
+use sim_core::process::host::PACKET_KINDS;
 
 use super::SweepReport;
-
-/// The message types of every service that uses the simulated TCP and UDP stack. They are not the service's own.
-const PACKET_TYPES: [&str; 9] =
-    ["Syn", "SynAck", "Data", "Ack", "Probe", "Fin", "Reset", "Datagram", "Unreachable"];
 
 /// The categories of faults that most protocols should survive, with the fault kinds in each.
 const FAULTS: [(&str, &[FaultCategory]); 4] = [
@@ -50,7 +47,7 @@ pub(super) fn never_seen(report: &SweepReport<'_>) -> Vec<(&'static str, Vec<&'s
 /// Returns the message types that the system under test declares, but never sent.
 pub(super) fn unsent_messages(report: &SweepReport<'_>) -> Vec<&'static str> {
     let messages = report.summary.expectations.words.messages;
-    if report.prepared.runs_programs() || messages == PACKET_TYPES {
+    if report.prepared.runs_programs() || messages == PACKET_KINDS {
         return Vec::new();
     }
     let counts = report.summary.totals.kinds.iter().chain(std::iter::repeat(&0));
@@ -67,12 +64,4 @@ pub(super) fn unreached_points(report: &SweepReport<'_>) -> Vec<&'static str> {
     };
     let unreached = declared.into_iter().filter(|point| !summary.reached.contains_key(point));
     unreached.map(|point| summary.renames().point(point)).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_packet_types_are_those_of_the_simulated_network_stack() {
-        assert_eq!(super::PACKET_TYPES, sim_os::net::Packet::KINDS);
-    }
 }
