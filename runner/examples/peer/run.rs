@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use cpu_time::ProcessTime;
 use sim_runner::Catalogue;
-use sim_runner::outcome::{RunOutcome, Verdict};
+use sim_runner::report::RunReport;
 use sim_runner::scenario::ScenarioSource;
 
 use crate::subject::NodeCounters;
@@ -103,7 +103,7 @@ impl Workload {
         let mut worker = prepared.worker();
         let mut counts = BenchmarkTotals::default();
         for run in 0..runs {
-            counts.add(&worker.run(seed.wrapping_add(run)));
+            counts.add(&worker.report(seed.wrapping_add(run)));
         }
         drop(worker);
         counts.seen = NodeCounters::take();
@@ -115,11 +115,11 @@ impl Workload {
 }
 
 impl BenchmarkTotals {
-    fn add(&mut self, outcome: &RunOutcome) {
-        assert!(matches!(outcome.verdict, Verdict::Passed), "{outcome:?}");
-        self.delivered += outcome.counters.delivered;
-        self.fired += outcome.counters.timers;
-        self.simulated_ns += outcome.ended.as_nanos();
+    fn add(&mut self, report: &RunReport) {
+        assert!(report.has_passed(), "{report:?}");
+        self.delivered += report.counters.delivered;
+        self.fired += report.counters.timers;
+        self.simulated_ns += report.ended.as_nanos();
     }
 }
 

@@ -175,6 +175,7 @@ pub mod summary {
     pub use sim_record::coverage::HitCounts;
     #[doc(hidden)]
     pub use sim_record::coverage::Reached;
+    #[expect(clippy::disallowed_types, reason = "the path is released")]
     pub use sim_record::released::SweepVerdict;
     pub use sim_record::summary::{
         Expectations, FailingSeeds, Failure, FailureGroup, SweepSummary, UndecidedSeeds,

@@ -236,7 +236,9 @@ use sim_runner::determinism::Parting as _;
 use sim_runner::history::How as _;
 use sim_runner::kept::{Decisions as _, Departure as _, Event as _, Trail as _};
 use sim_runner::measure::{Measure as _, Reading as _, Sort as _};
-use sim_runner::outcome::{Operations as _, Outcome as _, Served as _};
+#[expect(clippy::disallowed_types, reason = "the path is released")]
+use sim_runner::outcome::Outcome as _;
+use sim_runner::outcome::{Operations as _, Served as _};
 use sim_runner::parts::client::{MayBeRead as _, StaysWithIt as _};
 use sim_runner::parts::copies::{HasCopy as _, SameCopies as _};
 use sim_runner::parts::dots::Dots as _;

@@ -12,7 +12,6 @@ use std::path::Path;
 use sim_core::explore::{Alone, Ending, Found, SearchLimits};
 use sim_runner::Catalogue;
 use sim_runner::catalogue::Prepared;
-use sim_runner::outcome::Verdict;
 use sim_runner::scenario::ScenarioSource;
 
 use crate::fingerprints::{prepare, scenarios};
@@ -121,9 +120,9 @@ fn a_search_never_passes_what_a_run_within_its_bounds_fails() {
                 ["run.for=20ms", "network={ latency: 10us..1ms }", "expect={ always: all }"];
             let scenario = prepare(&path, &[&short[..], &[&flaw]].concat());
             let (depth, mut worker) = (scenario.exploration().unwrap().1, scenario.worker());
-            let fails = (0..20).map(|seed| worker.run(seed)).any(|run| {
+            let fails = (0..20).map(|seed| worker.report(seed)).any(|run| {
                 let is_within = run.counters.timers == 0 && run.counters.events <= depth.into();
-                is_within && matches!(run.verdict, Verdict::Violated(_))
+                is_within && run.violated().is_some()
             });
             if fails {
                 let ending = search_in(&*scenario).ending;

@@ -10,11 +10,9 @@ use std::process::Command;
 use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
-use sim_core::check::Violation;
 use sim_core::subject::Flaw;
 use sim_runner::Catalogue;
 use sim_runner::catalogue::{CatalogueEntry, Prepared, WorkerOptions};
-use sim_runner::outcome::Verdict;
 use sim_runner::scenario::ScenarioSource;
 use sim_runner::sweep::{SweepSettings, sweep};
 
@@ -74,13 +72,14 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let seeds = flawed.seeds();
     let mut worker = flawed.worker();
     for seed in seeds.clone().chain(SEEDS) {
-        match worker.run(seed).verdict {
-            Verdict::Violated(Violation { property, message, .. }) if property == flaw.breaks => {
-                if !names_its_subject(&message, &text) {
-                    return Err(format!("{path}: no node, key or operation in `{message}`"));
+        let report = worker.report(seed);
+        match report.violated() {
+            Some((property, evidence)) if property == flaw.breaks => {
+                if !names_its_subject(&evidence.text, &text) {
+                    return Err(format!("{path}: no node, key or operation in `{evidence}`"));
                 }
             }
-            verdict => return Err(format!("{path}, seed {seed}: {verdict:?}")),
+            _ => return Err(format!("{path}, seed {seed}: {:?}", report.results)),
         }
     }
     // Without the flaw, the shrunk scenario must satisfy all invariants of the original scenario.
@@ -89,9 +88,9 @@ fn check(entry: &dyn CatalogueEntry, flaw: &Flaw) -> Result<(), String> {
     let correct = prepare(&path, &["config.flaw=none".into(), always])?;
     let mut worker = correct.worker();
     for seed in seeds.chain(SEEDS) {
-        let verdict = worker.run(seed).verdict;
-        if !matches!(verdict, Verdict::Passed) {
-            return Err(format!("{path} without the flaw, seed {seed}: {verdict:?}"));
+        let report = worker.report(seed);
+        if !report.has_passed() {
+            return Err(format!("{path} without the flaw, seed {seed}: {:?}", report.results));
         }
     }
     Ok(())
@@ -117,12 +116,12 @@ fn bless(entry: &dyn CatalogueEntry, flaw: &Flaw) {
     let plan =
         SweepSettings { seeds, jobs: 2, fail_fast: false, remembered: 1, notes, stop: &stop };
     let mut seed = None;
-    sweep(&*scenario, &plan, |_, outcome| match &outcome.verdict {
-        Verdict::Violated(violation) if violation.property == flaw.breaks => {
-            seed = Some(outcome.seed);
-            ControlFlow::Break(())
+    sweep(&*scenario, &plan, |summary, outcome| {
+        if !summary.failures.contains_key(flaw.breaks) {
+            return ControlFlow::Continue(());
         }
-        _ => ControlFlow::Continue(()),
+        seed = Some(outcome.seed);
+        ControlFlow::Break(())
     });
     let seed = seed.unwrap_or_else(|| panic!("no seed of {found_by} breaks {}", flaw.breaks));
     let path = file(entry, flaw);

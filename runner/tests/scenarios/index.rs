@@ -3,6 +3,7 @@
 
 use std::fs;
 
+#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
 use sim_runner::summary::SweepVerdict;
 
 use crate::fingerprints::{prepare, run};

@@ -4,7 +4,9 @@
 use sim_core::fault::FaultCategory;
 use sim_runner::Catalogue;
 use sim_runner::scenario::ScenarioSource;
-use sim_runner::summary::{SweepSummary, SweepVerdict};
+use sim_runner::summary::SweepSummary;
+#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
+use sim_runner::summary::SweepVerdict;
 
 use crate::as_scenario::check;
 use crate::fingerprints::run;

@@ -7,8 +7,6 @@ mod token;
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
 
-use super::outcome::RunOutcome;
-
 pub(crate) use self::decision_log::DecisionLog;
 #[doc(hidden)]
 pub use self::decision_log::Decisions;
@@ -48,7 +46,8 @@ pub use self::ReplayDivergence as Departure;
 #[derive(Debug)]
 pub struct ReplayResult {
     /// The outcome of the run.
-    pub outcome: RunOutcome,
+    #[expect(clippy::disallowed_types, reason = "the field is released")]
+    pub outcome: crate::released::RunOutcome,
     /// The first divergence from the recording, if any.
     pub departure: Option<ReplayDivergence>,
     /// The number of recorded decisions for which the current build of the simulator would have made a different random

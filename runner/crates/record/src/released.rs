@@ -3,20 +3,78 @@
 //! This is the only module that interprets messages. It does so for files of earlier releases, and for checkers and
 //! runtimes that give nothing else.
 
+#![expect(
+    clippy::disallowed_types,
+    reason = "this module defines and converts the superseded types"
+)]
+
 mod anomaly;
 mod offending_operations;
 
+use sim_core::Time;
 use sim_core::check::{Violation, builtin};
+use sim_core::counters::RunCounters;
 use sim_core::process::host::Caveat;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warning};
 
 use self::offending_operations::operations_blamed;
 pub use self::offending_operations::operations_in;
 use crate::checklist::ChecklistVerdict;
+use crate::coverage::Coverage;
 use crate::evidence::SweepEvidence;
-use crate::outcome::{RunOutcome, Verdict};
+use crate::measure::MeasuredValue;
+use crate::outcome::OperationStats;
 use crate::report::{DetectionPoint, RunReport};
+use crate::run_trace::RunTrace;
+use crate::signature::FailureGroupKey;
 use crate::summary::SweepSummary;
+
+/// The verdict, counters and measurements of a single run.
+#[derive(Clone, Debug)]
+pub struct RunOutcome {
+    /// The seed that determined the run's random choices.
+    pub seed: u64,
+    /// A hash of all events in the run, which shows whether two runs were identical.
+    pub fingerprint: u64,
+    /// Whether the run passed, failed or was inconclusive.
+    pub verdict: Verdict,
+    /// The name of the node at which a violation was detected, if it was detected at a node.
+    pub culprit: Option<String>,
+    /// The key that is used to group this failure with similar failures. It is only computed if the caller asked for
+    /// it.
+    pub signature: Option<FailureGroupKey>,
+    /// The inputs that nodes handled and the role changes that occurred in the run, or `None` if coverage was not
+    /// requested.
+    pub coverage: Option<Coverage>,
+    /// The time at which the run ended, either normally or with a violation.
+    pub ended: Time,
+    /// The counts of events, messages and faults in the run.
+    pub counters: RunCounters,
+    /// The results of the clients' operations.
+    pub operations: OperationStats,
+    /// The value of each quantity that the scenario measures.
+    pub readings: Vec<MeasuredValue>,
+    /// Whether each decision in the scenario's schedule was applied.
+    pub taken: Vec<bool>,
+    /// The properties that were checked completely and found to hold.
+    pub judged: Vec<&'static str>,
+}
+
+/// How a run ended.
+#[derive(Clone, Debug)]
+pub enum Verdict {
+    /// All checked properties held.
+    Passed,
+    /// A property is violated.
+    Violated(Violation),
+    /// A property could not be decided, for example because its checker ran out of budget.
+    Inconclusive {
+        /// The undecided property.
+        property: &'static str,
+        /// Why the property could not be decided.
+        why: String,
+    },
+}
 
 /// The verdict of a sweep.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,6 +90,11 @@ pub enum SweepVerdict {
 }
 
 impl SweepSummary {
+    /// Like [`add_report`](Self::add_report), but for an outcome, which lacks the run's warnings and evidence.
+    pub fn add(&mut self, outcome: &RunOutcome) {
+        self.add_report(&outcome.clone().into());
+    }
+
     /// The verdict of the sweep.
     #[must_use]
     pub fn verdict(&self) -> SweepVerdict {
@@ -51,6 +114,23 @@ impl RunReport {
         let (property, evidence) = self.violated()?;
         let DetectionPoint { time, event, machine } = self.detected;
         Some(Violation { property, time, event, seat: machine, message: evidence.text.clone() })
+    }
+}
+
+// A released struct cannot gain a field for the report, so the views read a trace's result through these methods.
+impl RunTrace {
+    /// The violated property and its message.
+    #[doc(hidden)]
+    pub fn violated(&self) -> Option<(&'static str, &str)> {
+        let Verdict::Violated(violation) = &self.outcome.verdict else { return None };
+        Some((violation.property, &violation.message))
+    }
+
+    /// The property that makes the run inconclusive, and the reason.
+    #[doc(hidden)]
+    pub fn undecided(&self) -> Option<(&'static str, &str)> {
+        let Verdict::Inconclusive { property, why } = &self.outcome.verdict else { return None };
+        Some((property, why))
     }
 }
 

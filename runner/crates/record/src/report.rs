@@ -116,3 +116,29 @@ impl RunReport {
         }
     }
 }
+
+#[cfg(test)]
+impl RunReport {
+    /// The report of a run of one step, in which the properties in `held` held and one more may have another result.
+    pub(crate) fn example(
+        held: &[&'static str],
+        other: Option<(&'static str, PropertyResult)>,
+    ) -> Self {
+        Self {
+            seed: 0,
+            fingerprint: 0,
+            results: held.iter().map(|name| (*name, PropertyResult::Held)).chain(other).collect(),
+            warnings: Vec::new(),
+            culprit: None,
+            signature: None,
+            coverage: None,
+            ended: Time::MAX,
+            counters: RunCounters { steps: 1, ..RunCounters::default() },
+            operations: OperationStats::default(),
+            readings: Vec::new(),
+            taken: Vec::new(),
+            detected: DetectionPoint { time: Time::ZERO, event: 1, machine: None },
+            evidence: SweepEvidence::default(),
+        }
+    }
+}

@@ -29,7 +29,6 @@ use sim_core::fault::Fault;
 use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_core::{Duration, RequestId, Time};
 
-use crate::outcome::RunOutcome;
 use sim_text::names::NodeNames;
 
 pub use chain::CausalEventChain;
@@ -66,7 +65,8 @@ pub struct RunTrace {
     /// The event that reports the violation, if there was one. It is always the last event.
     pub violation: Option<EventId>,
     /// The outcome of the run.
-    pub outcome: RunOutcome,
+    #[expect(clippy::disallowed_types, reason = "the field is released")]
+    pub outcome: crate::released::RunOutcome,
 }
 
 /// The former name of [`RunTrace`], kept for backward compatibility.

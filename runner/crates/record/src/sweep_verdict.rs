@@ -308,47 +308,31 @@ fn contradicted_prediction(estimate: &Estimate, renames: Renames) -> Option<Stri
 mod tests {
     use super::*;
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
-    use crate::outcome::{OperationStats, RunOutcome, Verdict};
     use crate::property_results::groups;
-    use crate::released::SweepVerdict;
+    use crate::report::RunReport;
     use crate::summary::Expectations;
     use sim_core::Time;
-    use sim_core::check::Violation;
-    use sim_core::counters::RunCounters;
+    use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
     use sim_scenario::quantity::ExpectedRange;
 
-    /// The outcome of a one-step run that checked the given properties.
-    fn outcome(judged: &[&'static str], verdict: Verdict) -> RunOutcome {
-        RunOutcome {
-            seed: 0,
-            fingerprint: 0,
-            verdict,
-            culprit: None,
-            signature: None,
-            coverage: None,
-            ended: Time::MAX,
-            counters: RunCounters { steps: 1, ..RunCounters::default() },
-            operations: OperationStats::default(),
-            readings: Vec::new(),
-            taken: Vec::new(),
-            judged: judged.to_vec(),
-        }
+    fn broken(property: &'static str) -> Option<(&'static str, PropertyResult)> {
+        Some((property, Evidence::new(FailureKind::WrongReply, "").into()))
     }
 
-    fn broken(property: &'static str) -> Verdict {
-        let (time, message) = (Time::ZERO, String::new());
-        Verdict::Violated(Violation { property, time, event: 1, seat: None, message })
+    #[track_caller]
+    fn assert_passes(verdict: ChecklistVerdict) {
+        assert!(matches!(verdict, ChecklistVerdict::Passed(_)), "{verdict:?}");
     }
 
-    fn says(expectations: Expectations, outcomes: &[RunOutcome]) -> SweepVerdict {
-        let mut summary = SweepSummary::new(expectations, 0..outcomes.len() as u64, 3);
-        outcomes.iter().for_each(|outcome| summary.add(outcome));
-        summary.verdict()
+    fn says(expectations: Expectations, reports: &[RunReport]) -> ChecklistVerdict {
+        let mut summary = SweepSummary::new(expectations, 0..reports.len() as u64, 3);
+        reports.iter().for_each(|report| summary.add_report(report));
+        summary.conclusion()
     }
 
-    fn reason(verdict: SweepVerdict) -> String {
+    fn reason(verdict: ChecklistVerdict) -> String {
         match verdict {
-            SweepVerdict::Inconclusive(why) => why.join("; "),
+            ChecklistVerdict::Inconclusive(why) => why.join("; "),
             other => panic!("{other:?}"),
         }
     }
@@ -363,9 +347,9 @@ mod tests {
             }]
         };
         let says = |law, runs| {
-            let reached = |seed| RunOutcome {
+            let reached = |seed| RunReport {
                 readings: vec![MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO))],
-                ..outcome(&["a"], Verdict::Passed)
+                ..RunReport::example(&["a"], None)
             };
             let always = Expectations {
                 always: vec!["a"],
@@ -374,12 +358,10 @@ mod tests {
             };
             says(always, &(0..runs).map(reached).collect::<Vec<_>>())
         };
-        assert_eq!(says(0.45, 1_000), SweepVerdict::Held, "half of them, 3.2σ above");
-        assert_eq!(
-            says(0.1, 20),
-            SweepVerdict::Held,
-            "20 runs are too few to contradict a prediction"
-        );
+        // Half of them, 3.2σ above.
+        assert_passes(says(0.45, 1_000));
+        // 20 runs are too few to contradict a prediction.
+        assert_passes(says(0.1, 20));
         let why = reason(says(0.6, 1_000));
         assert!(why.starts_with("share is 6.5σ below the value predicted by the law: "), "{why}");
     }
@@ -399,13 +381,15 @@ mod tests {
             let mut summary = SweepSummary::new(expectations, 0..runs, 3).expecting(vec![expected]);
             for seed in 0..runs {
                 let reached = MeasuredValue::Reached((seed % 2 == 0).then_some(Time::ZERO));
-                summary
-                    .add(&RunOutcome { readings: vec![reached], ..outcome(&[], Verdict::Passed) });
+                summary.add_report(&RunReport {
+                    readings: vec![reached],
+                    ..RunReport::example(&[], None)
+                });
             }
-            summary.verdict()
+            summary.conclusion()
         };
-        assert_eq!(says("45%..55%", 10), SweepVerdict::Held);
-        let SweepVerdict::Unmet(why) = says("60%..70%", 10) else {
+        assert_passes(says("45%..55%", 10));
+        let ChecklistVerdict::Unmet(why) = says("60%..70%", 10) else {
             panic!("50% should be out of range")
         };
         assert_eq!(why, ["share is 50%, but the scenario expects 60%..70%"]);
@@ -419,8 +403,8 @@ mod tests {
             always: always.to_vec(),
             ..Expectations::default()
         };
-        let passed = || outcome(&["a"], Verdict::Passed);
-        assert_eq!(says(always(&["a"]), &[passed()]), SweepVerdict::Held);
+        let passed = || RunReport::example(&["a"], None);
+        assert_passes(says(always(&["a"]), &[passed()]));
         assert_eq!(
             reason(says(always(&["a", "b"]), &[passed()])),
             "b was never checked, because no request was answered"
@@ -438,14 +422,14 @@ mod tests {
     fn a_missed_point_only_fails_with_enough_seeds() {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
-        let passed = || outcome(&[], Verdict::Passed);
+        let passed = || RunReport::example(&[], None);
         let why = "nothing was checked; coverage point x was missed (coverage is only enforced with 2 or more seeds)";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
-        assert!(matches!(unmet, SweepVerdict::Unmet(_)), "{unmet:?}");
+        assert!(matches!(unmet, ChecklistVerdict::Unmet(_)), "{unmet:?}");
         let mut reached = passed();
         reached.counters.reached.push(("x", 1));
-        assert_eq!(says(expectations(), &[reached]), SweepVerdict::Held);
+        assert_passes(says(expectations(), &[reached]));
     }
 
     #[test]
@@ -455,13 +439,13 @@ mod tests {
             violated: vec!["g"],
             ..Expectations::default()
         };
-        assert_eq!(says(lesson(), &[outcome(&[], broken("g"))]), SweepVerdict::Held);
-        let kept = says(lesson(), &[outcome(&["g"], Verdict::Passed)]);
-        assert!(matches!(kept, SweepVerdict::Unmet(_)), "{kept:?}");
+        assert_passes(says(lesson(), &[RunReport::example(&[], broken("g"))]));
+        let kept = says(lesson(), &[RunReport::example(&["g"], None)]);
+        assert!(matches!(kept, ChecklistVerdict::Unmet(_)), "{kept:?}");
         let scripted = Expectations { scripted: 1, ..lesson() };
-        assert_eq!(says(scripted, &[outcome(&[], broken("g"))]), SweepVerdict::Held);
+        assert_passes(says(scripted, &[RunReport::example(&[], broken("g"))]));
         let more = Expectations { always: vec!["a"], ..lesson() };
-        let why = reason(says(more, &[outcome(&[], broken("g"))]));
+        let why = reason(says(more, &[RunReport::example(&[], broken("g"))]));
         assert!(
             why.starts_with("a was never fully checked: every run ended with another"),
             "{why}"
@@ -477,7 +461,7 @@ mod tests {
         };
         let mut summary = SweepSummary::new(expectations, 0..3, 3);
         for property in ["a", "no_panic", "z"] {
-            summary.add(&outcome(&["script"], broken(property)));
+            summary.add_report(&RunReport::example(&["script"], broken(property)));
         }
         let rows: Vec<&str> = property_results(&summary).iter().map(|row| row.property).collect();
         assert_eq!(rows, ["z", "script", "a", "no_panic"]);
@@ -491,7 +475,10 @@ mod tests {
         let why = String::from("too much");
         let open = || {
             let why = why.clone();
-            outcome(&[], Verdict::Inconclusive { property: "h", why })
+            RunReport::example(
+                &[],
+                Some(("h", PropertyResult::not_checked(ReasonKind::Undecided, why))),
+            )
         };
         let expectations = || Expectations { always: vec!["h"], ..Expectations::default() };
         let one = reason(says(expectations(), &[open()]));
@@ -507,12 +494,13 @@ mod tests {
             schedule: vec![(7, "choice: A#1".into()), (9, "choice: A#2".into())],
             ..Expectations::default()
         };
-        let took = |taken: [bool; 2]| RunOutcome {
+        let took = |taken: [bool; 2]| RunReport {
             taken: taken.to_vec(),
-            ..outcome(&["a"], Verdict::Passed)
+            ..RunReport::example(&["a"], None)
         };
         let both = [took([true, false]), took([false, true])];
-        assert_eq!(says(expectations(), &both), SweepVerdict::Held, "each was taken once");
+        // Each was taken once.
+        assert_passes(says(expectations(), &both));
         let why = reason(says(expectations(), &[took([true, false])]));
         assert_eq!(
             why,
@@ -523,7 +511,7 @@ mod tests {
     #[test]
     fn simulated_time_adds_up_beyond_what_one_run_can_last() {
         let mut summary = SweepSummary::new(Expectations::default(), 0..2, 3);
-        (0..2).for_each(|_| summary.add(&outcome(&[], Verdict::Passed)));
+        (0..2).for_each(|_| summary.add_report(&RunReport::example(&[], None)));
         assert_eq!(summary.simulated_ns, 2 * u128::from(u64::MAX));
     }
 }

@@ -20,7 +20,7 @@ use sim_core::id::{ClientId, RequestId};
 
 use crate::line::LineStyle;
 use crate::named_environment::EnvironmentWithNames;
-use crate::outcome::{RunOutcome, Verdict};
+use crate::report::RunReport;
 use crate::text_trace_options::TextTraceOptions;
 use crate::trace_buffer::TraceBuffer;
 
@@ -46,15 +46,12 @@ pub(crate) struct TextTrace<'a> {
 
 impl TextTrace<'_> {
     /// Writes the header, the selected events and the verdict.
-    pub(crate) fn render(&self, outcome: &RunOutcome, out: &mut dyn io::Write) -> io::Result<()> {
+    pub(crate) fn render(&self, report: &RunReport, out: &mut dyn io::Write) -> io::Result<()> {
         let printer = TracePrinter { color: self.options.color, width: self.options.width.max(40) };
-        let violation = match &outcome.verdict {
-            Verdict::Violated(violation) => Some(violation),
-            Verdict::Passed | Verdict::Inconclusive { .. } => None,
-        };
+        let violation = report.violation();
         if violation.is_none() && self.options.around_violation.is_some() {
             printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
-            return verdict::write(self, outcome, &printer, out);
+            return verdict::write(self, report, &printer, out);
         }
         let mut opening = self.opening.render(self.trace_buffer, violation.is_some());
         if let Some(first) = self.first_added_client() {
@@ -75,8 +72,8 @@ impl TextTrace<'_> {
             );
             printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
-        select::selection(self, violation).write(self, &printer, &columns, out)?;
-        verdict::write(self, outcome, &printer, out)
+        select::selection(self, violation.as_ref()).write(self, &printer, &columns, out)?;
+        verdict::write(self, report, &printer, out)
     }
 
     /// Returns the ID of the first client that was added during the run, if any. A fixed-rate workload adds clients

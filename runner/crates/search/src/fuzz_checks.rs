@@ -5,7 +5,6 @@ use std::path::Path;
 
 use sim_core::check::builtin;
 
-use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -38,8 +37,8 @@ pub fn survives(catalogue: &Catalogue, bytes: &[u8]) -> Result<LoadOutcome, Stri
         Ok(scenario) => scenario,
         Err(errors) => return refused(&errors),
     };
-    match scenario.worker().run(scenario.seeds().start).verdict {
-        Verdict::Violated(failure) if failure.property == builtin::NO_PANIC => Err(failure.message),
+    match scenario.worker().report(scenario.seeds().start).violated() {
+        Some((builtin::NO_PANIC, evidence)) => Err(evidence.text.clone()),
         _ => Ok(LoadOutcome::Ran),
     }
 }

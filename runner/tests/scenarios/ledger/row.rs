@@ -10,6 +10,7 @@ use sim_core::hash::content;
 use sim_runner::Catalogue;
 use sim_runner::catalogue::PreparedScenario;
 use sim_runner::scenario::ScenarioSource;
+#[expect(clippy::disallowed_types, reason = "the test uses the stable API")]
 use sim_runner::summary::SweepVerdict;
 
 use super::summary::recorded_part;

@@ -5,7 +5,6 @@ use sim_core::check::builtin;
 use sim_core::fault::FaultCategory;
 use sim_yaml::{Node, in_brackets, scalar};
 
-use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
 use crate::run_trace::RunTrace;
@@ -69,7 +68,8 @@ impl<'a> EditableRun<'a> {
         }
     }
 
-    /// Finds the user-added faults that prevent a liveness property from holding in the modified run.
+    /// Finds the user-added faults that prevent a liveness property from holding in the modified run. `property` is the
+    /// one that the run violated, if any.
     ///
     /// A fault is returned only if making it temporary causes the property to hold. If the protocol does not recover
     /// even after the fault ends, the cause is a bug in the protocol. The `answered_within` property is a special case:
@@ -78,13 +78,9 @@ impl<'a> EditableRun<'a> {
         &self,
         changes: &'c [AddedScenarioEntry],
         played: &EditedScenario,
-        verdict: &Verdict,
+        property: Option<&str>,
     ) -> Vec<&'c AddedScenarioEntry> {
         let goals = played.scenario.expectations().eventually;
-        let property = match verdict {
-            Verdict::Violated(violation) => Some(violation.property),
-            Verdict::Passed | Verdict::Inconclusive { .. } => None,
-        };
         let is_removed = match property {
             Some(builtin::ANSWERED_WITHIN) => true,
             Some(property) if goals.iter().any(|(goal, _)| *goal == property) => false,
@@ -98,9 +94,9 @@ impl<'a> EditableRun<'a> {
             };
             let changes: Vec<AddedScenarioEntry> = changes.iter().filter_map(relieve).collect();
             self.with(&changes).is_ok_and(|other| {
-                let verdict = other.scenario.worker().run(self.seed).verdict;
+                let report = other.scenario.worker().report(self.seed);
                 let is_same =
-                    matches!(verdict, Verdict::Violated(violation) if Some(violation.property) == property);
+                    report.violated().is_some_and(|(violated, _)| Some(violated) == property);
                 !other.has_lost_goals && !is_same
             })
         };
@@ -209,12 +205,8 @@ mod tests {
         let added = |entry: &&str| AddedScenarioEntry { to: "faults", entry: (*entry).into() };
         let changes: Vec<AddedScenarioEntry> = faults.iter().map(added).collect();
         let played = playable.with(&changes).unwrap_or_else(|errors| panic!("{errors}"));
-        let verdict = played.scenario.worker().run(0).verdict;
-        let blamed = playable.blocking(&changes, &played, &verdict);
-        let property = match verdict {
-            Verdict::Violated(violation) => Some(violation.property),
-            Verdict::Passed | Verdict::Inconclusive { .. } => None,
-        };
+        let property = played.scenario.worker().report(0).violated().map(|(property, _)| property);
+        let blamed = playable.blocking(&changes, &played, property);
         (
             property,
             !played.has_lost_goals,

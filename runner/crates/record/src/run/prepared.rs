@@ -5,14 +5,15 @@ use std::ops::Range;
 
 use sim_core::Duration;
 use sim_core::explore::{Counterexample, Exploration};
+use sim_core::report::{PropertyResult, ReasonKind};
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::Renames;
 use sim_scenario::ConfigUsage;
 
 use crate::checklist::ChecklistVerdict;
+use crate::evidence::SweepEvidence;
 use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
-use crate::outcome::{RunOutcome, Verdict};
 use crate::recording::{Recording, ReplayResult};
 use crate::report::RunReport;
 use crate::run::inspection::Inspection;
@@ -91,15 +92,24 @@ pub trait PreparedScenario: Send + Sync {
     /// Adjusts the outcome of a run that is reported by itself rather than as part of a sweep. If a property could not
     /// be checked in this run, the outcome becomes inconclusive, because there are no other runs to check it in.
     #[doc(hidden)]
-    fn on_its_own(&self, mut outcome: RunOutcome) -> RunOutcome {
-        if matches!(outcome.verdict, Verdict::Passed) {
+    fn on_its_own(&self, mut report: RunReport) -> RunReport {
+        if report.has_passed() {
+            // The question is only which properties were checked. Evidence and warnings are weighed by a sweep.
             let mut summary = self.summary(0..1, 1);
-            summary.add(&outcome);
+            summary.add_report(&RunReport {
+                results: report.held().map(|property| (property, PropertyResult::Held)).collect(),
+                warnings: Vec::new(),
+                evidence: SweepEvidence::default(),
+                ..report.clone()
+            });
             if let Some((property, why)) = summary.checklist().unchecked_property() {
-                outcome.verdict = Verdict::Inconclusive { property, why };
+                report.results.retain(|(other, _)| *other != property);
+                report
+                    .results
+                    .push((property, PropertyResult::not_checked(ReasonKind::Undecided, why)));
             }
         }
-        outcome
+        report
     }
     /// Returns the reasons why a sweep consisting of only this run would be inconclusive. The list is empty if it would
     /// not be.
@@ -150,18 +160,41 @@ pub trait PreparedScenario: Send + Sync {
     ///
     /// Returns an error if the recording cannot be read.
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String>;
+    /// Like [`retrace`](Self::retrace), but also returns the run's report.
+    #[doc(hidden)]
+    fn retrace_with_report(
+        &self,
+        seed: u64,
+        recording: &Recording,
+    ) -> Result<(ReplayResult, RunReport), String> {
+        let replayed = self.retrace(seed, recording)?;
+        let report = replayed.outcome.clone().into();
+        Ok((replayed, report))
+    }
     /// Runs the scenario with the given seed, and writes a text trace of the run. If `recording` is given, random
     /// decisions are replayed from it.
     ///
     /// # Errors
     /// Fails if the trace cannot be written.
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
     fn replay(
         &self,
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
-    ) -> io::Result<RunOutcome>;
+    ) -> io::Result<crate::released::RunOutcome>;
+    /// Like [`replay`](Self::replay), but returns a report.
+    #[doc(hidden)]
+    fn write_trace(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        options: &TextTraceOptions,
+        out: &mut dyn io::Write,
+    ) -> io::Result<RunReport> {
+        self.replay(seed, recording, options, out).map(Into::into)
+    }
     /// Runs the scenario with the given seed, and returns a structured trace of the run. If `recording` is given,
     /// random decisions are replayed from it.
     fn chronicle(&self, seed: u64, recording: Option<&Recording>) -> RunTrace;
@@ -180,6 +213,18 @@ pub trait PreparedScenario: Send + Sync {
     ) -> Option<RunTrace> {
         let _ = excerpt;
         Some(self.chronicle(seed, recording))
+    }
+    /// Like [`excerpt`](Self::excerpt), but also returns the run's report.
+    #[doc(hidden)]
+    fn excerpt_with_report(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        excerpt: &TraceCaptureOptions,
+    ) -> Option<(RunTrace, RunReport)> {
+        let trace = self.excerpt(seed, recording, excerpt)?;
+        let report = trace.outcome.clone().into();
+        Some((trace, report))
     }
     /// Runs the scenario with the given seed and the changes in `variation`, and returns a structured trace of the run.
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace;
@@ -275,10 +320,12 @@ pub use self::WorkerOptions as Notes;
 /// Runs one scenario repeatedly with different seeds, reusing allocations between runs.
 pub trait SimulationWorker {
     /// Runs the scenario with this seed, and checks its properties.
-    fn run(&mut self, seed: u64) -> RunOutcome;
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run(&mut self, seed: u64) -> crate::released::RunOutcome;
     /// Runs the scenario with the given seed, but injects one wrong reply by substituting an earlier reply to the same
     /// type of request. Returns the outcome and, if a reply was replaced, the type of its request.
-    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run_swapped(&mut self, seed: u64) -> (crate::released::RunOutcome, Option<String>) {
         (self.run(seed), None)
     }
     /// Returns a time series of the requests and faults in the most recent run, or `None` if this worker does not
@@ -289,7 +336,9 @@ pub trait SimulationWorker {
     }
     /// Runs the scenario with the given seed and the changes in `variation`, such as overridden decisions or an earlier
     /// end time.
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome;
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation)
+    -> crate::released::RunOutcome;
 
     /// Like [`run`](Self::run), but returns the result of each property and the run's warnings.
     fn report(&mut self, seed: u64) -> RunReport {

@@ -18,7 +18,7 @@ use crate::availability::AvailabilityMeter;
 use crate::chained::chained;
 use crate::coverage::CoverageRecorder;
 use crate::evidence::{EvidenceRule, SweepEvidence};
-use crate::outcome::{OperationStats, RunOutcome};
+use crate::outcome::OperationStats;
 use crate::recording::{DecisionLog, Recording};
 use crate::report::{DetectionPoint, RunReport};
 use crate::round_trips::RoundTripRecorder;
@@ -51,15 +51,22 @@ pub(crate) struct SeedRunner<'a> {
 }
 
 impl SimulationWorker for SeedRunner<'_> {
-    fn run(&mut self, seed: u64) -> RunOutcome {
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run(&mut self, seed: u64) -> crate::released::RunOutcome {
         self.report(seed).into()
     }
 
-    fn run_otherwise(&mut self, seed: u64, variation: &RunVariation) -> RunOutcome {
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run_otherwise(
+        &mut self,
+        seed: u64,
+        variation: &RunVariation,
+    ) -> crate::released::RunOutcome {
         self.report_variation(seed, variation).into()
     }
 
-    fn run_swapped(&mut self, seed: u64) -> (RunOutcome, Option<String>) {
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
+    fn run_swapped(&mut self, seed: u64) -> (crate::released::RunOutcome, Option<String>) {
         let (report, request) = self.report_swapped(seed);
         (report.into(), request)
     }
@@ -277,7 +284,6 @@ pub(super) mod tests {
     use std::sync::atomic::{AtomicBool, Ordering};
 
     use super::*;
-    use crate::outcome::Verdict;
     use sim_core::check::{HistoryChecker, HistoryVerdict};
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
@@ -338,9 +344,9 @@ pub(super) mod tests {
             message.starts_with("the checker for linearizable panicked: I give up"),
             "{message}"
         );
-        let next = runner.run(1);
-        assert!(matches!(next.verdict, Verdict::Passed), "{next:?}");
-        assert_eq!(next.judged, ["linearizable"]);
+        let next = runner.report(1);
+        assert!(next.has_passed(), "{next:?}");
+        assert_eq!(Vec::from_iter(next.held()), ["linearizable"]);
     }
 
     #[test]
@@ -349,8 +355,8 @@ pub(super) mod tests {
         let mut scenario = SCENARIO.to_owned();
         scenario.replace_range(clients, "");
         let runs = runs::<RaftSubject>(&scenario);
-        let outcome = SeedRunner::new(&runs).run(0);
-        assert!(matches!(outcome.verdict, Verdict::Passed), "{outcome:?}");
-        assert_eq!(outcome.judged, [""; 0]);
+        let outcome = SeedRunner::new(&runs).report(0);
+        assert!(outcome.has_passed(), "{outcome:?}");
+        assert_eq!(outcome.held().next(), None);
     }
 }

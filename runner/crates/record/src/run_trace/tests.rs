@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use super::*;
-use crate::outcome::Verdict;
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
@@ -181,7 +180,7 @@ fn a_stale_read_is_blamed_where_it_returned() {
         .expect("there are two operations");
     assert_eq!((read.asked.as_str(), read.told.as_deref()), ("get z", Some("absent")));
     assert_eq!(violation.cause.or(violation.before), read.completed);
-    assert!(matches!(&chronicle.outcome.verdict, Verdict::Violated(_)));
+    assert!(chronicle.violated().is_some());
 }
 
 #[test]

@@ -389,12 +389,13 @@ mod points {
 #[cfg(test)]
 mod tests {
     use sim_core::Duration;
+    use sim_core::report::{Evidence, PropertyResult, ReasonKind};
     use sim_core::rng::{KeyedRng, RngKey};
 
     use super::*;
     use crate::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
-    use crate::outcome::RunOutcome;
-    use crate::outcome::{OperationStats, Verdict};
+    use crate::outcome::OperationStats;
+    use crate::report::DetectionPoint;
     use crate::summary::Expectations;
 
     const POINTS: [&str; 3] = ["elected", "cut_off", "compacted"];
@@ -404,25 +405,28 @@ mod tests {
     }
 
     /// Generates a random outcome that exercises every field.
-    fn outcome(seed: u64) -> RunOutcome {
+    fn outcome(seed: u64) -> RunReport {
         let mut draw = RngKey::new(seed).draw();
         let property = ["agreement", "linearizable"][draw.below(2) as usize];
         let role = ["leader", "follower"][draw.below(2) as usize];
-        let (verdict, signature) = match draw.below(4) {
+        let mut detected = DetectionPoint { time: Time::ZERO, event: 0, machine: None };
+        let (result, signature) = match draw.below(4) {
             0 => {
-                let (time, event) = (Time::from_nanos(draw.word()), draw.below(5));
+                (detected.time, detected.event) = (Time::from_nanos(draw.word()), draw.below(5));
                 let anomaly = ["lost element", "duplicate"][draw.below(2) as usize];
                 let message = format!("{anomaly}: of seed {seed}");
-                let broken = check::Violation { property, time, event, seat: None, message };
                 let signature = match draw.below(3) {
                     0 => FailureGroupKey::Steps(vec![format!("{role} Vote")]),
                     1 => FailureGroupKey::Roles(vec![role]),
                     _ => FailureGroupKey::Panic(String::from("lock.rs:80")),
                 };
-                (Verdict::Violated(broken), Some(signature))
+                (Some(Evidence::anomaly(anomaly, message).into()), Some(signature))
             }
-            1 => (Verdict::Inconclusive { property, why: format!("seed {seed}") }, None),
-            _ => (Verdict::Passed, None),
+            1 => (
+                Some(PropertyResult::not_checked(ReasonKind::Undecided, format!("seed {seed}"))),
+                None,
+            ),
+            _ => (None, None),
         };
         let mut coverage = Coverage::default();
         let seen = HitCounts { times: draw.below(9), seeds: 1 };
@@ -440,10 +444,10 @@ mod tests {
             counters.reached.retain(|(other, _)| *other != point);
             counters.reached.push((point, 1 + draw.below(5)));
         }
-        RunOutcome {
+        RunReport {
             seed,
             fingerprint: draw.word(),
-            verdict,
+            detected,
             culprit: (draw.below(2) == 0).then(|| String::from("B")),
             signature,
             coverage: Some(coverage),
@@ -463,7 +467,7 @@ mod tests {
                 MeasuredValue::Lengths(some(&mut draw)),
             ],
             taken: vec![draw.below(2) == 0, false],
-            judged: vec![property],
+            ..RunReport::example(&[property], result.map(|result| (property, result)))
         }
     }
 
@@ -480,7 +484,7 @@ mod tests {
 
     fn sweep(seeds: std::ops::Range<u64>) -> SweepSummary {
         let mut summary = SweepSummary::new(expectations(), seeds.clone(), 5);
-        seeds.for_each(|seed| summary.add(&outcome(seed)));
+        seeds.for_each(|seed| summary.add_report(&outcome(seed)));
         summary
     }
 
@@ -488,7 +492,7 @@ mod tests {
     fn a_part_without_anomalies_is_grouped_by_its_signatures() {
         let mut added = SweepSummary::new(expectations(), 0..200, 5);
         let mut add = |seeds: std::ops::Range<u64>, text: &str| {
-            let runs = seeds.map(|seed| Ok(PerRunData::of(&outcome(seed).into())));
+            let runs = seeds.map(|seed| Ok(PerRunData::of(&outcome(seed))));
             let part: ShardSummary = serde_json::from_str(text).expect("the shard summary parses");
             part.add_to(&mut added, runs).expect("the shard matches the sweep");
         };
@@ -519,7 +523,7 @@ mod tests {
                 let text = serde_json::to_string(&ShardSummary::of(&sweep(from..to)))
                     .expect("the summary serializes");
                 let part: ShardSummary = serde_json::from_str(&text).expect("the JSON round-trips");
-                let runs = (from..to).map(|seed| Ok(PerRunData::of(&outcome(seed).into())));
+                let runs = (from..to).map(|seed| Ok(PerRunData::of(&outcome(seed))));
                 part.add_to(&mut added, runs).expect("the shard matches the sweep");
                 from = to;
             }

@@ -8,22 +8,22 @@ use sim_core::check::Violation;
 use super::TextTrace;
 use super::layout::TracePrinter;
 use crate::line::LineStyle;
-use crate::outcome::{RunOutcome, Verdict};
+use crate::report::RunReport;
 use sim_text::durations;
 use sim_text::words::{grouped, many};
 
 pub(super) fn write(
     text_trace: &TextTrace<'_>,
-    outcome: &RunOutcome,
+    report: &RunReport,
     printer: &TracePrinter,
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let renames = text_trace.environment.renames;
-    match &outcome.verdict {
-        Verdict::Violated(violation) => violated(text_trace, violation, printer, out),
-        Verdict::Passed => {
-            printer.paragraph(out, &format!("passed: {}", summary(outcome)), LineStyle::Good)?;
-            let reached = outcome.counters.reached.iter();
+    match (&report.violation(), report.undecided()) {
+        (Some(violation), _) => violated(text_trace, violation, printer, out),
+        (None, None) => {
+            printer.paragraph(out, &format!("passed: {}", summary(report)), LineStyle::Good)?;
+            let reached = report.counters.reached.iter();
             let reached: Vec<String> = reached
                 .map(|(point, times)| format!("{} {}", renames.point(point), grouped(*times)))
                 .collect();
@@ -41,9 +41,9 @@ pub(super) fn write(
             }
             Ok(())
         }
-        Verdict::Inconclusive { property, why } => {
+        (None, Some((property, why))) => {
             let property = renames.property(property);
-            let text = format!("undecided: {property}: {why} ({})", summary(outcome));
+            let text = format!("undecided: {property}: {why} ({})", summary(report));
             text.lines().try_for_each(|line| printer.paragraph(out, line, LineStyle::Warning))
         }
     }
@@ -79,13 +79,13 @@ fn violated(
     printer.bold_rule(out, "")
 }
 
-fn summary(outcome: &RunOutcome) -> String {
-    let lasting = durations::length(outcome.ended.since(Time::ZERO));
-    let events = many(outcome.counters.events, "event");
-    let operations = &outcome.operations;
+fn summary(report: &RunReport) -> String {
+    let lasting = durations::length(report.ended.since(Time::ZERO));
+    let events = many(report.counters.events, "event");
+    let operations = &report.operations;
     let answered = operations.latencies.len() as u64;
     let all = answered + operations.refused + operations.unknown;
-    let faults = match outcome.counters.faults.iter().sum() {
+    let faults = match report.counters.faults.iter().sum() {
         0 => String::new(),
         faults => format!(", {}", many(faults, "fault")),
     };

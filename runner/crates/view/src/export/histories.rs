@@ -11,8 +11,8 @@ use sim_histories::{Model, NO_CHECK};
 use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
 use sim_record::history::{Operation, OperationStatus};
-use sim_record::outcome::RunOutcome;
 use sim_record::recording::Recording;
+use sim_record::report::RunReport;
 use sim_record::run::prepared::PreparedScenario;
 use sim_text::words::{clipped, many};
 
@@ -20,12 +20,12 @@ use sim_text::words::{clipped, many};
 const ALTERNATIVES: &str =
     "Use --export history for the operations as plain data, or --export events for the whole run";
 
-/// Exports the client operations of a run. It also holds the run's outcome, because checking the exported history must
+/// Exports the client operations of a run. It also holds the run's report, because checking the exported history must
 /// give the same verdict.
 pub(super) struct HistoryExporter<'a> {
     operations: Vec<Operation>,
     is_maelstrom: bool,
-    outcome: RunOutcome,
+    report: RunReport,
     /// The properties that the scenario checks.
     properties: Vec<&'static str>,
     renames: Renames,
@@ -41,18 +41,18 @@ impl<'a> HistoryExporter<'a> {
         recording: Option<&Recording>,
         models: &'a [Model],
     ) -> Result<Self, String> {
-        let outcome = match recording {
+        let report = match recording {
             Some(recording) => {
-                let retraced = scenario.retrace(seed, recording);
-                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.outcome
+                let retraced = scenario.retrace_with_report(seed, recording);
+                retraced.map_err(|why| format!("the file is corrupt: {why}"))?.1
             }
-            None => scenario.worker().run(seed),
+            None => scenario.worker().report(seed),
         };
         let expectations = scenario.expectations();
         Ok(Self {
             operations: scenario.history(seed, recording),
             is_maelstrom: maelstrom::PROTOCOLS.contains(&scenario.protocol()),
-            outcome,
+            report,
             properties: [expectations.always, expectations.violated].concat(),
             renames: scenario.renames(),
             models,
@@ -113,7 +113,7 @@ impl<'a> HistoryExporter<'a> {
         let comparison = match nothing_to_check {
             Some(why) => VerdictComparison::Unusable { why },
             None if read_back::has_user_model(&text, self.models) => return Ok(text),
-            None => read_back::compare(&text, &self.outcome, &self.properties, self.renames),
+            None => read_back::compare(&text, &self.report, &self.properties, self.renames),
         };
         let check = match comparison {
             VerdictComparison::Same { check } => check,

@@ -7,7 +7,6 @@ use sim_core::check::builtin;
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
 use sim_record::file_parts::BuildInfo;
-use sim_record::outcome::Verdict;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
@@ -33,10 +32,7 @@ impl<'a> RunOrigin<'a> {
     pub fn about(&self, run: &RunTrace) -> RunMetadata<'a> {
         let Self { catalogue, path, source, scenario, excerpt } = *self;
         let path = paths::anywhere(path);
-        let violated = match &run.outcome.verdict {
-            Verdict::Violated(violation) => Some(violation.property),
-            Verdict::Passed | Verdict::Inconclusive { .. } => None,
-        };
+        let violated = run.violated().map(|(property, _)| property);
         let goals = scenario.expectations().eventually.into_iter().map(|(goal, _)| goal);
         let mut liveness = goals.chain([builtin::ANSWERED_WITHIN]);
         RunMetadata {

@@ -20,7 +20,6 @@ use crate::fingerprints::FingerprintRecorder;
 use crate::history::{self, Operation};
 use crate::json_log::JsonLogRecorder;
 use crate::log_capture;
-use crate::outcome::RunOutcome;
 use crate::recording::{CompactEventLog, Recording, ReplayResult};
 use crate::report::RunReport;
 use crate::run::exploration::exploration;
@@ -204,6 +203,14 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn retrace(&self, seed: u64, recording: &Recording) -> Result<ReplayResult, String> {
+        Ok(self.retrace_with_report(seed, recording)?.0)
+    }
+
+    fn retrace_with_report(
+        &self,
+        seed: u64,
+        recording: &Recording,
+    ) -> Result<(ReplayResult, RunReport), String> {
         let _seed_guard = panics::enter_seed(seed);
         let tape = Rc::new(RefCell::new(self.tape().replaying(&recording.decisions)));
         let (outcome, recorder) = self.run_observed(
@@ -219,16 +226,27 @@ impl PreparedScenario for RunnableScenario {
             // task delay that is not listed in it is disabled.
             entries.extend_from_slice(tape.task_delays());
         }
-        Ok(ReplayResult { outcome: outcome.into(), departure, changed, entries })
+        Ok((ReplayResult { outcome: outcome.clone().into(), departure, changed, entries }, outcome))
     }
 
+    #[expect(clippy::disallowed_types, reason = "the signature is released")]
     fn replay(
         &self,
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
-    ) -> io::Result<RunOutcome> {
+    ) -> io::Result<crate::released::RunOutcome> {
+        self.write_trace(seed, recording, options, out).map(Into::into)
+    }
+
+    fn write_trace(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        options: &TextTraceOptions,
+        out: &mut dyn io::Write,
+    ) -> io::Result<RunReport> {
         let _seed_guard = panics::enter_seed(seed);
         let _notes = log_capture::capture(self.log_level(options.everything));
         let recorder = TraceRecorder::for_text_trace(self.named_environment(seed), options);
@@ -238,7 +256,7 @@ impl PreparedScenario for RunnableScenario {
             recorder.mark_undecided();
         }
         let offending = outcome.offending_requests().iter().copied().collect();
-        let outcome = self.on_its_own(outcome.into());
+        let outcome = self.on_its_own(outcome);
         let (trace_buffer, environment) = recorder.trace_buffer();
         let (outline, constants) =
             (self.outline(), self.outline().knobs.describe(seed, self.renames()));
@@ -272,6 +290,15 @@ impl PreparedScenario for RunnableScenario {
         recording: Option<&Recording>,
         excerpt: &TraceCaptureOptions,
     ) -> Option<RunTrace> {
+        Some(self.excerpt_with_report(seed, recording, excerpt)?.0)
+    }
+
+    fn excerpt_with_report(
+        &self,
+        seed: u64,
+        recording: Option<&Recording>,
+        excerpt: &TraceCaptureOptions,
+    ) -> Option<(RunTrace, RunReport)> {
         let recorder = recorder(self, seed, excerpt);
         let is_full = recorder.is_full();
         let watch = move |_| match is_full.get() {
@@ -279,10 +306,10 @@ impl PreparedScenario for RunnableScenario {
             false => ControlFlow::Continue(()),
         };
         let record =
-            || record_trace(self, seed, |runner| runner.begin_replay(seed, recording), recorder).0;
-        let mut chronicle = watch::watched(watch, record)?;
-        chronicle.outcome = self.on_its_own(chronicle.outcome);
-        Some(chronicle)
+            || record_trace(self, seed, |runner| runner.begin_replay(seed, recording), recorder);
+        let (report, recorder) = watch::watched(watch, record)?;
+        let report = self.on_its_own(report);
+        Some((recorder.chronicle(report.clone()).0, report))
     }
 
     fn chronicle_otherwise(&self, seed: u64, variation: &RunVariation) -> RunTrace {
@@ -300,7 +327,9 @@ impl PreparedScenario for RunnableScenario {
             seed,
             &TraceCaptureOptions { has_states, ..TraceCaptureOptions::default() },
         );
-        record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder)
+        let (report, recorder) =
+            record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder);
+        recorder.chronicle(report)
     }
 
     fn trace_with_states(
@@ -308,12 +337,10 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         variation: &RunVariation,
     ) -> (RunTrace, EffectSourceLocations, StateHistory) {
-        let _seed_guard = panics::enter_seed(seed);
-        let _notes = log_capture::capture(self.log_level(false));
         let mut recorder = recorder(self, seed, &TraceCaptureOptions::default());
         recorder.states = Some(StateHistory::default());
         let (outcome, mut recorder) =
-            self.run_observed(seed, |runner| runner.begin_variation(seed, variation), recorder);
+            record_trace(self, seed, |runner| runner.begin_variation(seed, variation), recorder);
         let states = recorder.states.take().unwrap_or_default();
         let (run, lines) = recorder.chronicle(outcome);
         (run, lines, states)
@@ -418,11 +445,10 @@ fn record_trace(
     seed: u64,
     begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
     recorder: TraceRecorder,
-) -> (RunTrace, EffectSourceLocations) {
+) -> (RunReport, TraceRecorder) {
     let _seed_guard = panics::enter_seed(seed);
     let _notes = log_capture::capture(runs.log_level(false));
-    let (outcome, recorder) = runs.run_observed(seed, begin, recorder);
-    recorder.chronicle(outcome)
+    runs.run_observed(seed, begin, recorder)
 }
 
 fn recorder(runs: &RunnableScenario, seed: u64, excerpt: &TraceCaptureOptions) -> TraceRecorder {

@@ -4,12 +4,14 @@ pub(super) use std::cell::RefCell;
 pub(super) use std::rc::Rc;
 
 pub(super) use sim_core::chance::{DelayDistribution, Probability};
+use sim_core::check::Violation;
 pub(super) use sim_core::check::{Invariant, Step};
 pub(super) use sim_core::client::{ScriptedTask, SingleReplyClient};
 pub(super) use sim_core::events::{Event, Follower, ObserverAdapter};
 pub(super) use sim_core::fault::{Ailment, Fault, FaultKind};
 pub(super) use sim_core::id::NodeId;
 pub(super) use sim_core::protocol::{Cluster, MessageKindId, Protocol, RecoveredRecords};
+use sim_core::report::{Evidence, FailureKind};
 pub(super) use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings};
 pub(super) use sim_core::{
     Context, Duration, MachineId, RequestId, Simulation, SimulationSetup, Time,
@@ -19,7 +21,7 @@ use super::super::{TextTrace, build_header};
 pub(super) use crate::descriptions::headline;
 pub(super) use crate::log_capture::capture;
 use crate::named_environment::EnvironmentWithNames;
-pub(super) use crate::outcome::{OperationStats, RunOutcome, Verdict};
+use crate::report::{DetectionPoint, RunReport};
 use crate::run_trace::TraceRecorder;
 pub(super) use crate::text_trace_options::{StateFilter, TextTraceOptions};
 pub(super) use sim_text::names::NodeNames;
@@ -208,20 +210,15 @@ pub(super) fn render(
     simulation.run();
     let judged = judge.map(|says| simulation.violation_at_end("linearizable", says.into()));
     let violation = simulation.violation().cloned().or(judged);
-    let outcome = RunOutcome {
-        readings: Vec::new(),
-        seed: 7,
-        fingerprint: simulation.fingerprint(),
-        verdict: violation.map_or(Verdict::Passed, Verdict::Violated),
+    let mut report = RunReport {
         ended: simulation.now(),
         counters: simulation.counters().clone(),
-        operations: OperationStats::default(),
-        taken: Vec::new(),
-        judged: Vec::new(),
-        signature: None,
-        coverage: None,
-        culprit: None,
+        ..RunReport::example(&[], None)
     };
+    if let Some(Violation { property, time, event, seat, message }) = violation {
+        report.detected = DetectionPoint { time, event, machine: seat };
+        report.results.push((property, Evidence::new(FailureKind::Unclassified, message).into()));
+    }
     let mut output = Vec::new();
     let recorder = recorder.borrow();
     let (trace_buffer, environment) = recorder.trace_buffer();
@@ -236,7 +233,7 @@ pub(super) fn render(
         scripted,
         offending: judge.map(crate::released::operations_in).unwrap_or_default(),
     };
-    text_trace.render(&outcome, &mut output).expect("writing to a vector cannot fail");
+    text_trace.render(&report, &mut output).expect("writing to a vector cannot fail");
     String::from_utf8(output).expect("the trace is UTF-8")
 }
 
