@@ -10,14 +10,14 @@
 
 mod anomaly;
 mod offending_operations;
+pub(crate) mod text_results;
 
 use sim_core::Time;
-use sim_core::check::{Violation, builtin};
+use sim_core::check::Violation;
 use sim_core::counters::RunCounters;
 use sim_core::process::host::Caveat;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warning};
 
-use self::offending_operations::operations_blamed;
 pub use self::offending_operations::operations_in;
 use crate::checklist::ChecklistVerdict;
 use crate::coverage::Coverage;
@@ -171,7 +171,8 @@ impl From<RunOutcome> for RunReport {
             Verdict::Violated(Violation { property, time, event, seat, message }) => {
                 detected = DetectionPoint { time, event, machine: seat };
                 let evidence = Evidence::new(FailureKind::Unclassified, message);
-                results.push((property, complete_from_text(property, seat.is_some(), evidence)));
+                results
+                    .push((property, text_results::classify(property, seat.is_some(), evidence)));
             }
             Verdict::Inconclusive { property, why } => {
                 results.push((property, PropertyResult::not_checked(ReasonKind::Undecided, why)));
@@ -194,44 +195,6 @@ impl From<RunOutcome> for RunReport {
             taken: outcome.taken,
         }
     }
-}
-
-/// Fills in what a checker left out of its evidence, as far as its text reveals it.
-pub(crate) fn complete_from_text(
-    property: &str,
-    is_in_step: bool,
-    mut evidence: Evidence,
-) -> PropertyResult {
-    use builtin::{ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT};
-    let is_builtin = [ANSWERED_WITHIN, NO_PANIC, NO_RUNAWAY, REPLY, SCRIPT].contains(&property);
-    match &mut evidence.kind {
-        // Before there was `stop_run`, a node ended its run as inconclusive with this prefix.
-        FailureKind::NodeFailure if evidence.text.starts_with("sim cannot simulate ") => {
-            return PropertyResult::not_checked(ReasonKind::Unsupported, evidence.text);
-        }
-        FailureKind::Unclassified if !is_in_step && !is_builtin => {
-            let name = anomaly::named(&evidence.text).map(|name| name.to_owned().into());
-            evidence.kind = name.map_or(FailureKind::WrongReply, FailureKind::Anomaly);
-        }
-        FailureKind::Liveness { obstacle } => {
-            obstacle.get_or_insert_with(|| wording(&evidence.text).into());
-        }
-        FailureKind::Unclassified | FailureKind::Invariant | FailureKind::Panic => {}
-        _ => return evidence.into(),
-    }
-    let blamed = operations_blamed(&evidence.text);
-    evidence.with_requests(blamed).into()
-}
-
-/// Returns the stems of the first two long words in a liveness violation's message. Short words and word endings are
-/// ignored, because they change with the number of nodes that the message lists.
-fn wording(message: &str) -> String {
-    const WORDS: usize = 2;
-    const STEM: usize = 5;
-    let missing = message.split_once(": ").map_or(message, |(_deadline, missing)| missing);
-    let words =
-        missing.split(' ').filter(|word| word.bytes().all(|byte| byte.is_ascii_lowercase()));
-    words.filter_map(|word| word.get(..STEM)).take(WORDS).collect()
 }
 
 /// Converts a warning of the form `TOPIC: DETAILS`.

@@ -13,7 +13,7 @@ use sim_scenario::required_point;
 use super::runnable::RunnableScenario;
 use super::{panics, reply_deadline, watch};
 use crate::own_source::OwnSource;
-use crate::released;
+use crate::released::text_results;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
 #[expect(
@@ -89,7 +89,8 @@ impl<'a> PropertyChecks<'a> {
             let property = stop.property;
             let panic = panic.filter(|_| property == builtin::NO_PANIC);
             run.origin = Origin { machine: stop.seat, panic };
-            let result = self.interpret(property, result, &run.origin);
+            let result = self.interpret(result, &run.origin);
+            let result = text_results::of_stop(property, stop.seat.is_some(), result);
             let is_expected = matches!(result, PropertyResult::Violated(_))
                 && self.expects_violation_of(property);
             run.set(property, result);
@@ -107,7 +108,7 @@ impl<'a> PropertyChecks<'a> {
         } else {
             if let Some((property, why)) = simulation.unchecked_goal() {
                 let result = PropertyResult::not_checked(ReasonKind::Precondition, why);
-                run.set(property, self.interpret(property, result, &Origin::default()));
+                run.set(property, self.interpret(result, &Origin::default()));
             }
             self.check_history(simulation, has_reply, &mut run);
         }
@@ -190,7 +191,7 @@ impl<'a> PropertyChecks<'a> {
                     Evidence::new(FailureKind::CheckerPanic, text).into()
                 }
             };
-            match self.interpret(property, result, &origin) {
+            match text_results::of_history(property, self.interpret(result, &origin)) {
                 PropertyResult::Violated(evidence) => {
                     let is_panic = evidence.kind == FailureKind::CheckerPanic;
                     run.origin = origin;
@@ -203,12 +204,7 @@ impl<'a> PropertyChecks<'a> {
     }
 
     /// Completes a result of the engine or a checker, and withdraws a violation for which the simulator is to blame.
-    fn interpret(
-        &self,
-        property: &str,
-        mut result: PropertyResult,
-        origin: &Origin,
-    ) -> PropertyResult {
+    fn interpret(&self, mut result: PropertyResult, origin: &Origin) -> PropertyResult {
         if let PropertyResult::Violated(Evidence { text, .. })
         | PropertyResult::NotChecked(Reason { text, .. }) = &mut result
             && let Some(replacement) = &*REPLACEMENT
@@ -238,7 +234,7 @@ impl<'a> PropertyChecks<'a> {
             FailureKind::EventLimit if !self.is_event_limit_required() => {
                 PropertyResult::not_checked(ReasonKind::Limit, evidence.text)
             }
-            _ => released::complete_from_text(property, origin.machine.is_some(), evidence),
+            _ => evidence.into(),
         }
     }
 
@@ -264,8 +260,7 @@ mod tests {
             format!("{{ protocol: raft, nodes: 3, run: {{ for: 1s, seeds: 0..1 }}, {keys} }}");
         let scenario = runs::<RaftSubject>(&text);
         let origin = Origin { machine: None, panic: panic.map(String::from) };
-        match PropertyChecks::new(&scenario).interpret("", Evidence::new(kind, "x").into(), &origin)
-        {
+        match PropertyChecks::new(&scenario).interpret(Evidence::new(kind, "x").into(), &origin) {
             PropertyResult::NotChecked(reason) => Some(reason.kind),
             _ => None,
         }
