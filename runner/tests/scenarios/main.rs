@@ -22,6 +22,7 @@ mod one_step;
 mod register;
 mod remedies;
 mod roles;
+mod searchable_names;
 mod stories;
 mod subscriptions;
 mod swarm_all;

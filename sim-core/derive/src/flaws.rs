@@ -4,7 +4,7 @@ use proc_macro2::TokenStream;
 use quote::quote;
 use syn::meta::ParseNestedMeta;
 use syn::punctuated::Punctuated;
-use syn::{Data, DeriveInput, Error, Ident, LitStr, Result, Token, Variant};
+use syn::{Data, DeriveInput, Error, Expr, Ident, LitStr, Result, Token, Variant};
 
 use crate::attributes::{first_paragraph, of_name, snake_case};
 
@@ -64,7 +64,7 @@ fn row(variant: &Variant, mut swarm: Option<String>) -> Result<(String, TokenStr
             match &*key.path.require_ident()?.to_string() {
                 "name" => name = text(&key)?,
                 "about" => about = Some(text(&key)?),
-                "trigger" => trigger = Some(text(&key)?),
+                "trigger" => trigger = Some(key.value()?.parse::<Expr>()?),
                 "scenario" => scenario = Some(text(&key)?),
                 "swarm" => swarm = Some(text(&key)?),
                 "no_swarm" => swarm = None,

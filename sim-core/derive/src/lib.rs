@@ -36,7 +36,8 @@ pub fn named(input: TokenStream) -> TokenStream {
 /// The first paragraph of a variant's documentation describes the flaw. Each variant also needs two attributes:
 /// - `#[breaks(property, …)]`: the properties that the flaw violates, starting with the one that usually fails first;
 /// - `#[flaw(trigger = "…", scenario = "…")]`: `trigger` names a coverage point or message whose occurrence shows that
-///   a run reached the code affected by the flaw. `scenario` names a scenario that exposes the flaw.
+///   a run reached the code affected by the flaw. `scenario` names a scenario that exposes the flaw. The trigger can
+///   also be a constant.
 ///
 /// Put `#[flaw(swarm = "…")]` on the enum itself to name a randomised (swarm) scenario that may also expose its flaws.
 /// An individual variant can name a different swarm scenario, or opt out with `no_swarm`. The keys `about` and `name`
@@ -49,7 +50,10 @@ pub fn flaws(input: TokenStream) -> TokenStream {
 
 /// Derives a property's name and description from the first paragraph of its checker's documentation, which must have
 /// the form ``/// `NAME`: what it guarantees.``
-#[proc_macro_derive(Described)]
+///
+/// A property that is listed in `Subject::RENAMES` keeps its identifier with `#[former_name("…")]`, so that its
+/// documentation can begin with the current name.
+#[proc_macro_derive(Described, attributes(former_name))]
 pub fn described(input: TokenStream) -> TokenStream {
     let input = parse_macro_input!(input as DeriveInput);
     tokens(described::derive(&input))

@@ -73,9 +73,10 @@ impl ChainWork {
     }
 }
 
-/// `most_work`: of all the chains that a node has received, it mines on the one with the most total
+/// `mines_on_heaviest_chain`: of all the chains that a node has received, it mines on the one with the most total
 /// work.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("most_work")]
 pub struct HeaviestChainRule {
     tips: TipTracker,
     work: ChainWork,
@@ -114,10 +115,11 @@ impl Invariant<NakamotoNode> for HeaviestChainRule {
     }
 }
 
-/// `first_seen_kept`: no node switches to another chain with the same amount of work.
+/// `first_seen_wins_ties`: no node switches to another chain with the same amount of work.
 ///
 /// This also holds across restarts. It does not apply to nodes that break ties at random.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("first_seen_kept")]
 pub struct FirstSeenRule {
     work: ChainWork,
     tips: TipTracker,
@@ -157,8 +159,9 @@ impl Invariant<NakamotoNode> for FirstSeenRule {
     }
 }
 
-/// `spent_once`: no coin is spent twice on one chain.
+/// `no_double_spend_in_chain`: no coin is spent twice on one chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("spent_once")]
 pub struct NoDoubleSpend {
     /// The tips of chains that are known to contain no double spend.
     clean: BTreeSet<BlockId>,
@@ -280,10 +283,11 @@ impl Invariant<NakamotoNode> for ExactlyOnceShipment {
     }
 }
 
-/// `work_is_done`: a block claims exactly the amount of work that its miner did.
+/// `valid_proof_of_work`: a block claims exactly the amount of work that its miner did.
 ///
 /// In other words, the mining timer must have been set for the difficulty that the block will claim.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("work_is_done")]
 pub(super) struct ValidProofOfWork {
     /// For each miner, the block difficulty that was in effect when it last started its mining timer.
     attempted: SortedMap<NodeId, u64>,
@@ -347,9 +351,10 @@ impl Invariant<NakamotoNode> for PaymentFinality {
     }
 }
 
-/// `fair_share`: over 500 blocks, no miner mines significantly more blocks than its share of the
+/// `fair_share_of_blocks`: over 500 blocks, no miner mines significantly more blocks than its share of the
 /// hash power predicts.
 #[derive(Clone, Hash, Debug, Described)]
+#[former_name("fair_share")]
 pub struct MiningFairness {
     /// The hash power of each node. `all` is their sum.
     powers: Vec<u64>,
@@ -410,8 +415,9 @@ impl Invariant<NakamotoNode> for MiningFairness {
     }
 }
 
-/// `one_chain`: eventually, all nodes mine on the same chain.
+/// `chains_converge`: eventually, all nodes mine on the same chain.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("one_chain")]
 pub struct ChainConvergence {
     tips: SortedMap<NodeId, BlockId>,
     since: Option<Time>,
@@ -502,7 +508,9 @@ mod tests {
 
     #[test]
     fn of_two_equal_chains_the_first_is_kept() {
-        for (flaw, holds) in [(Flaw::NeverAsks, true), (Flaw::LeavesFirstSeen, false)] {
+        for (flaw, holds) in
+            [(Flaw::NEVER_FETCHES_MISSING_PARENT, true), (Flaw::LAST_SEEN_WINS_TIES, false)]
+        {
             let mut node = flawed(flaw);
             let mut check = FirstSeenRule::default();
             for secs in [1, 2] {

@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::block::Payment;
 use super::secret::PrivateChain;
 use super::wire::Timer;
-use super::{MiningStrategy, NakamotoNode};
+use super::{MiningStrategy, NakamotoNode, names};
 
 /// A double-spend attack in progress: the payment to reverse, and whether the goods that it bought have arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -33,7 +33,7 @@ impl NakamotoNode {
         if !is_free || self.tree.spent(paid.coin, self.tree.tip()).is_some() {
             return;
         }
-        cx.reached("attacked");
+        cx.reached(names::ATTACK_STARTED);
         self.attack = Some(DoubleSpendAttack { paid, goods: ShipmentStatus::Unpaid });
         self.secret = Some(PrivateChain::on(self.tree.tip()));
         self.advance_attack(cx);
@@ -64,14 +64,14 @@ impl NakamotoNode {
         {
             attack.goods = ShipmentStatus::Shipped;
             self.attack = Some(attack);
-            cx.set_timer(Timer::Goods, self.config.withdrawal);
+            cx.set_timer(Timer::Goods, self.config.publish_delay());
         }
         if attack.goods == ShipmentStatus::Received && self.tree.work(own) > self.tree.work(public)
         {
-            cx.reached("secret_told");
+            cx.reached(names::PRIVATE_CHAIN_PUBLISHED);
             self.publish(cx, u32::MAX);
-        } else if self.tree.height(public) >= self.tree.height(own) + self.config.gives_up {
-            cx.reached("gave_up");
+        } else if self.tree.height(public) >= self.tree.height(own) + self.config.max_deficit() {
+            cx.reached(names::ATTACK_ABANDONED);
         } else {
             return;
         }

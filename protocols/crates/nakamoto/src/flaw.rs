@@ -2,6 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::names;
+
 /// A known bug that a scenario can enable, as in `config: { flaw: counts_blocks }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "nakamoto/swarm")]
@@ -9,11 +11,11 @@ use sim_protocol_parts::prelude::*;
 pub enum Flaw {
     /// A node prefers the longest chain to the chain with the most total work.
     #[breaks(most_work, first_seen_kept)]
-    #[flaw(trigger = "length_misleads", scenario = "nakamoto/partition")]
+    #[flaw(trigger = names::LONGER_CHAIN_NOT_HEAVIER, scenario = "nakamoto/partition")]
     CountsBlocks,
     /// When two chains have the same total work, a node prefers the one that arrived last.
     #[breaks(first_seen_kept)]
-    #[flaw(trigger = "tied", scenario = "nakamoto/slow_network")]
+    #[flaw(trigger = names::EQUAL_WORK_FORK, scenario = "nakamoto/slow_network")]
     LeavesFirstSeen,
     /// Confirmations are counted even if the payment's block is on an abandoned chain.
     #[breaks(ships_when_confirmed)]

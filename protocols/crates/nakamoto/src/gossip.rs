@@ -5,7 +5,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::block::{Block, BlockId};
 use super::wire::{Message, Record};
-use super::{MiningStrategy, NakamotoNode};
+use super::{MiningStrategy, NakamotoNode, names};
 
 impl NakamotoNode {
     pub(super) fn on_block(&mut self, cx: &mut Context<Self>, from: NodeId, block: Rc<Block>) {
@@ -55,7 +55,7 @@ impl NakamotoNode {
                 self.orphans.remove(&block.id());
             }
             if !self.accepts(&block) {
-                cx.reached("refused");
+                cx.reached(names::BLOCK_REJECTED);
                 self.refused.insert(id);
                 continue;
             }

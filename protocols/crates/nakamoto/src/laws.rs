@@ -117,10 +117,10 @@ pub(super) const LAWS: &[TheoreticalValue<NakamotoSubject>] = &[
         source: "Rosenfeld 2012",
         says: |world, cluster| {
             let (attacker, _) = dishonest(world, cluster, MiningStrategy::DoubleSpend)?;
-            let formula_applies =
-                attacker.withdrawal.is_zero() && attacker.gives_up > attacker.confirmations;
+            let formula_applies = attacker.publish_delay().is_zero()
+                && attacker.max_deficit() > attacker.confirmations;
             let alike = |node: &Config| node.confirmations == attacker.confirmations;
-            let race = AttackModel { lead: 1, gives_up: Some(attacker.gives_up) };
+            let race = AttackModel { lead: 1, gives_up: Some(attacker.max_deficit()) };
             (formula_applies && nodes(cluster).all(alike))
                 .then(|| double_spend(share(attacker), attacker.confirmations, race))
         },

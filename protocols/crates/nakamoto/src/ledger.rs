@@ -4,6 +4,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::NakamotoNode;
 use super::block::{Block, BlockId, Payment};
+use super::names;
 
 impl NakamotoNode {
     /// Switches to the chain that ends with this block.
@@ -17,7 +18,7 @@ impl NakamotoNode {
             tracing::info!(node = %self.me, blocks = abandoned.len(), "abandoned");
         }
         if abandoned.len() >= 6 {
-            cx.reached("six_abandoned");
+            cx.reached(names::SIX_BLOCK_REORG);
         }
         for payment in payments(&adopted) {
             self.mempool.remove(&payment.coin);
@@ -50,9 +51,10 @@ mod tests {
 
     #[test]
     fn payments_of_abandoned_blocks_return_unless_the_new_chain_includes_them() {
-        for (flaw, waits) in
-            [(None, vec![pay(2, 1)]), (Some(Flaw::ReturnsUnchecked), vec![pay(1, 1), pay(2, 1)])]
-        {
+        for (flaw, waits) in [
+            (None, vec![pay(2, 1)]),
+            (Some(Flaw::REORG_DUPLICATES_PAYMENTS), vec![pay(1, 1), pay(2, 1)]),
+        ] {
             let mut node = node(Config::default());
             node.flaw = flaw;
             grow(&mut node, BlockId::GENESIS, 1, vec![pay(1, 1), pay(2, 1)]);

@@ -54,6 +54,7 @@ mod gossip;
 pub mod laws;
 mod ledger;
 mod miner;
+mod names;
 mod quantities;
 mod released;
 mod renames;

@@ -12,7 +12,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
     ChainConvergence, CoinId, Config, FirstSeenRule, HeaviestChainRule, MiningFairness,
-    NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
+    NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality, names,
 };
 
 /// Registers the proof-of-work ledger with the simulator, as `protocol: nakamoto`.
@@ -79,26 +79,32 @@ const UNJUDGED: &[CoveragePoint] = &[point(
 )];
 
 const POINTS: &[CoveragePoint] = &[
-    point("tied", "a node received a chain with as much work as its own"),
+    point(names::EQUAL_WORK_FORK, "a node received a chain with as much work as its own"),
     point(
-        "length_misleads",
+        names::LONGER_CHAIN_NOT_HEAVIER,
         "a node compared two chains, and the longer one did not have more total work",
     ),
     point("orphaned", "a node received a block before it had received the block's parent"),
-    point("refused", "a node rejected a block"),
+    point(names::BLOCK_REJECTED, "a node rejected a block"),
     point("reorganised", "a node abandoned a block and switched to another chain"),
-    point("six_abandoned", "a node abandoned six blocks or more at once"),
+    point(names::SIX_BLOCK_REORG, "a node abandoned six blocks or more at once"),
     point("spent_twice", "a node received a payment with a coin that was already spent"),
     point("payment_undone", "a payment in an abandoned block was missing from the new chain"),
     point("shipped", "a payee shipped goods for a confirmed payment"),
     point("payment_reversed", "a payment was reversed after its goods were shipped"),
-    point("attacked", "an attacker made a payment and started mining a secret chain to reverse it"),
     point(
-        "secret_told",
+        names::ATTACK_STARTED,
+        "an attacker made a payment and started mining a secret chain to reverse it",
+    ),
+    point(
+        names::PRIVATE_CHAIN_PUBLISHED,
         "an attacker received the goods and published its secret chain, which had \
          overtaken the public one",
     ),
-    point("gave_up", "an attacker gave up because its secret chain had fallen too far behind"),
+    point(
+        names::ATTACK_ABANDONED,
+        "an attacker gave up because its secret chain had fallen too far behind",
+    ),
 ];
 
 const PROPERTIES: &[Property<NakamotoSubject>] = &[

@@ -159,11 +159,12 @@ impl Invariant<Paxos> for AcceptorPromiseSafety {
     }
 }
 
-/// `chosen_stays`: once a value is chosen, no other value is proposed in a higher ballot.
+/// `chosen_value_is_stable`: once a value is chosen, no other value is proposed in a higher ballot.
 ///
 /// See Paxos Made Simple, P2b. Proposing another value is a violation even if no majority goes on to accept that
 /// proposal.
 #[derive(Clone, Hash, Debug, Described)]
+#[former_name("chosen_stays")]
 pub struct ChosenValueStability {
     acceptances: AcceptanceTracker,
     proposed: BTreeMap<Ballot, Value>,
@@ -203,8 +204,9 @@ impl Invariant<Paxos> for ChosenValueStability {
     }
 }
 
-/// `answered_is_chosen`: every value returned to a client has been chosen.
+/// `returned_value_is_chosen`: every value returned to a client has been chosen.
 #[derive(Clone, Hash, Debug, Described)]
+#[former_name("answered_is_chosen")]
 pub struct ReplyValidity {
     acceptances: AcceptanceTracker,
     chosen: BTreeSet<Value>,

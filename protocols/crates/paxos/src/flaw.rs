@@ -2,6 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::names;
+
 /// A known bug that a scenario can enable, as in `config: { flaw: adopts_lowest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "paxos/swarm")]
@@ -26,7 +28,7 @@ pub enum Flaw {
     AcceptanceNotDurable,
     /// A duplicated promise is counted as coming from another acceptor.
     #[breaks(chosen_stays, agreement)]
-    #[flaw(trigger = "copied_promise", scenario = "paxos/lossy")]
+    #[flaw(trigger = names::DUPLICATE_PROMISE, scenario = "paxos/lossy")]
     CopiedPromisesCounted,
     /// A proposer counts promises for its earlier ballots towards its current ballot.
     #[breaks(chosen_stays, agreement)]
@@ -55,11 +57,11 @@ pub enum Flaw {
     AdoptsLowest,
     /// Two of four acceptors count as a majority, so two majorities may not overlap.
     #[breaks(answered_is_chosen, chosen_stays)]
-    #[flaw(trigger = "half_promised", scenario = "paxos/even_cluster", no_swarm)]
+    #[flaw(trigger = names::HALF_OF_PROMISES_RECEIVED, scenario = "paxos/even_cluster", no_swarm)]
     HalfQuorumOfEven,
     /// A preempted proposer starts a higher ballot immediately, so proposers duel forever.
     #[breaks(learned, reply)]
-    #[flaw(trigger = "outbid", scenario = "paxos/duel")]
+    #[flaw(trigger = names::PROPOSER_PREEMPTED, scenario = "paxos/duel")]
     NoBackOff,
     /// A proposer with no client request proposes a default value when a learner queries it.
     #[breaks(validity)]
@@ -67,12 +69,12 @@ pub enum Flaw {
     ProposesNothing,
     /// A node returns the value that the client proposed, even if a different value was chosen.
     #[breaks(answered_is_chosen)]
-    #[flaw(trigger = "told_another", scenario = "paxos/two_proposers")]
+    #[flaw(trigger = names::OTHER_VALUE_RETURNED, scenario = "paxos/two_proposers")]
     AnswersAsAsked,
     /// Paxos as presented in a teaching exercise (see the `as_written` module).
     #[breaks(answered_is_chosen, agreement)]
     #[flaw(
-        trigger = "told_another",
+        trigger = names::OTHER_VALUE_RETURNED,
         scenario = "paxos/two_proposers",
         about = "replies are counted without checking their senders"
     )]
@@ -80,7 +82,7 @@ pub enum Flaw {
     /// Paxos as presented in a lecture (see the `as_written` module).
     #[breaks(agreement, answered_is_chosen, chosen_stays)]
     #[flaw(
-        trigger = "told_another",
+        trigger = names::OTHER_VALUE_RETURNED,
         scenario = "paxos/two_proposers",
         about = "a value accepted in ballot 0 is treated as not accepted"
     )]

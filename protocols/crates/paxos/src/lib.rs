@@ -47,6 +47,7 @@ mod config;
 mod early;
 pub mod flaw;
 mod learner;
+mod names;
 mod proposer;
 mod released;
 mod renames;
@@ -178,7 +179,7 @@ impl Protocol for Paxos {
             cx.reached("restarted_with_acceptance");
         }
         if self.roles.learners.contains(self.me) {
-            cx.set_timer(Timer::Ask, self.config.ask);
+            cx.set_timer(Timer::Ask, self.config.learner_timeout());
         }
     }
 

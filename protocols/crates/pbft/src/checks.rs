@@ -74,8 +74,9 @@ impl<M: StateMachine> Invariant<Pbft<M>> for Agreement {
     }
 }
 
-/// `in_order`: each replica executes the sequence numbers in order, and each only once.
+/// `executes_in_order`: each replica executes the sequence numbers in order, and each only once.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("in_order")]
 pub struct InOrderExecution(ExecutionCursor);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for InOrderExecution {
@@ -104,12 +105,13 @@ impl<M: StateMachine> Invariant<Pbft<M>> for InOrderExecution {
     }
 }
 
-/// `one_certificate`: no two honest replicas prepare different batches for the same view and
+/// `no_conflicting_prepares`: no two honest replicas prepare different batches for the same view and
 /// sequence number.
 ///
 /// The checker treats a replica's `Commit` message as evidence that the replica has prepared the batch (PBFT paper,
 /// §4.2).
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("one_certificate")]
 pub struct UniquePreparedBatch {
     prepared: SortedMap<(View, SequenceNumber), (NodeId, Digest)>,
 }
@@ -135,8 +137,9 @@ impl<M: StateMachine> Invariant<Pbft<M>> for UniquePreparedBatch {
     }
 }
 
-/// `one_proposal`: no honest primary proposes two batches for the same view and sequence number.
+/// `no_conflicting_proposals`: no honest primary proposes two batches for the same view and sequence number.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("one_proposal")]
 pub struct NoEquivocation {
     proposed: SortedMap<(View, SequenceNumber), Digest>,
 }
@@ -157,11 +160,12 @@ impl<M: StateMachine> Invariant<Pbft<M>> for NoEquivocation {
     }
 }
 
-/// `water_marks`: an honest replica never votes above its high water mark, and retains only the
+/// `votes_within_water_marks`: an honest replica never votes above its high water mark, and retains only the
 /// sequence numbers between its water marks.
 ///
 /// The PBFT paper describes the limit on voting in §4.2, and garbage collection in §4.3.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("water_marks")]
 pub struct VotesWithinWatermarks;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for VotesWithinWatermarks {
@@ -193,12 +197,13 @@ impl<M: StateMachine> Invariant<Pbft<M>> for VotesWithinWatermarks {
     }
 }
 
-/// `patience_returns`: once a backup's oldest request is executed, its view-change timeout returns
+/// `view_change_timeout_resets`: once a backup's oldest request is executed, its view-change timeout returns
 /// to the initial value.
 ///
 /// The timeout may only keep growing while the requests that the backup is waiting for remain unexecuted (PBFT paper,
 /// §4.5.2). If it were never reset, recovery would take longer after every fault.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("patience_returns")]
 pub struct TimeoutResetCheck(LastObservedValues<(View, Option<AwaitedEvent>)>);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
@@ -216,22 +221,26 @@ impl<M: StateMachine> Invariant<Pbft<M>> for TimeoutResetCheck {
             Effect::SetTimer { timer: Timer::Patience, delay } => Some(delay.longest()),
             _ => None,
         });
-        match given.filter(|given| state.state.is_past(id) && *given > state.config.patience) {
+        match given
+            .filter(|given| state.state.is_past(id) && *given > state.config.view_change_timeout())
+        {
             Some(given) => Err(format!(
                 "after {id} was executed, {} used a view-change timeout of {given} \
                  instead of resetting it to {}",
-                step.node, state.config.patience
+                step.node,
+                state.config.view_change_timeout()
             )),
             None => Ok(()),
         }
     }
 }
 
-/// `requests_are_timed`: a backup's view-change timer runs whenever it is waiting for a request to
+/// `view_change_timer_runs`: a backup's view-change timer runs whenever it is waiting for a request to
 /// be executed.
 ///
 /// Without the timer, the backup would never detect a faulty primary (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("requests_are_timed")]
 pub(super) struct ViewChangeTimerCheck;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
@@ -249,11 +258,12 @@ impl<M: StateMachine> Invariant<Pbft<M>> for ViewChangeTimerCheck {
     }
 }
 
-/// `votes_in_its_view`: a replica votes only in its current view.
+/// `votes_only_in_current_view`: a replica votes only in its current view.
 ///
 /// If a replica voted in a view that it had already left, it could help to prepare a batch that is missing from its
 /// view-change message (PBFT paper, §4.4).
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("votes_in_its_view")]
 pub(super) struct NoStaleViewVotes;
 
 impl<M: StateMachine> Invariant<Pbft<M>> for NoStaleViewVotes {
@@ -267,12 +277,13 @@ impl<M: StateMachine> Invariant<Pbft<M>> for NoStaleViewVotes {
     }
 }
 
-/// `promises_are_durable`: a replica's view and the batches that it has accepted and prepared
+/// `votes_are_durable`: a replica's view and the batches that it has accepted and prepared
 /// survive a restart.
 ///
 /// To find out what would survive a restart, the checker keeps a second copy of each replica, and restores that copy
 /// from the records that the replica writes to disk.
 #[derive(Clone, Default, Hash, Described)]
+#[former_name("promises_are_durable")]
 pub(super) struct VoteDurability<M: StateMachine>(Vec<Option<(u32, Pbft<M>)>>);
 
 impl<M: StateMachine> Invariant<Pbft<M>> for VoteDurability<M> {
@@ -328,7 +339,7 @@ fn lost_vote<M: StateMachine>(live: &Pbft<M>, restored: &Pbft<M>) -> Option<Vote
             next = remaining.next();
         }
         let durable = next.filter(|(other, _)| *other == sequence).map_or(&empty, |(_, slot)| slot);
-        // Skip a primary's own proposals, because the `one_proposal` invariant covers them.
+        // Skip a primary's own proposals, because the `no_conflicting_proposals` invariant covers them.
         if let Some(proposal) = &slot.proposal
             && durable.proposal.as_ref().is_none_or(|other| *other.vote != *proposal.vote)
             && proposal.vote.view.primary(live.nodes) != live.me
@@ -379,7 +390,7 @@ mod tests {
         let first = executes(node(1), 1, &batch_of(1));
         assert_eq!(check.observe(&step(1, &first, &[])), Ok(()));
         assert_eq!(check.observe(&step(1, &executes(first, 2, &batch_of(2)), &[])), Ok(()));
-        let early = executes(flawed(2, Flaw::ExecutesOutOfOrder), 2, &batch_of(2));
+        let early = executes(flawed(2, Flaw::EXECUTES_OUT_OF_ORDER), 2, &batch_of(2));
         let error = check.observe(&step(2, &early, &[])).expect_err("1 is missing");
         assert_eq!(error, "n2 executed sequence number 2 when 1 was next");
     }

@@ -2,6 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::names;
+
 /// A known bug that a scenario can enable, as in `config: { flaw: votes_not_per_digest }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "pbft/swarm")]
@@ -25,7 +27,7 @@ pub enum Flaw {
     NoWaterMarks,
     /// A new view drops the batches that were prepared in earlier views.
     #[breaks(agreement)]
-    #[flaw(trigger = "carried_over", scenario = "pbft/hunted_primaries")]
+    #[flaw(trigger = names::BATCH_REPROPOSED, scenario = "pbft/hunted_primaries")]
     NewViewIgnoresCertificates,
     /// A primary reuses sequence numbers that it assigned before a crash.
     #[breaks(one_proposal)]
@@ -34,7 +36,7 @@ pub enum Flaw {
     /// A replica executes a committed batch without waiting for batches with lower sequence
     /// numbers.
     #[breaks(in_order, agreement)]
-    #[flaw(trigger = "committed_early", scenario = "pbft/normal")]
+    #[flaw(trigger = names::COMMITTED_OUT_OF_ORDER, scenario = "pbft/normal")]
     ExecutesOutOfOrder,
     /// A signature covers only the digest, so it is valid for any sequence number and phase.
     #[breaks(agreement)]
@@ -43,12 +45,12 @@ pub enum Flaw {
     /// A backup does not time out while the primary keeps sending messages, even if no requests are
     /// served.
     #[breaks(reply)]
-    #[flaw(trigger = "out_of_patience", scenario = "pbft/deaf_primary", no_swarm)]
+    #[flaw(trigger = names::PRIMARY_TIMED_OUT, scenario = "pbft/deaf_primary", no_swarm)]
     SignOfLifeSuffices,
     /// A new view carries over the oldest prepared batch for a sequence number instead of the
     /// newest.
     #[breaks(agreement)]
-    #[flaw(trigger = "carried_over", scenario = "pbft/two_certificates", no_swarm)]
+    #[flaw(trigger = names::BATCH_REPROPOSED, scenario = "pbft/two_certificates", no_swarm)]
     OldestCertificateWins,
     /// The quorum is 2f + 1 even with more than 3f + 1 nodes, so each half of a six-node cluster
     /// can commit on its own.
@@ -57,7 +59,7 @@ pub enum Flaw {
     Quorum2fPlus1,
     /// A backup sets no timer for a request, so it waits forever for a crashed primary.
     #[breaks(reply)]
-    #[flaw(trigger = "out_of_patience", scenario = "pbft/dead_primary", no_swarm)]
+    #[flaw(trigger = names::PRIMARY_TIMED_OUT, scenario = "pbft/dead_primary", no_swarm)]
     NeverSuspects,
     /// The primary is fixed at startup, so no other node ever takes over.
     ///
@@ -67,10 +69,10 @@ pub enum Flaw {
     RoleIsFixed,
     /// A backup doubles its timeout each time it expires, and never resets it.
     #[breaks(patience_returns)]
-    #[flaw(trigger = "out_of_patience", scenario = "pbft/dead_primary")]
+    #[flaw(trigger = names::PRIMARY_TIMED_OUT, scenario = "pbft/dead_primary")]
     StaysPatient,
     /// A request that its client retries is executed again, and overwrites later writes.
     #[breaks(linearizable)]
-    #[flaw(trigger = "answered_again", scenario = "pbft/retried")]
+    #[flaw(trigger = names::DUPLICATE_REQUEST_ANSWERED, scenario = "pbft/retried")]
     ExecutesAgain,
 }

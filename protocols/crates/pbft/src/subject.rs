@@ -12,7 +12,7 @@ use super::statements::View;
 use super::wire::{MESSAGES, Timer};
 use super::{
     Agreement, Config, InOrderExecution, NoEquivocation, Pbft, PbftClient, TimeoutResetCheck,
-    UniquePreparedBatch, VotesWithinWatermarks, quorum, tolerated,
+    UniquePreparedBatch, VotesWithinWatermarks, names, quorum, tolerated,
 };
 
 /// A key-value store, replicated by practical Byzantine fault tolerance.
@@ -86,7 +86,7 @@ impl Subject for PbftSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.patience).waits_for(config.status)
+            model.waits_for(config.view_change_timeout()).waits_for(config.status_interval())
         })
     }
 }
@@ -104,26 +104,35 @@ const OUTVOTED: &str =
 
 const POINTS: &[CoveragePoint] = &[
     point(
-        "answered_again",
+        names::DUPLICATE_REQUEST_ANSWERED,
         "a replica answered a retried request with the reply cached in the client's session",
     ),
     point("window_full", "a primary had no sequence number left between the water marks"),
     point("beyond_water_marks", "a backup refused a sequence number beyond its water marks"),
-    point("two_proposals", "a backup received two batches for one sequence number in one view"),
+    point(
+        names::CONFLICTING_PROPOSALS,
+        "a backup received two batches for one sequence number in one view",
+    ),
     point("checkpoint_stable", "a checkpoint became stable: a quorum vouched for it"),
-    point("committed_early", "a batch was committed before a batch with a lower sequence number"),
+    point(
+        names::COMMITTED_OUT_OF_ORDER,
+        "a batch was committed before a batch with a lower sequence number",
+    ),
     point("proof_refused", "a replica rejected a certificate whose commits had no valid proof"),
-    point("told_what_is_committed", "a lagging replica received a commit certificate"),
+    point(names::COMMIT_CERTIFICATE_RECEIVED, "a lagging replica received a commit certificate"),
     point("state_transferred", "a replica adopted another replica's checkpoint"),
-    point("out_of_patience", "a backup timed out waiting for the primary"),
+    point(names::PRIMARY_TIMED_OUT, "a backup timed out waiting for the primary"),
     point(
         "joined_view_change",
         "a replica joined a view change because f + 1 other replicas had requested it",
     ),
-    point("unsound_view_change", "a replica rejected a view change with an invalid proof"),
+    point(names::INVALID_VIEW_CHANGE, "a replica rejected a view change with an invalid proof"),
     point("new_view", "a replica entered a new view"),
     point("new_view_refused", "a replica rejected a new view with invalid proofs or proposals"),
-    point("carried_over", "a new view proposed a batch that was prepared in an earlier view"),
+    point(
+        names::BATCH_REPROPOSED,
+        "a new view proposed a batch that was prepared in an earlier view",
+    ),
 ];
 
 const PROPERTIES: &[Property<PbftSubject>] = &[

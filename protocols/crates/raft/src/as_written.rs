@@ -27,13 +27,17 @@ impl Flaw {
     /// Returns the simpler flaws that this flaw also enables.
     const fn components(self) -> &'static [Self] {
         match self {
-            Self::ExerciseAsWritten => {
-                &[Self::VoteNotDurable, Self::StaleVoteReply, Self::AcknowledgedBeforeCommitted]
+            Self::VOLATILE_VOTES_AND_EARLY_REPLIES => &[
+                Self::VOTE_NOT_DURABLE,
+                Self::STALE_VOTE_REPLY,
+                Self::ACKNOWLEDGED_BEFORE_COMMITTED,
+            ],
+            Self::MAJORITY_OFF_BY_ONE => {
+                &[Self::VOTE_NOT_DURABLE, Self::STALE_VOTE_REPLY, Self::HALF_COUNTS_AS_MAJORITY]
             }
-            Self::LectureAsWritten => {
-                &[Self::VoteNotDurable, Self::StaleVoteReply, Self::HalfQuorumOfEven]
+            Self::RANDOM_VOTES_NO_HEARTBEATS => {
+                &[Self::VOTE_NOT_DURABLE, Self::ACKNOWLEDGED_BEFORE_COMMITTED]
             }
-            Self::LabAsWritten => &[Self::VoteNotDurable, Self::AcknowledgedBeforeCommitted],
             _ => &[],
         }
     }
@@ -41,10 +45,10 @@ impl Flaw {
 
 impl<M: StateMachine> Raft<M> {
     /// Returns the votes that a candidate has when it starts an election. Normally, this is just its own vote. With the
-    /// `LabAsWritten` flaw, each peer also has a 70% chance of being counted as having voted for it.
+    /// `random_votes_no_heartbeats` flaw, each peer also has a 70% chance of being counted as having voted for it.
     pub(super) fn first_votes(&self, cx: &mut Context<Self>) -> NodeSet {
         let own = [self.me].into_iter();
-        if !self.has_flaw(Flaw::LabAsWritten) {
+        if !self.has_flaw(Flaw::RANDOM_VOTES_NO_HEARTBEATS) {
             return own.collect();
         }
         let peers = self.members.others(self.me);
@@ -63,7 +67,7 @@ mod tests {
     #[test]
     fn in_the_lab_two_nodes_lead_one_term() {
         let lead = |first_vote| {
-            let mut node = flawed(Flaw::LabAsWritten, node(&[]));
+            let mut node = flawed(Flaw::RANDOM_VOTES_NO_HEARTBEATS, node(&[]));
             let mut cx = cx();
             // Exactly one of the two peers grants its vote.
             cx.script(vec![first_vote, 1 - first_vote]);

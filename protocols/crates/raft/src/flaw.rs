@@ -2,6 +2,8 @@
 
 use sim_protocol_parts::prelude::*;
 
+use super::names;
+
 /// A known bug that a scenario can enable, as in `config: { flaw: vote_not_durable }`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Flaws)]
 #[flaw(swarm = "raft/swarm")]
@@ -18,7 +20,7 @@ pub enum Flaw {
     /// A leader commits an entry from an earlier term by counting replicas (Raft §5.4.2, Figure 8).
     #[breaks(leader_completeness)]
     #[flaw(
-        trigger = "old_term_counted",
+        trigger = names::OLD_TERM_ENTRY_ON_MAJORITY,
         scenario = "raft/hunted_leaders",
         swarm = "raft/swarm_tuned"
     )]
@@ -45,7 +47,7 @@ pub enum Flaw {
     StaleVoteReply,
     /// Half of an even number of voters counts as a majority.
     #[breaks(one_leader_per_term, leader_completeness)]
-    #[flaw(trigger = "half_voted", scenario = "raft/even_cluster", swarm = "raft/swarm_everything")]
+    #[flaw(trigger = names::HALF_OF_VOTES_RECEIVED, scenario = "raft/even_cluster", swarm = "raft/swarm_everything")]
     HalfQuorumOfEven,
     /// A voter compares the lengths of logs, but not their last terms.
     #[breaks(leader_completeness)]
@@ -53,7 +55,7 @@ pub enum Flaw {
     UpToDateByLengthOnly,
     /// A candidate counts a duplicated vote twice.
     #[breaks(one_leader_per_term, leader_completeness)]
-    #[flaw(trigger = "copied_vote", scenario = "raft/copied_votes")]
+    #[flaw(trigger = names::DUPLICATE_VOTE, scenario = "raft/copied_votes")]
     DuplicateVotesCounted,
     /// A leader serves reads without confirming that it is still the leader (Raft dissertation §6.4).
     #[breaks(linearizable)]
@@ -84,7 +86,7 @@ pub enum Flaw {
     /// corrected in 2015).
     #[breaks(leader_completeness)]
     #[flaw(
-        trigger = "change_held_back",
+        trigger = names::RECONFIGURATION_DEFERRED,
         scenario = "raft/two_changes",
         swarm = "raft/swarm_everything"
     )]
@@ -100,7 +102,7 @@ pub enum Flaw {
     /// When deciding whether it may be a voter, the node checks only the latest configuration and the last committed
     /// configuration. It ignores any uncommitted configurations between the two.
     #[breaks(stable_leader, same_log)]
-    #[flaw(trigger = "voter_in_between", scenario = "raft/leader_removes_itself", no_swarm)]
+    #[flaw(trigger = names::INTERIM_VOTER_CAMPAIGNED, scenario = "raft/leader_removes_itself", no_swarm)]
     IgnoresMembersBetween,
     /// A follower truncates its log on every append, so a delayed append removes newer entries.
     #[breaks(commit_monotone, leader_completeness)]
@@ -117,7 +119,7 @@ pub enum Flaw {
     /// A follower acknowledges its whole log instead of only the part that is known to match the
     /// leader's.
     #[breaks(leader_completeness, state_machine_safety, same_log)]
-    #[flaw(trigger = "foreign_tail", scenario = "raft/without_noop")]
+    #[flaw(trigger = names::STALE_LOG_SUFFIX, scenario = "raft/without_noop")]
     ReplyWithLogLength,
     /// A follower acknowledges entries before they are on its disk.
     #[breaks(leader_completeness, same_log, counts_its_own_term)]
@@ -160,7 +162,7 @@ pub enum Flaw {
     /// A faulty version of Raft from a lecture, in which half of the nodes count as a majority; see `as_written.rs`.
     #[breaks(one_leader_per_term, leader_completeness, one_vote_per_term)]
     #[flaw(
-        trigger = "half_voted",
+        trigger = names::HALF_OF_VOTES_RECEIVED,
         scenario = "raft/even_cluster",
         swarm = "raft/swarm_everything",
         about = "half of an even number of nodes counts as a majority"
@@ -177,7 +179,7 @@ pub enum Flaw {
     /// A leader that receives no replies does not step down, and its heartbeats prevent an
     /// election.
     #[breaks(reply)]
-    #[flaw(trigger = "lonely_leader_resigned", scenario = "raft/deaf_leader", no_swarm)]
+    #[flaw(trigger = names::CHECK_QUORUM_FAILED, scenario = "raft/deaf_leader", no_swarm)]
     DeafLeaderStays,
     /// A candidate needs every vote, so no leader can be elected while any node is down.
     #[breaks(stable_leader, reply, same_log)]
@@ -190,7 +192,7 @@ pub enum Flaw {
     /// A leader keeps serving reads under its lease while it transfers leadership.
     #[breaks(lease_is_exclusive)]
     #[flaw(
-        trigger = "told_to_stand",
+        trigger = names::TIMEOUT_NOW_RECEIVED,
         scenario = "raft/leadership_moves",
         swarm = "raft/swarm_everything"
     )]

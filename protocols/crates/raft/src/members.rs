@@ -27,7 +27,7 @@ impl MembershipConfig {
     pub fn initial(cluster: &Cluster<Config>) -> Self {
         let with = |standing| {
             let nodes = (0..cluster.size()).map(NodeId);
-            nodes.filter(|&node| cluster.config(node).standing == standing).collect()
+            nodes.filter(|&node| cluster.config(node).membership() == standing).collect()
         };
         Self { learners: with(InitialRole::Learner), ..Self::new(with(InitialRole::Voter)) }
     }

@@ -11,7 +11,7 @@ use sim_protocol_parts::prelude::*;
 use super::config::ReadMode;
 use super::log::{EntryId, Term};
 use super::wire::{Message, Timer};
-use super::{Raft, Role};
+use super::{Raft, Role, names};
 
 impl<M: StateMachine> Raft<M> {
     /// Starts an election. If pre-votes are enabled, starts a pre-vote round instead.
@@ -93,7 +93,7 @@ impl<M: StateMachine> Raft<M> {
         };
         let ignored = from_candidate && self.has_leader(cx);
         if ignored {
-            cx.reached("candidate_disregarded");
+            cx.reached(names::VOTE_REQUEST_IGNORED);
         }
         ignored
     }

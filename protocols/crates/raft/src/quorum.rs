@@ -9,6 +9,7 @@ use sim_protocol_parts::prelude::*;
 
 use super::Raft;
 use super::log::Term;
+use super::names;
 use super::wire::Timer;
 
 impl<M: StateMachine> Raft<M> {
@@ -37,7 +38,7 @@ impl<M: StateMachine> Raft<M> {
         if self.has_quorum_contact() {
             return self.start_quorum_check(cx);
         }
-        cx.reached("lonely_leader_resigned");
+        cx.reached(names::CHECK_QUORUM_FAILED);
         self.stop_leading(cx);
     }
 }

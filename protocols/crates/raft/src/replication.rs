@@ -6,7 +6,7 @@ use sim_protocol_parts::prelude::*;
 use super::log::{Batch, EntryId, Index, Term};
 use super::progress::{FollowerProgress, LeaderState};
 use super::wire::{Message, Timer};
-use super::{Raft, Role};
+use super::{Raft, Role, names};
 
 /// Methods that send log entries to followers.
 impl<M: StateMachine> Raft<M> {
@@ -182,10 +182,10 @@ impl<M: StateMachine> Raft<M> {
             return;
         }
         if next.next() < progress.next {
-            cx.reached("fast_backup");
+            cx.reached(names::FAST_LOG_BACKTRACKING);
         }
         if progress.is_streaming() {
-            cx.reached("stream_broken");
+            cx.reached(names::PIPELINE_GAP);
         }
         let Some(progress) = self.progress_mut(follower) else { return };
         progress.rewind_to(next);
@@ -201,7 +201,7 @@ impl<M: StateMachine> Raft<M> {
         }
         let Some(reached) = self.reached_beyond_commit() else { return };
         if !self.is_of_this_term(reached) {
-            cx.reached("old_term_counted");
+            cx.reached(names::OLD_TERM_ENTRY_ON_MAJORITY);
         }
         if !self.may_commit(reached) {
             return;
@@ -324,7 +324,7 @@ mod tests {
 
     #[test]
     fn flawed_an_entry_of_an_earlier_term_is_committed_by_counting() {
-        let mut node = flawed(Flaw::CommitsOldTerms, leader(4, &[1, 2, 4]));
+        let mut node = flawed(Flaw::COMMITS_OLD_TERMS, leader(4, &[1, 2, 4]));
         node.on_message(&mut cx(), NodeId(1), appended(4, 2));
         assert_eq!(node.commit, Index(2));
     }

@@ -16,6 +16,7 @@ use super::{
     CommitMonotonicity, Config, InitialRole, LeaderAppendOnly, LeaderCompleteness,
     LeaseExclusivity, LogMatching, NoReplyBeforeCommit, NoStaleAcksCounted, OneLeaderPerTerm,
     OneVotePerTerm, Raft, SerialMembershipChanges, SnapshotConsistency, StateMachineSafety, Term,
+    names,
 };
 
 /// A key-value store replicated by Raft.
@@ -61,7 +62,7 @@ impl Subject for RaftSubject {
     const TRACER: Option<fn() -> Box<dyn TraceCodec>> = Some(engine::tracer::<Self, TracedCluster>);
 
     fn quorum(cluster: &Cluster<Config>) -> usize {
-        let is_voter = |node: &NodeId| cluster.config(*node).standing == InitialRole::Voter;
+        let is_voter = |node: &NodeId| cluster.config(*node).membership() == InitialRole::Voter;
         (0..cluster.size()).map(NodeId).filter(is_voter).count() / 2 + 1
     }
 
@@ -81,7 +82,7 @@ impl Subject for RaftSubject {
             let model = model
                 .times_out_after(config.election_timeout.shortest())
                 .waits_for(config.election_timeout.longest());
-            if config.standing == InitialRole::Voter {
+            if config.membership() == InitialRole::Voter {
                 return model;
             }
             // A minority of the nodes may be a majority of the voters.
@@ -111,18 +112,18 @@ pub(super) const POINTS: &[CoveragePoint] = &[
         "a node refused to grant a vote because it had already voted before a restart",
     ),
     point("stale_vote", "a candidate received a vote from an earlier term"),
-    point("half_voted", "a candidate received exactly half of the votes"),
-    point("copied_vote", "a candidate received a duplicate vote"),
+    point(names::HALF_OF_VOTES_RECEIVED, "a candidate received exactly half of the votes"),
+    point(names::DUPLICATE_VOTE, "a candidate received a duplicate vote"),
     point("leader_deposed", "a leader learned of a higher term"),
     point("log_truncated", "a follower removed entries that were not in its leader's log"),
     point("late_append", "an AppendEntries message arrived after later entries had been committed"),
     point(
-        "foreign_tail",
+        names::STALE_LOG_SUFFIX,
         "a follower's log had leftover entries from an earlier leader after those that it had \
          just received",
     ),
     point(
-        "fast_backup",
+        names::FAST_LOG_BACKTRACKING,
         "a leader skipped back several entries at once while searching for the point \
          where a follower's log matched its own",
     ),
@@ -132,7 +133,7 @@ pub(super) const POINTS: &[CoveragePoint] = &[
         "an entry from an earlier term was committed together with a later one",
     ),
     point(
-        "old_term_counted",
+        names::OLD_TERM_ENTRY_ON_MAJORITY,
         "an entry from an earlier term reached a majority, which was not enough to commit it",
     ),
     point(
@@ -141,21 +142,21 @@ pub(super) const POINTS: &[CoveragePoint] = &[
     ),
     point("restarted_with_vote", "a node restarted after it had voted in its term"),
     point("pre_vote_refused", "a pre-vote was refused"),
-    point("lonely_leader_resigned", "a leader stepped down because no majority replied"),
-    point("candidate_disregarded", "a node that already had a leader ignored a vote request"),
+    point(names::CHECK_QUORUM_FAILED, "a leader stepped down because no majority replied"),
+    point(names::VOTE_REQUEST_IGNORED, "a node that already had a leader ignored a vote request"),
     point("transfer_began", "a leader was asked to transfer leadership"),
-    point("told_to_stand", "a node started an election at its leader's request"),
+    point(names::TIMEOUT_NOW_RECEIVED, "a node started an election at its leader's request"),
     point("transfer_aborted", "a leadership transfer did not succeed within an election timeout"),
     point("members_changed", "a membership change completed"),
     point("learner_caught_up", "a learner caught up with the log"),
     point("catch_up_abandoned", "a learner did not catch up within ten rounds of replication"),
     point(
-        "change_held_back",
+        names::RECONFIGURATION_DEFERRED,
         "a leader delayed a membership change until it had committed an entry in its own term",
     ),
-    point("change_undone", "an uncommitted configuration was removed from a log"),
+    point(names::RECONFIGURATION_REVERTED, "an uncommitted configuration was removed from a log"),
     point(
-        "voter_in_between",
+        names::INTERIM_VOTER_CAMPAIGNED,
         "a node that was a voter only in an intermediate configuration started an election",
     ),
     point("joint_entered", "a leader entered a joint configuration, which needs two majorities"),
@@ -184,11 +185,11 @@ pub(super) const POINTS: &[CoveragePoint] = &[
     point("requests_batched", "a pipelined message carried several entries"),
     point("window_filled", "the pipeline was full, so entries had to wait for an acknowledgement"),
     point(
-        "stream_broken",
+        names::PIPELINE_GAP,
         "a follower received pipelined entries but was missing the entry before them",
     ),
     point(
-        "session_answered",
+        names::RETRY_DEDUPLICATED,
         "a retry was answered from the client session instead of being applied again",
     ),
 ];

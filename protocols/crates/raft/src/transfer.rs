@@ -10,7 +10,7 @@ use sim_protocol_parts::request::Reply;
 
 use super::log::Term;
 use super::wire::{Message, Timer};
-use super::{Raft, Role};
+use super::{Raft, Role, names};
 
 /// A leadership transfer in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -75,7 +75,7 @@ impl<M: StateMachine> Raft<M> {
     pub(super) fn on_timeout_now(&mut self, cx: &mut Context<Self>, term: Term) {
         let should_campaign = term == self.term && !self.is_leader() && self.may_campaign(cx);
         if should_campaign {
-            cx.reached("told_to_stand");
+            cx.reached(names::TIMEOUT_NOW_RECEIVED);
             self.start_election(cx, true);
         }
     }

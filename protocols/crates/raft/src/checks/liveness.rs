@@ -1,5 +1,5 @@
 //! Raft's liveness properties. Implements `Replica` for the shared `stable_leader` and `same_log` checks, and defines
-//! `no_change_pending`.
+//! `reconfiguration_completes`.
 
 use sim_protocol_parts::machine::StateMachine;
 use sim_protocol_parts::prelude::*;
@@ -37,12 +37,13 @@ impl<M: StateMachine> Replica for Raft<M> {
     }
 }
 
-/// `no_change_pending`: the latest leader has finished any leadership transfer and left any joint configuration.
+/// `reconfiguration_completes`: the latest leader has finished any leadership transfer and left any joint configuration.
 ///
 /// Comparing the nodes' logs would not detect an unfinished transfer or membership change. The logs can agree even
 /// though a stuck transfer makes the leader reject every command, or a joint configuration still needs votes from the
 /// old members.
 #[derive(Clone, Default, Debug, Described)]
+#[former_name("no_change_pending")]
 pub(crate) struct NoPendingReconfiguration {
     latest: Option<(Term, NodeId)>,
     /// A description of the leadership transfer or membership change that the latest leader has not finished, if any.

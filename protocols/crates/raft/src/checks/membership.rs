@@ -9,7 +9,7 @@ use super::LastObservedValues;
 use crate::Raft;
 use crate::log::{Index, Term};
 
-/// `one_change_at_a_time`: a leader starts a membership change only after the previous one is
+/// `one_reconfiguration_at_a_time`: a leader starts a membership change only after the previous one is
 /// committed.
 ///
 /// A leader may append a new configuration only once it knows that the previous configuration is committed
@@ -19,6 +19,7 @@ use crate::log::{Index, Term};
 /// This rule does not apply to configurations that were already in the leader's log when it was elected. There may be
 /// several of them, and the new leader may not yet know that they are committed.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("one_change_at_a_time")]
 pub struct SerialMembershipChanges {
     led: LastObservedValues<Option<LeaderConfigIndex>>,
 }

@@ -10,7 +10,7 @@ use crate::progress::FollowerProgress;
 use crate::wire::Message;
 use crate::{Raft, Role};
 
-/// `counts_its_own_term`: a leader considers an entry replicated on a follower only if the follower
+/// `no_stale_acks_counted`: a leader considers an entry replicated on a follower only if the follower
 /// acknowledged it in the current term.
 ///
 /// A leader's match index for a follower must not exceed the highest index that the follower has acknowledged during
@@ -19,6 +19,7 @@ use crate::{Raft, Role};
 /// An incorrect match index only causes a committed entry to be lost if further faults occur. This invariant detects
 /// the incorrect index immediately.
 #[derive(Clone, Default, Hash, Debug, Described)]
+#[former_name("counts_its_own_term")]
 pub struct NoStaleAcksCounted {
     acknowledged: SortedMap<(Term, NodeId), Index>,
     /// For each node, the term of its most recent acknowledgement and the highest index that it has acknowledged in
