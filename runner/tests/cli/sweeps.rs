@@ -208,9 +208,8 @@ fn nondeterminism_is_detected() {
     assert_eq!(output.last_line(), "INCONCLUSIVE: two runs of seed 0 differ");
     assert!(output.out.contains("they diverge at event 1:"), "{}", output.out);
     assert!(output.out.contains("n0 start: n0 timer WorkDone in "), "{}", output.out);
-    // A sweep of 100 seeds automatically runs its first seed twice to check determinism. The output mentions this check
-    // only if the two runs differ.
-    let unasked = ["run", "scenarios/ring.yaml", "--seeds", "100"];
+    // Every sweep runs its first seed twice. The output mentions this check only if the two runs differ.
+    let unasked = ["run", "scenarios/ring.yaml", "--seeds", "5"];
     let output = sandbox.ring(&[&unasked[..], &flaw].concat()).assert_code(3);
     assert_eq!(output.last_line(), "INCONCLUSIVE: two runs of seed 0 differ");
     assert!(!sandbox.ring(&unasked).assert_code(0).out.contains("twice"));

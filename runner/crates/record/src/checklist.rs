@@ -1,7 +1,7 @@
 //! A checklist that tracks each requested check and its result. Every verdict is computed from such a checklist.
 //!
 //! A [`Checklist`] is created from the requested checks, and each item counts as unchecked until a result is recorded.
-//! A [`PassingVerdict`] can only be obtained if every item either held or has an [`ExemptionReason`]. Any exemptions
+//! A passing [`Verdict`] can only be obtained if every item either held or has an [`ExemptionReason`]. Any exemptions
 //! are reported with the verdict. If a command fails to check a property, the verdict is therefore inconclusive rather
 //! than an accidental pass.
 
@@ -9,6 +9,8 @@ use sim_core::subject::Renames;
 use sim_text::words::{grouped, listed};
 
 use crate::property_results::ExpectationKind;
+use crate::verdict::VerdictReasonKind::{EndedEarly, NothingToCheck, OutsideSearch, TooFewSeeds};
+use crate::verdict::{Verdict, VerdictKind, VerdictReason};
 
 /// Identifies a requested check by its kind and name. The name alone is not enough, because a coverage point and a
 /// property can have the same name.
@@ -22,9 +24,9 @@ pub enum CheckStatus {
     /// The item was violated: a run showed behaviour that a correct system could not have produced.
     Violated,
     /// An expected event did not happen. Contains a description.
-    Unmet(String),
+    Unmet(VerdictReason),
     /// The item could not be checked. Contains the reason.
-    NotChecked(String),
+    NotChecked(VerdictReason),
     /// The item was not checked, but the overall verdict can still be a pass.
     Exempt(ExemptionReason),
 }
@@ -49,52 +51,12 @@ pub struct Checklist {
     items: Vec<(ChecklistItem, Option<CheckStatus>)>,
     /// Reasons why the runs do not provide enough evidence for a passing verdict, for example that no fault was
     /// injected.
-    doubts: Vec<String>,
+    doubts: Vec<VerdictReason>,
     /// Limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
     /// verdict.
-    gaps: Vec<String>,
+    gaps: Vec<VerdictReason>,
     /// The names under which the verdict shows the items.
     renames: Renames,
-}
-
-/// The overall verdict of a checklist.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ChecklistVerdict {
-    /// Every item held or is exempt.
-    Passed(PassingVerdict),
-    /// At least one item was violated.
-    Violated,
-    /// No item was violated, but some expectations were not met. Contains a description of each unmet expectation.
-    Unmet(Vec<String>),
-    /// Nothing failed, but the evidence is insufficient for the given reasons.
-    Inconclusive(Vec<String>),
-}
-
-/// A value that proves that every requested check either held or was exempt. It can only be created by
-/// [`Checklist::conclusion`].
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct PassingVerdict {
-    exceptions: Vec<String>,
-}
-
-impl ChecklistVerdict {
-    /// Returns the exit code that a command uses to report this verdict.
-    #[must_use]
-    pub const fn exit_code(&self) -> u8 {
-        match self {
-            Self::Passed(_) => 0,
-            Self::Violated | Self::Unmet(_) => 1,
-            Self::Inconclusive(_) => 3,
-        }
-    }
-}
-
-impl PassingVerdict {
-    /// Returns sentences that describe the exempt items and other limitations. They must be printed with the verdict.
-    #[must_use]
-    pub fn exceptions(self) -> Vec<String> {
-        self.exceptions
-    }
 }
 
 impl Checklist {
@@ -134,13 +96,13 @@ impl Checklist {
 
     /// Records reasons why the runs do not provide enough evidence to pass. Any such reason turns a passing verdict
     /// into an inconclusive verdict.
-    pub fn doubt(&mut self, reasons: impl IntoIterator<Item = String>) {
+    pub fn doubt(&mut self, reasons: impl IntoIterator<Item = VerdictReason>) {
         self.doubts.extend(reasons);
     }
 
     /// Records limitations of what was tested. They do not affect the verdict, but must be reported alongside a passing
     /// verdict.
-    pub fn qualify(&mut self, gaps: impl IntoIterator<Item = String>) {
+    pub fn qualify(&mut self, gaps: impl IntoIterator<Item = VerdictReason>) {
         self.gaps.extend(gaps);
     }
 
@@ -151,7 +113,7 @@ impl Checklist {
             |tense| matches!(tense, ExpectationKind::Always | ExpectationKind::Eventually);
         self.unchecked()
             .find(|((tense, _), _)| is_property(*tense))
-            .map(|((_, name), why)| (name, why))
+            .map(|((_, name), why)| (name, why.text))
     }
 
     /// Shows the items under their current names.
@@ -159,20 +121,20 @@ impl Checklist {
         Self { renames, ..self }
     }
 
-    /// Computes the overall verdict.
+    /// Computes the overall verdict. It is left to the caller to describe what held or was violated.
     #[must_use]
-    pub fn conclusion(&self) -> ChecklistVerdict {
+    pub fn conclusion(&self) -> Verdict {
         let statuses = || self.items.iter().filter_map(|(_, status)| status.as_ref());
         if statuses().any(|status| *status == CheckStatus::Violated) {
-            return ChecklistVerdict::Violated;
+            return Verdict::new(VerdictKind::Failed, Vec::new());
         }
         let unmet = statuses().filter_map(|status| match status {
             CheckStatus::Unmet(why) => Some(why.clone()),
             _ => None,
         });
-        let unmet: Vec<String> = unmet.collect();
+        let unmet: Vec<VerdictReason> = unmet.collect();
         if !unmet.is_empty() {
-            return ChecklistVerdict::Unmet(unmet);
+            return Verdict::new(VerdictKind::Unmet, unmet);
         }
         let mut doubts = self.doubts.clone();
         for (_, why) in self.unchecked() {
@@ -181,29 +143,33 @@ impl Checklist {
             }
         }
         if !doubts.is_empty() {
-            return ChecklistVerdict::Inconclusive(doubts);
+            return Verdict::inconclusive(doubts);
         }
         let exceptions = self.exceptions();
         if statuses().any(|status| *status == CheckStatus::Held) {
-            return ChecklistVerdict::Passed(PassingVerdict { exceptions });
+            return Verdict::new(VerdictKind::Passed, Vec::new()).with_caveats(exceptions);
         }
-        ChecklistVerdict::Inconclusive(
-            [String::from("nothing was checked")].into_iter().chain(exceptions).collect(),
+        Verdict::inconclusive(
+            [NothingToCheck.with_text("nothing was checked")]
+                .into_iter()
+                .chain(exceptions)
+                .collect(),
         )
     }
 
-    fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, String)> {
+    fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, VerdictReason)> {
         self.items.iter().filter_map(|(item, status)| match status {
             None => {
-                Some((*item, format!("{} was never checked", self.renames.expectation(item.1))))
+                let name = self.renames.expectation(item.1);
+                Some((*item, NothingToCheck.with_text(format!("{name} was never checked"))))
             }
             Some(CheckStatus::NotChecked(why)) => Some((*item, why.clone())),
             Some(_) => None,
         })
     }
 
-    /// Returns one sentence for each kind of exemption that applies, followed by the other recorded limitations.
-    fn exceptions(&self) -> Vec<String> {
+    /// Returns one reason for each kind of exemption that applies, followed by the other recorded limitations.
+    fn exceptions(&self) -> Vec<VerdictReason> {
         let mut groups: Vec<(ExemptionReason, Vec<&str>)> = Vec::new();
         for ((_, name), status) in &self.items {
             let Some(CheckStatus::Exempt(exemption)) = status else { continue };
@@ -213,29 +179,29 @@ impl Checklist {
                 None => groups.push((*exemption, vec![name])),
             }
         }
-        let exempt = groups.iter().map(|(exemption, names)| exemption.sentence(names));
+        let exempt = groups.iter().map(|(exemption, names)| exemption.reason(names));
         exempt.chain(self.gaps.iter().cloned()).collect()
     }
 }
 
 impl ExemptionReason {
-    fn sentence(self, names: &[&str]) -> String {
+    fn reason(self, names: &[&str]) -> VerdictReason {
         let (s, were) = if names.len() == 1 { ("", "was") } else { ("s", "were") };
         let names = listed(names);
         match self {
-            Self::NoRequests => {
-                format!("{names} {were} not checked, because the scenario has no requests")
-            }
-            Self::OutsideSearch => format!(
+            Self::NoRequests => NothingToCheck.with_text(format!(
+                "{names} {were} not checked, because the scenario has no requests"
+            )),
+            Self::OutsideSearch => OutsideSearch.with_text(format!(
                 "{names} {were} not checked, because the search does not model time or probability"
-            ),
-            Self::FewerSeedsThan(seeds) => format!(
+            )),
+            Self::FewerSeedsThan(seeds) => TooFewSeeds.with_text(format!(
                 "coverage point{s} {names} {were} missed (coverage is only enforced with {} or more \
                  seeds)",
                 grouped(seeds)
-            ),
+            )),
             Self::CutShort => {
-                String::from("the violation ended every run before the script finished")
+                EndedEarly.with_text("the violation ended every run before the script finished")
             }
         }
     }
@@ -248,7 +214,7 @@ mod tests {
     const SAFE: ChecklistItem = (ExpectationKind::Always, "safe");
     const LIVE: ChecklistItem = (ExpectationKind::Eventually, "live");
 
-    fn conclusion(results: &[(ChecklistItem, CheckStatus)]) -> ChecklistVerdict {
+    fn conclusion(results: &[(ChecklistItem, CheckStatus)]) -> Verdict {
         let mut checklist = Checklist::new([SAFE, LIVE]);
         results.iter().for_each(|(item, status)| checklist.record(*item, status.clone()));
         checklist.conclusion()
@@ -256,30 +222,27 @@ mod tests {
 
     #[test]
     fn an_item_without_a_result_prevents_a_pass() {
-        let forgotten = ChecklistVerdict::Inconclusive(vec!["live was never checked".into()]);
+        let forgotten =
+            Verdict::inconclusive(vec![NothingToCheck.with_text("live was never checked")]);
         assert_eq!(conclusion(&[(SAFE, CheckStatus::Held)]), forgotten);
-        let passed = ChecklistVerdict::Passed(PassingVerdict { exceptions: Vec::new() });
+        let passed = Verdict::new(VerdictKind::Passed, Vec::new());
         assert_eq!(conclusion(&[(SAFE, CheckStatus::Held), (LIVE, CheckStatus::Held)]), passed);
     }
 
     #[test]
     fn a_pass_names_its_exemptions_and_needs_something_that_held() {
         let exempt = CheckStatus::Exempt(ExemptionReason::OutsideSearch);
-        let ChecklistVerdict::Passed(pass) =
-            conclusion(&[(SAFE, CheckStatus::Held), (LIVE, exempt.clone())])
-        else {
-            panic!("an exemption does not prevent a pass")
-        };
-        assert!(pass.exceptions()[0].starts_with("live was not checked, because"));
+        let pass = conclusion(&[(SAFE, CheckStatus::Held), (LIVE, exempt.clone())]);
+        assert_eq!((pass.kind(), pass.caveats()[0].kind), (VerdictKind::Passed, OutsideSearch));
+        assert!(pass.why()[0].starts_with("live was not checked, because"));
         let nothing = conclusion(&[(SAFE, exempt.clone()), (LIVE, exempt)]);
-        assert!(
-            matches!(nothing, ChecklistVerdict::Inconclusive(why) if why[0] == "nothing was checked")
-        );
+        assert_eq!(nothing.kind(), VerdictKind::Inconclusive);
+        assert_eq!(nothing.reasons()[0], NothingToCheck.with_text("nothing was checked"));
     }
 
     #[test]
     fn a_violation_counts_even_if_nobody_asked_for_the_property() {
         let panic = ((ExpectationKind::Always, "no_panic"), CheckStatus::Violated);
-        assert_eq!(conclusion(&[panic]), ChecklistVerdict::Violated);
+        assert_eq!(conclusion(&[panic]).kind(), VerdictKind::Failed);
     }
 }

@@ -42,3 +42,4 @@ mod text_trace;
 pub mod text_trace_options;
 pub(crate) mod trace_buffer;
 pub mod variation;
+pub mod verdict;

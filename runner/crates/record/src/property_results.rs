@@ -4,14 +4,15 @@
 use sim_core::Duration;
 use sim_core::check::builtin;
 
-use crate::checklist::CheckStatus;
+use crate::checklist::{CheckStatus, ChecklistItem};
+use crate::coverage::HitCounts;
 use crate::estimate::Estimate;
 use crate::summary::{FailingSeeds, SweepSummary};
 use sim_scenario::quantity::ExpectedRange;
 
-/// The result of one property.
+/// The result of one expectation over all runs of a sweep.
 #[derive(Clone, Debug)]
-pub struct PropertyResult {
+pub struct ExpectationResult {
     /// The name of the property, coverage point or quantity.
     pub property: &'static str,
     /// The kind of expectation.
@@ -62,7 +63,7 @@ impl ExpectationKind {
     }
 }
 
-impl PropertyResult {
+impl ExpectationResult {
     /// The name of the status in JSON output.
     pub const fn status_name(&self) -> &'static str {
         match self.status {
@@ -76,11 +77,11 @@ impl PropertyResult {
 }
 
 /// Returns the result of each property, in the order in which the scenario lists them.
-pub fn property_results(summary: &SweepSummary) -> Vec<PropertyResult> {
+pub fn property_results(summary: &SweepSummary) -> Vec<ExpectationResult> {
     use ExpectationKind::{Always, Eventually, Often, Sometimes, Violated};
     let expectations = &summary.expectations;
     let goals = || expectations.eventually.iter().filter(|(goal, _)| !summary.is_lesson(goal));
-    let mut rows: Vec<PropertyResult> = Vec::new();
+    let mut rows: Vec<ExpectationResult> = Vec::new();
     rows.extend(expectations.always.iter().map(|property| of_property(summary, Always, property)));
     // The script's expected results and the built-in properties are always checked, so they may need a row even if the
     // scenario does not list them.
@@ -115,35 +116,14 @@ pub fn property_results(summary: &SweepSummary) -> Vec<PropertyResult> {
 /// Returns the failures grouped by property, in the order in which the scenario lists the properties.
 pub fn groups(summary: &SweepSummary) -> Vec<(&'static str, &FailingSeeds)> {
     // Skip coverage points and quantities, because one of them could have the same name as a failed property.
-    let is_point = |row: &PropertyResult| {
+    let is_point = |row: &ExpectationResult| {
         matches!(
             row.tense,
             ExpectationKind::Sometimes | ExpectationKind::Often | ExpectationKind::Measured
         )
     };
-    let broken = |row: PropertyResult| Some((row.property, summary.failures.get(row.property)?));
+    let broken = |row: ExpectationResult| Some((row.property, summary.failures.get(row.property)?));
     property_results(summary).into_iter().filter(|row| !is_point(row)).filter_map(broken).collect()
-}
-
-/// Returns the counts of a property, from which the caller determines the status.
-fn counted(
-    summary: &SweepSummary,
-    tense: ExpectationKind,
-    property: &'static str,
-) -> PropertyResult {
-    let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
-    let goal = summary.expectations.eventually.iter().find(|(goal, _)| *goal == property);
-    let is_timed = matches!(tense, ExpectationKind::Eventually | ExpectationKind::Violated);
-    PropertyResult {
-        property,
-        tense,
-        status: CheckStatus::NotChecked(String::new()),
-        within: goal.filter(|_| is_timed).map(|&(_, within)| within),
-        runs: summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0),
-        broken: summary.failures.get(property).map_or(0, |failures| failures.count),
-        undecided: summary.undecided.get(property).map_or(0, |undecided| undecided.count),
-        times: 0,
-    }
 }
 
 /// Returns the result of a safety or liveness property.
@@ -151,18 +131,22 @@ fn of_property(
     summary: &SweepSummary,
     tense: ExpectationKind,
     property: &'static str,
-) -> PropertyResult {
-    let row = counted(summary, tense, property);
+) -> ExpectationResult {
+    let is_unproven = !summary.is_lesson(property) && summary.unproven().contains(&property);
+    let runs = summary.judged.get(property).copied().filter(|_| !is_unproven).unwrap_or(0);
+    let broken = summary.failures.get(property).map_or(0, |failures| failures.count);
+    let undecided = summary.undecided.get(property).map_or(0, |undecided| undecided.count);
     let expects_violation = tense == ExpectationKind::Violated;
-    let status = match (row.broken, row.undecided, row.runs) {
+    let status = match (broken, undecided, runs) {
         (1.., ..) if expects_violation => CheckStatus::Held,
         (1.., ..) => CheckStatus::Violated,
-        (_, 1.., _) => CheckStatus::NotChecked(summary.why_undecided(&row)),
-        (_, _, 0) => summary.unchecked_status(&row),
-        _ if expects_violation => CheckStatus::Unmet(summary.why_unmet(&row)),
+        (_, 1.., _) => CheckStatus::NotChecked(summary.why_undecided(property, undecided)),
+        (_, _, 0) => summary.unchecked_status((tense, property)),
+        _ if expects_violation => CheckStatus::Unmet(summary.why_unmet((tense, property))),
         _ => CheckStatus::Held,
     };
-    PropertyResult { status, ..row }
+    let within = summary.time_limit(property).filter(|_| tense != ExpectationKind::Always);
+    ExpectationResult { property, tense, status, within, runs, broken, undecided, times: 0 }
 }
 
 /// Returns the result of a coverage point. `is_enough` is given the number of runs that reached it.
@@ -171,14 +155,9 @@ fn of_point(
     tense: ExpectationKind,
     point: &'static str,
     is_enough: impl FnOnce(u64) -> bool,
-) -> PropertyResult {
-    let reached = summary.reached.get(point).copied().unwrap_or_default();
-    let row = PropertyResult {
-        runs: reached.seeds,
-        times: reached.times,
-        ..counted(summary, tense, point)
-    };
-    with_sampled_status(summary, row, Some(is_enough(reached.seeds)))
+) -> ExpectationResult {
+    let HitCounts { times, seeds } = summary.reached.get(point).copied().unwrap_or_default();
+    ExpectationResult { times, ..of_sample(summary, (tense, point), seeds, Some(is_enough(seeds))) }
 }
 
 /// Checks that a measured value is in its expected range.
@@ -186,25 +165,32 @@ fn of_quantity(
     summary: &SweepSummary,
     expected: &ExpectedRange,
     found: &Estimate,
-) -> PropertyResult {
-    let row = PropertyResult {
-        runs: summary.ran,
-        ..counted(summary, ExpectationKind::Measured, expected.name)
-    };
-    with_sampled_status(summary, row, found.value().map(|value| expected.includes(value)))
+) -> ExpectationResult {
+    let is_met = found.value().map(|value| expected.includes(value));
+    of_sample(summary, (ExpectationKind::Measured, expected.name), summary.ran, is_met)
 }
 
-/// Sets the status of an expectation that a small sweep can miss by chance, and that is therefore only unmet if enough
-/// seeds were run. `is_met` is `None` if there is no sample.
-fn with_sampled_status(
+/// Returns the result of an expectation that a small sweep can miss by chance, and that is therefore only unmet if
+/// enough seeds were run. `is_met` is `None` if there is no sample.
+fn of_sample(
     summary: &SweepSummary,
-    row: PropertyResult,
+    item @ (tense, property): ChecklistItem,
+    runs: u64,
     is_met: Option<bool>,
-) -> PropertyResult {
+) -> ExpectationResult {
     let status = match is_met {
         Some(true) => CheckStatus::Held,
-        Some(false) if summary.judges_sometimes() => CheckStatus::Unmet(summary.why_unmet(&row)),
-        Some(false) | None => summary.unchecked_status(&row),
+        Some(false) if summary.judges_sometimes() => CheckStatus::Unmet(summary.why_unmet(item)),
+        Some(false) | None => summary.unchecked_status(item),
     };
-    PropertyResult { status, ..row }
+    ExpectationResult {
+        property,
+        tense,
+        status,
+        within: None,
+        runs,
+        broken: 0,
+        undecided: 0,
+        times: 0,
+    }
 }

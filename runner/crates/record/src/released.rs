@@ -19,7 +19,6 @@ use sim_core::process::host::Caveat;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warning};
 
 pub use self::offending_operations::operations_in;
-use crate::checklist::ChecklistVerdict;
 use crate::coverage::Coverage;
 use crate::evidence::SweepEvidence;
 use crate::measure::MeasuredValue;
@@ -28,6 +27,7 @@ use crate::report::{DetectionPoint, RunReport};
 use crate::run_trace::RunTrace;
 use crate::signature::FailureGroupKey;
 use crate::summary::SweepSummary;
+use crate::verdict::VerdictKind;
 
 /// The verdict, counters and measurements of a single run.
 #[derive(Clone, Debug)]
@@ -98,11 +98,14 @@ impl SweepSummary {
     /// The verdict of the sweep.
     #[must_use]
     pub fn verdict(&self) -> SweepVerdict {
-        match self.conclusion() {
-            ChecklistVerdict::Passed(_) => SweepVerdict::Held,
-            ChecklistVerdict::Violated => SweepVerdict::Failed,
-            ChecklistVerdict::Unmet(why) => SweepVerdict::Unmet(why),
-            ChecklistVerdict::Inconclusive(why) => SweepVerdict::Inconclusive(why),
+        let verdict = self.conclusion();
+        match verdict.kind() {
+            VerdictKind::Passed => SweepVerdict::Held,
+            VerdictKind::Failed => SweepVerdict::Failed,
+            VerdictKind::Unmet => SweepVerdict::Unmet(verdict.why()),
+            VerdictKind::Inconclusive | VerdictKind::Interrupted => {
+                SweepVerdict::Inconclusive(verdict.why())
+            }
         }
     }
 }

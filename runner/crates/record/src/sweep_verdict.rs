@@ -1,5 +1,5 @@
-//! Decides the verdict of a sweep, which is a run of one scenario with many seeds. To pass, the scenario's expectations
-//! must be met, and the runs must have exercised enough of the protocol for the result to be meaningful.
+//! Fills in a scenario's checklist from the summary of its runs. To pass, the scenario's expectations must be met, and
+//! the runs must have exercised enough of the protocol for the result to be meaningful.
 
 use sim_core::Duration;
 use sim_core::check::builtin;
@@ -7,23 +7,58 @@ use sim_core::fault::FaultCategory;
 use sim_core::subject::Renames;
 use sim_scenario::spelling::KEYS;
 
-use super::checklist::{CheckStatus, Checklist, ChecklistVerdict, ExemptionReason};
+use super::checklist::{CheckStatus, Checklist, ChecklistItem, ExemptionReason};
 use super::estimate::Estimate;
-use super::property_results::{ExpectationKind, PropertyResult, property_results};
+use super::property_results::{ExpectationKind, ExpectationResult, property_results};
 use super::summary::SweepSummary;
+use crate::verdict::VerdictReasonKind::{
+    self, EndedEarly, ExpectedViolation, LivenessNotSampled, NoProgress, NoViolation, NotApplied,
+    NothingToCheck, OutOfRange, PointMissed, PredictionContradicted, TooFewSeeds, Undecided,
+    ViolationMissing,
+};
+use crate::verdict::tally::{VIOLATED, describe_violations};
+use crate::verdict::{Verdict, VerdictKind, VerdictReason};
 use sim_text::words::{grouped, many};
 
 /// This many seeds of `swarm: all` include several that check liveness.
 const SEEDS_FOR_LIVENESS: u64 = 100;
 
 impl SweepSummary {
-    /// Like [`verdict`](Self::verdict), but a passing result also lists the checks that were allowed to be skipped.
+    /// The verdict as far as the summary alone can tell. It assumes that the runs are deterministic and that none is
+    /// missing, so commands and tests get theirs from `Sweep::conclude` in `sim-search`.
     #[doc(hidden)]
-    pub fn conclusion(&self) -> ChecklistVerdict {
-        match self.ran {
-            0 => ChecklistVerdict::Inconclusive(vec![String::from("no seed ran")]),
-            _ => self.checklist().conclusion(),
+    pub fn conclusion(&self) -> Verdict {
+        if self.ran == 0 {
+            return Verdict::inconclusive(vec![NothingToCheck.with_text("no seed ran")]);
         }
+        let mut verdict = self.checklist().conclusion();
+        match verdict.kind {
+            VerdictKind::Passed => verdict.reasons.insert(0, self.why_passed(&verdict.caveats)),
+            VerdictKind::Failed => verdict.add_reasons(self.violation_reason()),
+            VerdictKind::Unmet | VerdictKind::Inconclusive | VerdictKind::Interrupted => {}
+        }
+        verdict
+    }
+
+    /// Describes the violations that the scenario does not expect, if there are any.
+    #[doc(hidden)]
+    pub fn violation_reason(&self) -> Option<VerdictReason> {
+        Some(VerdictReasonKind::Violation.with_text(describe_violations(self, false, VIOLATED)?))
+    }
+
+    fn why_passed(&self, caveats: &[VerdictReason]) -> VerdictReason {
+        let runs = many(self.ran, "run");
+        match (describe_violations(self, true, VIOLATED), caveats) {
+            (Some(expected), _) => ExpectedViolation.with_text(format!("as expected, {expected}")),
+            (None, []) => NoViolation.with_text(format!("all expectations met in {runs}")),
+            (None, _) => NoViolation.with_text(format!("no violation in {runs}")),
+        }
+    }
+
+    /// How soon after the last fault a liveness property must become true.
+    pub(crate) fn time_limit(&self, property: &str) -> Option<Duration> {
+        let mut limits = self.expectations.eventually.iter();
+        limits.find(|(name, _)| *name == property).map(|(_, limit)| *limit)
     }
 
     /// The current names of the protocol's identifiers.
@@ -71,9 +106,9 @@ impl SweepSummary {
         }
         checklist.doubt(self.nothing_exercised());
         match (self.conditions.is_schedule_optional, self.idle().count() as u64) {
-            (true, idle @ 1..) => checklist
-                .qualify([format!("no run applied {} of the schedule", many(idle, "decision"))]),
-            _ => checklist.doubt(self.idle()),
+            (true, idle @ 1..) => checklist.qualify([NotApplied
+                .with_text(format!("no run applied {} of the schedule", many(idle, "decision")))]),
+            _ => checklist.doubt(self.idle().map(|text| NotApplied.with_text(text))),
         }
         checklist.doubt(
             self.estimates
@@ -84,11 +119,11 @@ impl SweepSummary {
             checklist.qualify(self.untriggered_traps());
         } else if !self.judges_sometimes() && self.broken_runs() == 0 {
             let enough = grouped(self.expectations.enough_seeds);
-            checklist.qualify(
-                self.untriggered_traps().map(|trap| {
-                    format!("{trap} (this is only enforced with {enough} or more seeds)")
-                }),
-            );
+            checklist.qualify(self.untriggered_traps().map(|VerdictReason { kind, text }| {
+                kind.with_text(format!(
+                    "{text} (this is only enforced with {enough} or more seeds)"
+                ))
+            }));
         }
         for row in property_results(self) {
             checklist.record((row.tense, row.property), row.status);
@@ -99,29 +134,30 @@ impl SweepSummary {
 
     /// The name and explanation of each unmet expectation.
     #[doc(hidden)]
-    pub fn unmet(&self, rows: &[PropertyResult]) -> Vec<(&'static str, String)> {
+    pub fn unmet(&self, rows: &[ExpectationResult]) -> Vec<(&'static str, String)> {
         let unmet = rows.iter().filter_map(|row| match &row.status {
-            CheckStatus::Unmet(why) => Some((row.property, why.clone())),
+            CheckStatus::Unmet(why) => Some((row.property, why.text.clone())),
             _ => None,
         });
         unmet.collect()
     }
 
-    pub(crate) fn why_unmet(&self, row: &PropertyResult) -> String {
-        let name = self.renames().expectation(row.property);
-        match row.tense {
-            ExpectationKind::Violated => format!("expected a violation of {name}, but found none"),
-            ExpectationKind::Often => format!(
+    pub(crate) fn why_unmet(&self, (kind, property): ChecklistItem) -> VerdictReason {
+        let name = self.renames().expectation(property);
+        match kind {
+            ExpectationKind::Violated => ViolationMissing
+                .with_text(format!("expected a violation of {name}, but found none")),
+            ExpectationKind::Often => PointMissed.with_text(format!(
                 "`often` point {name} needs {}, but was reached in {} of {}",
-                self.least(row.property),
-                grouped(row.runs),
+                self.least(property),
+                grouped(self.reached.get(property).map_or(0, |hits| hits.seeds)),
                 grouped(self.ran)
-            ),
+            )),
             ExpectationKind::Measured => {
-                let (values, is) = self.compared(row.property);
-                format!("{name} is {is}, but the scenario expects {values}")
+                let (values, is) = self.compared(property);
+                OutOfRange.with_text(format!("{name} is {is}, but the scenario expects {values}"))
             }
-            _ => format!("`sometimes` point {name} was never reached"),
+            _ => PointMissed.with_text(format!("`sometimes` point {name} was never reached")),
         }
     }
 
@@ -138,104 +174,113 @@ impl SweepSummary {
     }
 
     /// Describes each conditional fault (a fault with `when`) that no run triggered.
-    fn untriggered_traps(&self) -> impl Iterator<Item = String> + '_ {
+    fn untriggered_traps(&self) -> impl Iterator<Item = VerdictReason> + '_ {
         let sprung = |trap: usize| self.totals.sprung.get(trap).is_some_and(|&times| times > 0);
         let traps = self.expectations.traps.iter().enumerate();
         traps.filter(move |(trap, _)| !sprung(*trap)).map(|(_, (line, what))| {
-            format!("the trap `{what}` (line {line} of the scenario) was never triggered")
+            NotApplied.with_text(format!(
+                "the trap `{what}` (line {line} of the scenario) was never triggered"
+            ))
         })
     }
 
     /// If the simulator could not complete any run, returns the first reason. This lets the report mention it once,
     /// instead of once per property.
-    fn simulator_limitation(&self) -> Option<String> {
-        let mut stopped = [builtin::NO_PANIC, builtin::NO_RUNAWAY]
-            .into_iter()
-            .filter_map(|property| self.undecided.get(property));
-        let (_, why) = stopped.find(|undecided| undecided.count == self.ran)?.lowest.first()?;
-        Some(why.clone())
+    fn simulator_limitation(&self) -> Option<VerdictReason> {
+        let stopped_every_run = |property: &&str| {
+            self.undecided.get(property).is_some_and(|runs| runs.count == self.ran)
+        };
+        let property =
+            [builtin::NO_PANIC, builtin::NO_RUNAWAY].into_iter().find(stopped_every_run)?;
+        let (_, why) = self.undecided[property].lowest.first()?;
+        Some(self.undecided_kind(property).with_text(why))
     }
 
-    pub(crate) fn why_undecided(&self, row: &PropertyResult) -> String {
-        let property = row.property;
+    pub(crate) fn why_undecided(&self, property: &'static str, runs: u64) -> VerdictReason {
         let first = self.undecided.get(property).and_then(|found| found.lowest.first());
-        let first = first.map(|(seed, why)| format!("; seed {seed}: {why}"));
-        let (runs, first) = (many(row.undecided, "run"), first.unwrap_or_default());
-        format!("{} could not be decided in {runs}{first}", self.renames().property(property))
+        let first = first.map(|(seed, why)| format!("; seed {seed}: {why}")).unwrap_or_default();
+        let (name, runs) = (self.renames().property(property), many(runs, "run"));
+        self.undecided_kind(property)
+            .with_text(format!("{name} could not be decided in {runs}{first}"))
+    }
+
+    /// The field `undecided` is public, so it can have entries whose kind is not known.
+    fn undecided_kind(&self, property: &str) -> VerdictReasonKind {
+        self.undecided_kinds.get(property).copied().unwrap_or(Undecided)
     }
 
     /// Returns the status of an expectation that was not checked in any run. This is `Exempt` if skipping the check is
     /// acceptable, and otherwise `NotChecked` with the reason.
-    pub(crate) fn unchecked_status(&self, row: &PropertyResult) -> CheckStatus {
-        let (property, enough) = (row.property, self.expectations.enough_seeds);
+    pub(crate) fn unchecked_status(&self, item @ (kind, property): ChecklistItem) -> CheckStatus {
+        let enough = self.expectations.enough_seeds;
         let name = self.renames().expectation(property);
         if let Some(point) =
             sim_scenario::required_point(self.expectations.words.protocol, property)
             && !self.reached.contains_key(point)
         {
-            return CheckStatus::NotChecked(format!(
+            return CheckStatus::NotChecked(NothingToCheck.with_text(format!(
                 "{name} was never checked, because no run reached the coverage point `{point}`"
-            ));
+            )));
         }
-        CheckStatus::NotChecked(match row.tense {
+        CheckStatus::NotChecked(match kind {
             ExpectationKind::Sometimes if self.has_only_failed_attempts(property) => {
-                format!("`{name}` was not tested")
+                NoProgress.with_text(format!("`{name}` was not tested"))
             }
             ExpectationKind::Sometimes | ExpectationKind::Often => {
                 return CheckStatus::Exempt(ExemptionReason::FewerSeedsThan(enough));
             }
             ExpectationKind::Measured if self.compared(property).1.is_empty() => {
-                format!("{name} was never measured")
+                NothingToCheck.with_text(format!("{name} was never measured"))
             }
-            ExpectationKind::Measured => format!(
+            ExpectationKind::Measured => TooFewSeeds.with_text(format!(
                 "{}; run {} seeds to find out whether that is due to chance",
-                self.why_unmet(row),
+                self.why_unmet(item).text,
                 grouped(enough)
-            ),
+            )),
             _ if self.conditions.may_end_early
-                && (row.tense == ExpectationKind::Eventually || property == builtin::SCRIPT)
+                && (kind == ExpectationKind::Eventually || property == builtin::SCRIPT)
                 && self.broken_runs() < self.ran =>
             {
-                format!("{name} was never fully checked, because `run.until` ended the runs first")
+                EndedEarly.with_text(format!("{name} was never fully checked, because `run.until` ended the runs first"))
             }
             ExpectationKind::Eventually
                 if self.conditions.samples_liveness
                     && self.ran < SEEDS_FOR_LIVENESS
                     && self.broken_runs() < self.ran =>
             {
-                format!(
+                LivenessNotSampled.with_text(format!(
                     "{name} was never checked: `swarm: all` checks it on only some seeds; run at least {SEEDS_FOR_LIVENESS} seeds"
-                )
+                ))
             }
             ExpectationKind::Eventually if self.broken_runs() < self.ran => {
-                let within = row.within.unwrap_or(Duration::ZERO);
+                let within = self.time_limit(property).unwrap_or(Duration::ZERO);
                 let why = format!("no run continues for more than {within} after its last fault");
                 let remedy = if property == builtin::REPLY {
                     ", or no request is answered in that time; extend the run, or let clients send requests until it ends"
                 } else {
                     "; extend the run"
                 };
-                format!("{name} was never checked: {why}{remedy}")
+                EndedEarly.with_text(format!("{name} was never checked: {why}{remedy}"))
             }
             _ if self.conditions.inapplicable.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
             _ if self.broken_runs() < self.ran => match self.unchecked_reasons.get(property) {
-                Some(why) => format!("{name} was never checked, because {why}"),
+                Some(why) => NothingToCheck.with_text(format!("{name} was never checked, because {why}")),
                 None if self.latencies.count() == 0 => {
-                    format!("{name} was never checked, because no request was answered")
+                    NoProgress.with_text(format!("{name} was never checked, because no request was answered"))
                 }
-                None => format!("{name} was never checked"),
+                None => NothingToCheck.with_text(format!("{name} was never checked")),
             },
             // This is the implicit check of the script's expected replies. Allow it to be skipped, because a violation
             // that the scenario expects may end every run before the script finishes.
             ExpectationKind::Always if !self.expectations.always.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::CutShort);
             }
-            _ => format!(
+            _ => EndedEarly.with_text(format!(
                 "{name} was never fully checked: every run ended with another violation; check it in \
                  a scenario that does not have that violation"
-            ),
+            )),
         })
     }
 
@@ -256,33 +301,36 @@ impl SweepSummary {
 
     /// Checks whether the runs exercised too little of the protocol to count as a pass, for example because no request
     /// was answered. Returns a message for each such problem.
-    fn nothing_exercised(&self) -> Vec<String> {
+    fn nothing_exercised(&self) -> Vec<VerdictReason> {
         let mut reasons = Vec::new();
         // If any run found a violation, the runs evidently exercised the protocol.
         if self.broken_runs() > 0 {
             return reasons;
         }
         if self.totals.steps == 0 {
-            reasons.push(String::from("no process took a step"));
+            reasons.push(NoProgress.with_text("no process took a step"));
         } else if self.ended_before_any_input() {
-            reasons.push(String::from(
+            reasons.push(EndedEarly.with_text(
                 "every run ended before a timer fired or a message arrived; make the runs longer",
             ));
         }
         if self.expectations.has_clients && self.latencies.count() == 0 {
-            reasons.push(String::from("no request was answered"));
+            reasons.push(NoProgress.with_text("no request was answered"));
         }
         let took_place = |family: &&FaultCategory| self.totals.faults[**family as usize] > 0;
         let planned = &self.expectations.planned;
         if !planned.is_empty() && !planned.iter().any(|family| took_place(&family)) {
-            reasons.push(String::from("no fault was injected"));
+            reasons.push(NotApplied.with_text("no fault was injected"));
         } else {
             let is_missing = |family: &FaultCategory| {
                 self.conditions.scheduled.contains(family) && !took_place(&family)
             };
             let missing = FaultCategory::ALL.into_iter().filter(is_missing);
             reasons.extend(missing.map(|name| {
-                format!("the scenario's {} fault was never injected", KEYS.setting(name.name()))
+                NotApplied.with_text(format!(
+                    "the scenario's {} fault was never injected",
+                    KEYS.setting(name.name())
+                ))
             }));
         }
         if self.judges_sometimes() && !self.conditions.is_schedule_optional {
@@ -293,15 +341,15 @@ impl SweepSummary {
 }
 
 /// Returns a message if a measured value contradicts its theoretical prediction.
-fn contradicted_prediction(estimate: &Estimate, renames: Renames) -> Option<String> {
+fn contradicted_prediction(estimate: &Estimate, renames: Renames) -> Option<VerdictReason> {
     let deviation = estimate.contradiction()?;
     let (_, source) = estimate.measure.law?;
     let side = if deviation < 0.0 { "below" } else { "above" };
     let (name, far) = (renames.point(estimate.measure.name), deviation.abs());
-    Some(format!(
+    Some(PredictionContradicted.with_text(format!(
         "{name} is {far:.1}σ {side} the value predicted by {source}: the runs may be too short for an \
          asymptotic result, or the scenario may not meet its assumptions"
-    ))
+    )))
 }
 
 #[cfg(test)]
@@ -320,21 +368,23 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_passes(verdict: ChecklistVerdict) {
-        assert!(matches!(verdict, ChecklistVerdict::Passed(_)), "{verdict:?}");
+    fn assert_passes(verdict: Verdict) {
+        assert_eq!(verdict.kind, VerdictKind::Passed, "{verdict:?}");
     }
 
-    fn says(expectations: Expectations, reports: &[RunReport]) -> ChecklistVerdict {
+    fn says(expectations: Expectations, reports: &[RunReport]) -> Verdict {
         let mut summary = SweepSummary::new(expectations, 0..reports.len() as u64, 3);
         reports.iter().for_each(|report| summary.add_report(report));
         summary.conclusion()
     }
 
-    fn reason(verdict: ChecklistVerdict) -> String {
-        match verdict {
-            ChecklistVerdict::Inconclusive(why) => why.join("; "),
-            other => panic!("{other:?}"),
-        }
+    fn reason(verdict: Verdict) -> String {
+        assert_eq!(verdict.kind, VerdictKind::Inconclusive, "{verdict:?}");
+        verdict.why().join("; ")
+    }
+
+    fn kinds(verdict: &Verdict) -> (VerdictKind, Vec<VerdictReasonKind>) {
+        (verdict.kind, verdict.reasons.iter().map(|reason| reason.kind).collect())
     }
 
     #[test]
@@ -389,10 +439,10 @@ mod tests {
             summary.conclusion()
         };
         assert_passes(says("45%..55%", 10));
-        let ChecklistVerdict::Unmet(why) = says("60%..70%", 10) else {
-            panic!("50% should be out of range")
-        };
-        assert_eq!(why, ["share is 50%, but the scenario expects 60%..70%"]);
+        assert_eq!(kinds(&says("60%..70%", 4)), (VerdictKind::Inconclusive, vec![TooFewSeeds]));
+        let unmet = says("60%..70%", 10);
+        assert_eq!(kinds(&unmet), (VerdictKind::Unmet, vec![OutOfRange]));
+        assert_eq!(unmet.why(), ["share is 50%, but the scenario expects 60%..70%"]);
         let why = "share is 50%, but the scenario expects 60%..70%; run 10 seeds to find out whether that is due to chance";
         assert_eq!(reason(says("60%..70%", 4)), why);
     }
@@ -426,7 +476,7 @@ mod tests {
         let why = "nothing was checked; coverage point x was missed (coverage is only enforced with 2 or more seeds)";
         assert_eq!(reason(says(expectations(), &[passed()])), why);
         let unmet = says(expectations(), &[passed(), passed()]);
-        assert!(matches!(unmet, ChecklistVerdict::Unmet(_)), "{unmet:?}");
+        assert_eq!(kinds(&unmet), (VerdictKind::Unmet, vec![PointMissed]));
         let mut reached = passed();
         reached.counters.reached.push(("x", 1));
         assert_passes(says(expectations(), &[reached]));
@@ -441,7 +491,7 @@ mod tests {
         };
         assert_passes(says(lesson(), &[RunReport::example(&[], broken("g"))]));
         let kept = says(lesson(), &[RunReport::example(&["g"], None)]);
-        assert!(matches!(kept, ChecklistVerdict::Unmet(_)), "{kept:?}");
+        assert_eq!(kinds(&kept), (VerdictKind::Unmet, vec![ViolationMissing]));
         let scripted = Expectations { scripted: 1, ..lesson() };
         assert_passes(says(scripted, &[RunReport::example(&[], broken("g"))]));
         let more = Expectations { always: vec!["a"], ..lesson() };
@@ -468,6 +518,20 @@ mod tests {
         let groups = groups(&summary);
         let groups: Vec<&str> = groups.iter().map(|(property, _)| *property).collect();
         assert_eq!(groups, ["z", "a", "no_panic"]);
+    }
+
+    #[test]
+    fn the_verdict_keeps_the_kind_of_an_undecided_run() {
+        for (property, of_run, expected) in [
+            ("h", ReasonKind::CheckerBudget, VerdictReasonKind::CheckerBudget),
+            (builtin::NO_PANIC, ReasonKind::Unsupported, VerdictReasonKind::Unsupported),
+        ] {
+            let run =
+                RunReport::example(&[], Some((property, PropertyResult::not_checked(of_run, "x"))));
+            let verdict =
+                says(Expectations { always: vec!["h"], ..Expectations::default() }, &[run]);
+            assert_eq!(kinds(&verdict), (VerdictKind::Inconclusive, vec![expected]));
+        }
     }
 
     #[test]

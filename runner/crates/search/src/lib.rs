@@ -5,6 +5,7 @@
 #![forbid(unsafe_code)]
 
 pub mod budget;
+pub mod conclusion;
 pub mod determinism;
 pub mod explain;
 pub mod explore;

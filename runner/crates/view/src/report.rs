@@ -15,21 +15,19 @@ pub mod plot;
 pub mod scenario_report;
 pub mod service;
 pub mod suite;
-mod tally;
 mod untested;
-mod verdict;
 
 use std::path::{Path, PathBuf};
 
 use sim_core::Duration;
 
-pub use self::verdict::{FinalVerdict, VerdictKind};
 use crate::invocation::CommandPrefix;
 use sim_record::file_parts::ScenarioIdentity;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::Verdict;
 use sim_scenario::{ScenarioSource, path_under};
-use sim_search::determinism::{RunDivergence, parting};
+use sim_search::conclusion::{Conclusion, DeterminismResult, interim_verdict};
 use sim_text::paths;
 
 /// The results of running one scenario on a range of seeds.
@@ -52,22 +50,31 @@ pub struct SweepReport<'a> {
     pub prepared: &'a dyn PreparedScenario,
     /// The aggregated results of all runs.
     pub summary: &'a SweepSummary,
-    /// The result of the determinism check, or `None` if the check was not requested. The check runs seeds twice and
-    /// compares the two runs.
+    /// The result of running seeds twice, if the user asked for that or two runs differ.
     pub determinism: Option<DeterminismResult>,
     /// The verdict, with its reasons.
-    pub ending: FinalVerdict,
+    pub verdict: Verdict,
 }
 
 impl<'a> SweepReport<'a> {
-    /// Creates a report without a determinism check. `path` is the scenario's path as the user typed it.
+    /// Creates the report of a finished sweep. `path` is the scenario's path as the user typed it.
     pub fn new(
+        path: &'a str,
+        source: &'a ScenarioSource,
+        scenario: &'a dyn PreparedScenario,
+        conclusion: &'a Conclusion,
+    ) -> Self {
+        let (verdict, determinism) = (conclusion.verdict.clone(), conclusion.determinism.clone());
+        Self { verdict, determinism, ..Self::interim(path, source, scenario, &conclusion.summary) }
+    }
+
+    /// Creates the report of a sweep that is still running.
+    pub fn interim(
         path: &'a str,
         source: &'a ScenarioSource,
         scenario: &'a dyn PreparedScenario,
         summary: &'a SweepSummary,
     ) -> Self {
-        let ending = FinalVerdict::of(summary, None, false);
         Self {
             path,
             name: &source.name,
@@ -79,13 +86,13 @@ impl<'a> SweepReport<'a> {
             prepared: scenario,
             summary,
             determinism: None,
-            ending,
+            verdict: interim_verdict(summary),
         }
     }
 
-    /// An interim report for a sweep that is still running.
+    /// Returns this report without its final verdict.
     pub fn unfinished(&self) -> Self {
-        Self { ending: FinalVerdict::of(self.summary, None, true), determinism: None, ..*self }
+        Self { verdict: interim_verdict(self.summary), determinism: None, ..*self }
     }
 
     /// Returns the information that identifies the scenario in result files.
@@ -150,40 +157,5 @@ impl ExecutionDetails<'_> {
     /// The command that replays a seed on this machine.
     pub(crate) fn replay(&self, report: &SweepReport<'_>, seed: u64) -> String {
         self.invocation.replay(report.path, seed, report.overrides)
-    }
-}
-
-/// The result of checking determinism by running seeds twice.
-#[derive(Clone, Debug)]
-pub struct DeterminismResult {
-    /// The number of seeds that ran twice.
-    pub seeds: u64,
-    /// The first seed whose two runs differ.
-    pub difference: Option<NondeterministicSeed>,
-}
-
-/// A seed that produced two different runs, which shows that the protocol is not deterministic.
-#[derive(Clone, Debug)]
-pub struct NondeterministicSeed {
-    /// The nondeterministic seed.
-    pub seed: u64,
-    /// The first event at which the runs differ, or `None` if the difference could not be reproduced.
-    pub parting: Option<RunDivergence>,
-}
-
-impl NondeterministicSeed {
-    /// Explains why two runs of a Linux program can differ although all of its system calls are simulated.
-    pub const PROCESSOR_HINT: &str = "The processor is a possible cause: sim cannot always intercept the \
-        instructions `rdrand`, `rdseed` and `cpuid`. It misses those in generated code.";
-
-    /// Runs the scenario again with the same seed. If the new run's fingerprint differs from `fingerprint`, returns a
-    /// description of the difference.
-    pub fn on_repetition(
-        scenario: &dyn PreparedScenario,
-        seed: u64,
-        fingerprint: u64,
-    ) -> Option<Self> {
-        let is_same = scenario.worker().run(seed).fingerprint == fingerprint;
-        (!is_same).then(|| Self { seed, parting: parting(scenario, seed) })
     }
 }

@@ -1,6 +1,5 @@
 //! Lets a unit test run a scenario and assert that it passes.
 
-use std::ops::ControlFlow;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
@@ -8,9 +7,12 @@ use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::text_trace_options::TextTraceOptions;
+use sim_record::verdict::tally::describe_violations;
+use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
-use sim_search::sweep::{SweepSettings, sweep};
-use sim_view::report::{DeterminismResult, FinalVerdict, NondeterministicSeed, VerdictKind};
+use sim_search::budget::TimeBudget;
+use sim_search::conclusion::{Conclusion, Sweep};
+use sim_search::sweep::SweepSettings;
 
 /// Asserts that a scenario passes on all of its seeds, and in every configuration if it has a `matrix`. This is meant
 /// to be called from a `#[test]`. `set` overrides values in the scenario, as `--set` does.
@@ -60,25 +62,20 @@ fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
         notes: WorkerOptions { signatures: true, coverage: false },
         stop: &AtomicBool::new(false),
     };
-    let mut first = None;
-    let summary = sweep(scenario, &plan, |_, outcome| {
-        first.get_or_insert((outcome.seed, outcome.fingerprint));
-        ControlFlow::Continue(())
-    });
-    let difference = first.and_then(|(seed, fingerprint)| {
-        NondeterministicSeed::on_repetition(scenario, seed, fingerprint)
-    });
-    let parting = difference.as_ref().and_then(|difference| difference.parting.clone());
-    let ending =
-        FinalVerdict::of(&summary, Some(&DeterminismResult { seeds: 1, difference }), false);
-    if ending.word == VerdictKind::Passed {
+    let conclusion = Sweep::new(scenario, plan).run_and_conclude(TimeBudget::new(None));
+    let Conclusion { verdict, summary, .. } = &conclusion;
+    if verdict.kind() == VerdictKind::Passed {
         return None;
     }
     // Say "broken" instead of "violated" for backward compatibility: the tests that `sim new` generates match this
     // message with `#[should_panic = "PROPERTY was broken"]`.
-    let why = ending.why.join("; ").replace(" violated in ", " broken in ");
-    let mut report = format!("{}: {why}", ending.word.name().to_uppercase());
-    if let Some(parting) = parting {
+    let text = |reason: &VerdictReason| match reason.kind {
+        VerdictReasonKind::Violation => describe_violations(summary, false, "broken"),
+        _ => Some(reason.text.clone()),
+    };
+    let why = verdict.reasons().iter().filter_map(text).collect::<Vec<_>>().join("; ");
+    let mut report = format!("{}: {why}", verdict.kind().name().to_uppercase());
+    if let Some(parting) = conclusion.difference().and_then(|seed| seed.parting.clone()) {
         let told = |event: Option<String>| event.unwrap_or_else(|| "(no more events)".into());
         let (first, second) = (told(parting.first), told(parting.second));
         report += &format!("\nThe runs diverge at event {}:\n  {first}\n  {second}", parting.event);

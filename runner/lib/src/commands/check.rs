@@ -21,6 +21,7 @@ use crate::commands::args::CheckArgs;
 use sim_record::checklist::{CheckStatus, Checklist};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
+use sim_record::verdict::VerdictReasonKind;
 use sim_scenario::{ScenarioDiagnostic, ScenarioErrors};
 use sim_text::files;
 use sim_text::paths::shown;
@@ -86,11 +87,11 @@ fn finish(
     let status = match &judged.verdict {
         Verdict::Holds => CheckStatus::Held,
         Verdict::Violated(_) => CheckStatus::Violated,
-        Verdict::Exhausted | Verdict::Unknown(_) => {
-            CheckStatus::NotChecked("the history is undecided".into())
-        }
+        Verdict::Exhausted | Verdict::Unknown(_) => CheckStatus::NotChecked(
+            VerdictReasonKind::Undecided.with_text("the history is undecided"),
+        ),
     };
-    let code = Checklist::of_results([("the history", status)]).conclusion().exit_code();
+    let code = Checklist::of_results([("the history", status)]).conclusion().kind().exit_code();
     Ok((check_report::other_models(&judged), check_report::json(&judged), code))
 }
 

@@ -27,6 +27,8 @@ use sim_core::Duration;
 
 use self::course::Course;
 use self::grader::Grader;
+#[cfg(test)]
+pub(super) use self::grader::grade;
 use self::language::{Language, PythonRuntime};
 use self::lesson::ExerciseSession;
 use self::progress::LearnerProgress;

@@ -2,39 +2,37 @@
 //! presents the results in a table.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::atomic::Ordering;
 
 use sim_core::Duration;
 
 use super::planned::PlannedScenario;
-use super::run::{ScenarioJob, account_for_unfinished, describe_overdue, plan, stopped};
-use super::{log_patterns, repetition};
+use super::run::{ScenarioJob, plan, stopped_by_budget};
 use crate::commands::args::RunArgs;
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::VerdictKind;
 use sim_scenario::{Matrix, ScenarioSource};
+use sim_search::conclusion::Conclusion;
 use sim_search::progress::{TaskProgress, so_far};
-use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds, within};
-use sim_search::unfinished::UnfinishedSeeds;
+use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds};
 use sim_text::paths;
 use sim_text::words::{listed, many};
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
-use sim_view::report::{
-    DeterminismResult, ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human, plot,
-};
+use sim_view::report::{ExecutionDetails, SweepReport, human, plot};
 
 /// Returns an error if the command line has options that cannot be used with a `matrix` scenario.
 pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
-    if args.coverage || args.verify_determinism.is_some() || args.shard.is_some() {
+    if args.coverage || args.shard.is_some() {
         anyhow::bail!(
-            "--coverage, --shard and --verify-determinism cannot be used with a scenario that \
-             has a `matrix`: remove it with --set matrix=null"
+            "--coverage and --shard cannot be used with a scenario that has a `matrix`: \
+             remove it with --set matrix=null"
         );
     }
     Ok(())
@@ -81,31 +79,23 @@ pub(super) fn run(
     results::withdraw_pass(&args.out, name);
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
-        let plan = plan(args, scenario, stop);
+        let sweep = plan(args, scenario, stop);
         let budget = task.budget.share(cells.len() - place);
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
         let folder = &folders[place];
-        let ended = |summary: &SweepSummary,
-                     unfinished: &UnfinishedSeeds,
-                     overdue: &[SeedProgress],
-                     determinism: Option<DeterminismResult>| {
-            let interrupted =
-                stop.load(Ordering::Relaxed) && (!summary.is_complete() || !overdue.is_empty());
-            let mut ending = FinalVerdict::of(summary, determinism.as_ref(), interrupted);
-            ending.why.extend(describe_overdue(overdue));
-            account_for_unfinished(&mut ending, summary, unfinished);
+        let ended = |conclusion: &Conclusion| {
+            let Conclusion { summary, unfinished, .. } = conclusion;
             let mut report = SweepReport {
                 name: folder,
-                ending,
-                determinism,
-                ..SweepReport::new(&path, source, scenario, summary)
+                ..SweepReport::new(&path, source, scenario, conclusion)
             };
             let results = results::write(&args.out, &report, args.max_failures, args.prune)?;
-            report.ending.why.extend(stopped(unfinished));
-            let word = report.ending.word;
+            report.verdict.add_reasons(unfinished.stopped().as_deref().map(stopped_by_budget));
+            let word = report.verdict.kind();
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
-            let session = ExecutionDetails { elapsed, jobs: plan.jobs, invocation, results };
+            let session =
+                ExecutionDetails { elapsed, jobs: sweep.settings.jobs, invocation, results };
             let cell_reports = (word != VerdictKind::Passed).then(|| CellReport {
                 violated: (word == VerdictKind::Failed)
                     .then(|| summary.failures.keys().copied().collect()),
@@ -121,7 +111,7 @@ pub(super) fn run(
             anyhow::Ok((
                 MatrixRow {
                     cell,
-                    ending: report.ending,
+                    verdict: report.verdict,
                     seeds,
                     service,
                     figures,
@@ -133,38 +123,34 @@ pub(super) fn run(
                 broken,
             ))
         };
-        let mut so_far = SaveThrottle::default();
-        let mut first_fingerprint = None;
-        let (mut summary, unfinished) =
-            within(budget, scenario, &plan, SummaryDetail::Totals, |summary, event| match event {
-                SweepEvent::Counted(outcome) => {
-                    first_fingerprint.get_or_insert(outcome.fingerprint);
-                    progress.is_at(|| about(&labels, summary, &[]));
-                    if so_far.is_due() {
-                        let report = SweepReport::new(&path, source, scenario, summary);
-                        results::write_interim(&args.out, &SweepReport { name: folder, ..report });
-                    }
-                }
-                SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
-                SweepEvent::Overdue(seeds) => {
-                    progress.over();
-                    let ended = ended(summary, &UnfinishedSeeds::default(), seeds, None)
-                        .map(|cell| grid.add(cell));
-                    task.report_and_exit(ended.and_then(|()| grid.report()));
-                }
-            });
-        log_patterns::review(&mut summary, scenario, args.coverage);
-        let determinism = first_fingerprint
-            .filter(|_| scenario.runs_natively())
-            .and_then(|fingerprint| repetition::of_first_seed(scenario, &summary, fingerprint))
-            .or_else(|| repetition::of_failures(scenario, &summary, args.max_failures));
-        grid.add(ended(&summary, &unfinished, &[], determinism)?);
-        grid.stopped.extend(unfinished.stopped().map(|seeds| format!("{seeds} ({labels})")));
+        let mut show_progress = |summary: &SweepSummary, event: SweepEvent<'_>| match event {
+            SweepEvent::Counted(_) => progress.is_at(|| about(&labels, summary, &[])),
+            SweepEvent::Waits(seeds) => progress.is_at(|| about(&labels, summary, seeds)),
+            SweepEvent::Overdue(seeds) => {
+                progress.over();
+                let ended = ended(&Conclusion::abandoned(summary, seeds)).map(|it| grid.add(it));
+                task.report_and_exit(ended.and_then(|()| grid.report()));
+            }
+        };
+        let mut throttle = SaveThrottle::default();
+        let result = sweep.run(budget, SummaryDetail::Totals, |summary, event| {
+            if matches!(event, SweepEvent::Counted(_)) && throttle.is_due() {
+                let report = SweepReport::interim(&path, source, scenario, summary);
+                results::write_interim(&args.out, &SweepReport { name: folder, ..report });
+            }
+            show_progress(summary, event);
+            ControlFlow::Continue(())
+        });
+        let summary = result.summary().clone();
+        let conclusion = sweep.conclude(result, |_, event| show_progress(&summary, event));
+        grid.add(ended(&conclusion)?);
+        let stopped = conclusion.unfinished.stopped();
+        grid.stopped.extend(stopped.map(|seeds| format!("{seeds} ({labels})")));
         if tables.is_due() {
             grid.place()?;
         }
         progress.seen(&labels);
-        if grid.rows.last().is_some_and(|row| row.ending.word == VerdictKind::Interrupted) {
+        if grid.rows.last().is_some_and(|row| row.verdict.kind() == VerdictKind::Interrupted) {
             break;
         }
     }
@@ -250,12 +236,12 @@ impl<'a> MatrixResults<'a> {
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
         let Self { source, matrix, rows, cell_reports, broken, stopped, clock, .. } = self;
-        let mut ending = grid::verdict(matrix, rows);
+        let mut verdict = grid::verdict(matrix, rows);
         if !stopped.is_empty() {
-            ending.why.push(format!("stopped by --budget: {}", listed(stopped)));
+            verdict.add_reasons([stopped_by_budget(&listed(stopped))]);
         }
         let path = paths::shown(&source.path);
-        let verdict = human::verdict(&ending).join("\n");
+        let last_lines = human::verdict(&verdict).join("\n");
         let cell_reports = distinct_reports(cell_reports, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();
@@ -266,12 +252,12 @@ impl<'a> MatrixResults<'a> {
             seeds,
             ran: format!("{}, {}", many(rows.len() as u64, "cell"), many(seeds, "seed")),
             elapsed,
-            summary: format!("{table}\n{cell_reports}{results}\n\n{verdict}\n"),
-            brief: format!("{cell_reports}{verdict}\n"),
+            summary: format!("{table}\n{cell_reports}{results}\n\n{last_lines}\n"),
+            brief: format!("{cell_reports}{last_lines}\n"),
             json,
             broken: broken.clone(),
             details: None,
-            ending,
+            verdict,
             path,
         })
     }

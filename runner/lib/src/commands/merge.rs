@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
 
 use anyhow::{Context as _, bail};
 use clap::Args;
@@ -11,22 +12,21 @@ use sim_core::Duration;
 
 use super::args::{FormatArg, FormatArgParser};
 use super::reports::ReportWriter;
-use super::{log_patterns, repetition};
 use crate::commands::results;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
+use sim_search::conclusion::{NondeterministicSeed, Sweep, SweepResult};
+use sim_search::sweep::SweepSettings;
 use sim_text::words::many;
 use sim_view::invocation::{CommandPrefix, quoted};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::ScenarioReport;
-use sim_view::report::{
-    ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport, VerdictKind, human,
-    no_result,
-};
+use sim_view::report::{ExecutionDetails, SweepReport, human, no_result};
 use sim_view::terminal::ColorMode;
 
 #[derive(Args, Debug)]
@@ -82,26 +82,50 @@ pub(super) fn merge(
         let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
         why.extend(describe_violations(&sweep, &summary, &invocation));
         let code = VerdictKind::Inconclusive.exit_code();
-        reports.add(no_result::report(&sweep.scenario.path, &why.join("\n"), code))?;
+        let kind = VerdictReasonKind::ShardsMissing;
+        reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), code))?;
         return reports.finish();
     }
-    log_patterns::review(&mut summary, scenario, sweep.coverage);
-    let determinism = first
-        .filter(|_| repetition::is_due(scenario, &summary))
-        .and_then(|fingerprint| repetition::of_first_seed(scenario, &summary, fingerprint));
-    let report = SweepReport {
-        ending: FinalVerdict::of(&summary, determinism.as_ref(), false),
-        determinism,
-        ..SweepReport::new(&sweep.scenario.path, &source, scenario, &summary)
+    let first = match args.any_build || sweep.program == shards::program() {
+        true => first,
+        false => first.map(|stored| own_first_fingerprint(scenario, &mut summary, stored)),
     };
+    let settings = SweepSettings {
+        seeds: sweep.seeds.clone(),
+        jobs: 1,
+        fail_fast: false,
+        remembered: sweep.remembered,
+        notes: WorkerOptions { signatures: true, coverage: sweep.coverage },
+        stop: &AtomicBool::new(false),
+    };
+    let conclusion =
+        Sweep::new(scenario, settings).conclude(SweepResult::of_shards(summary, first), |_, _| {});
+    let report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
     check_failures(scenario, &report, sweep.max_failures)?;
     drop(ends);
     let results = results::write(&args.out, &report, sweep.max_failures, args.prune)?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
-    let seeds = human::seeds_of(&summary);
-    let options = reports.options(catalogue, &summary);
+    let seeds = human::seeds_of(report.summary);
+    let options = reports.options(catalogue, report.summary);
     reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds, options)?)?;
     reports.finish()
+}
+
+/// Runs the first seed of shards that another build wrote. Comparing a repetition with the `stored` fingerprint would be
+/// wrong, because two builds may differ, for example by a corrected bug, although each is deterministic.
+fn own_first_fingerprint(
+    scenario: &dyn PreparedScenario,
+    summary: &mut SweepSummary,
+    stored: u64,
+) -> u64 {
+    let seed = summary.seeds.start;
+    let own = scenario.worker().report(seed).fingerprint;
+    if own != stored {
+        summary.add_setting_warnings(vec![format!(
+            "these results describe the build that ran the shards; this build runs seed {seed} differently"
+        )]);
+    }
+    own
 }
 
 /// Finds the shard files and checks that they all belong to the same sweep.
@@ -247,7 +271,7 @@ fn check_failures(
     let summary = report.summary;
     for failure in summary.failures.keys().flat_map(|property| summary.to_keep(property, most)) {
         let seed = failure.seed;
-        if worker.run(seed).fingerprint != failure.fingerprint {
+        if worker.report(seed).fingerprint != failure.fingerprint {
             let hint = scenario
                 .runs_natively()
                 .then(|| format!(". {}", NondeterministicSeed::PROCESSOR_HINT));

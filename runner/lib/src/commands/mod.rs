@@ -9,14 +9,12 @@ mod explore;
 mod failing;
 pub(crate) mod learn;
 mod list;
-mod log_patterns;
 mod matrix;
 pub(crate) mod merge;
 pub(crate) mod new;
 pub(crate) mod outputs;
 mod planned;
 pub(crate) mod play;
-mod repetition;
 mod replay;
 mod reports;
 mod results;
@@ -25,6 +23,8 @@ mod shard;
 mod shell;
 mod shrink;
 pub(crate) mod test;
+#[cfg(test)]
+mod tests;
 pub(crate) mod usage;
 mod zoo;
 

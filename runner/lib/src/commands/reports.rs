@@ -12,10 +12,10 @@ use crate::commands::args::FormatArg;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::VerdictKind;
 use sim_search::sweep::SummaryDetail;
 use sim_text::files::write_atomically;
 use sim_text::paths;
-use sim_view::report::VerdictKind;
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::suite::SuiteReport;
@@ -69,7 +69,7 @@ impl<'a> ReportWriter<'a> {
     ) -> ReportOptions<'c> {
         const DRAWN_RUNS: usize = 3;
         let reports = self.reports.borrow();
-        let failed = reports.iter().filter(|report| report.ending.word == VerdictKind::Failed);
+        let failed = reports.iter().filter(|report| report.verdict.kind() == VerdictKind::Failed);
         let drawn_runs = match (self.has_html(), self.is_single_scenario()) {
             (false, _) => 0,
             (true, true) => DRAWN_RUNS,
@@ -126,7 +126,7 @@ impl<'a> ReportWriter<'a> {
     /// failed and `--fail-fast` is set.
     pub(super) fn should_stop(&self, fail_fast: bool) -> bool {
         let reports = self.reports.borrow();
-        let last = reports.last().map(|report| report.ending.word);
+        let last = reports.last().map(|report| report.verdict.kind());
         last == Some(VerdictKind::Interrupted) || fail_fast && last == Some(VerdictKind::Failed)
     }
 
@@ -148,7 +148,7 @@ impl<'a> ReportWriter<'a> {
             report_error(self.color, &error);
             return Ok(EXIT_ERROR);
         }
-        let word = suite.ending().word;
+        let word = suite.verdict().kind();
         Ok(if !deferred_errors.is_empty() && word != VerdictKind::Interrupted {
             EXIT_ERROR
         } else {

@@ -23,11 +23,12 @@ use sim_record::run::saved_failure::{self, SavedFailureFile};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::summary::Failure;
+use sim_record::verdict::VerdictKind;
 use sim_text::files::{ensure_folder_writable, write_atomically};
 use sim_text::inputs;
 use sim_text::outputs::{self, FileKind};
 use sim_view::report::json::JsonSweepReport;
-use sim_view::report::{SavedResults, SweepReport, VerdictKind, grid, plot};
+use sim_view::report::{SavedResults, SweepReport, grid, plot};
 
 /// Checks in advance that the results folder is writable.
 pub(crate) fn ensure_writable(out: &Path, name: &str) -> anyhow::Result<()> {
@@ -87,7 +88,7 @@ impl SaveThrottle {
 /// Writes an interim summary. Errors are ignored here, because a persistent error will be reported when the final
 /// results are written.
 pub(crate) fn write_interim(out: &Path, report: &SweepReport<'_>) {
-    let _ = write_summary(&folder_of(out, report.name), &report.unfinished());
+    let _ = write_summary(&folder_of(out, report.name), report);
 }
 
 fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> {
@@ -121,7 +122,7 @@ pub(crate) fn write(
         }
     }
     // Do not prune after Ctrl-C, which may mean that the user has changed their mind.
-    let saved = failures.finish(prune && report.ending.word != VerdictKind::Interrupted)?;
+    let saved = failures.finish(prune && report.verdict.kind() != VerdictKind::Interrupted)?;
     write_summary(&folder, report)?;
     Ok(Some(saved))
 }

@@ -1,7 +1,7 @@
 //! `sim run`: runs each scenario on many seeds (a sweep), and reports the results.
 
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
 use sim_core::hash::content;
@@ -9,28 +9,22 @@ use sim_core::subject::Flaw;
 
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
-use super::{exit_code, log_patterns, matrix, repetition, shard, threads};
+use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::{panics, signals};
-use sim_record::summary::SweepSummary;
+use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
-use sim_search::determinism::parting;
+use sim_search::conclusion::{Conclusion, Sweep};
 use sim_search::progress::SweepProgress;
-use sim_search::sweep::{
-    SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, watched, within,
-};
-use sim_search::unfinished::UnfinishedSeeds;
+use sim_search::sweep::{SweepEvent, SweepSettings};
 use sim_text::paths;
 use sim_view::invocation::CommandPrefix;
 use sim_view::report::scenario_report::ScenarioReport;
-use sim_view::report::{
-    DeterminismResult, ExecutionDetails, FinalVerdict, NondeterministicSeed, SweepReport,
-    VerdictKind, human,
-};
+use sim_view::report::{ExecutionDetails, SweepReport, human};
 use sim_view::terminal::ColorMode;
 
 pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> anyhow::Result<u8> {
@@ -106,29 +100,47 @@ impl ScenarioJob<'_> {
     }
 }
 
-/// Runs one scenario on all selected seeds, reruns the first seeds to check determinism, and reports the result.
+/// Runs one scenario on all selected seeds, and reports the result.
 fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
-    let ScenarioJob { args, planned: PlannedScenario { source, .. }, stop, invocation, .. } = *task;
-    install_panic_hint(invocation, source);
-    let requested = args.verify_determinism.map(|verify| verify.0);
-    let (plan, path) = (plan(args, scenario, stop), paths::shown(&source.path));
-    let sweeper =
-        SweepRunner { task, scenario, plan, path, seeds_to_rerun: requested.unwrap_or(1) };
-
-    let (mut summary, unfinished, fingerprints, elapsed) = sweeper.first_pass();
-    log_patterns::review(&mut summary, scenario, args.coverage);
-    let swept = SweepResult { summary: &summary, unfinished: &unfinished, overdue: &[], elapsed };
-
-    let is_compared = requested.is_some() || repetition::is_due(scenario, &summary);
-    let determinism = is_compared.then(|| sweeper.check_determinism(&fingerprints, &swept));
-    // If the user did not ask for the determinism check, only report its result when it found a difference.
-    let determinism = determinism.filter(|found| requested.is_some() || found.difference.is_some());
-    let determinism = match determinism {
-        Some(DeterminismResult { difference: Some(_), .. }) => determinism,
-        _ => repetition::of_failures(scenario, &summary, args.max_failures).or(determinism),
+    let ScenarioJob { args, planned: PlannedScenario { source, .. }, reports, budget, .. } = *task;
+    install_panic_hint(task.invocation, source);
+    let (sweep, path) = (plan(args, scenario, task.stop), paths::shown(&source.path));
+    let what = match reports.is_single_scenario() {
+        true => String::from("run"),
+        false => format!("of {} ({}) run", source.name, reports.place()),
     };
+    let seeds = sweep.settings.seeds.end - sweep.settings.seeds.start;
+    let mut progress = SweepProgress::new(what, seeds, args.quiet, budget);
+    let mut throttle = SaveThrottle::default();
+    let result = sweep.run(budget, reports.detail(), |summary, event| {
+        progress.update(summary, &event);
+        match event {
+            SweepEvent::Counted(_) if throttle.is_due() => {
+                let report = SweepReport::interim(&path, source, scenario, summary);
+                results::write_interim(&args.out, &report);
+            }
+            SweepEvent::Overdue(overdue) => {
+                let conclusion = Conclusion::abandoned(summary, overdue);
+                task.report_and_exit(save_results(task, &sweep, &conclusion, progress.over()));
+            }
+            SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
+        }
+        ControlFlow::Continue(())
+    });
+    let (elapsed, summary) = (progress.over(), result.summary().clone());
 
-    task.reports.add(sweeper.conclude(&swept, determinism)?)
+    let mut progress =
+        SweepProgress::new("rerun", result.seeds_to_repeat(), args.quiet, TimeBudget::new(None));
+    let conclusion = sweep.conclude(result, |repeated, event| {
+        progress.update(repeated, &event);
+        if let SweepEvent::Overdue(overdue) = event {
+            progress.over();
+            let conclusion = Conclusion::abandoned(&summary, overdue);
+            task.report_and_exit(save_results(task, &sweep, &conclusion, elapsed));
+        }
+    });
+    progress.over();
+    reports.add(save_results(task, &sweep, &conclusion, elapsed)?)
 }
 
 /// Configures the panic handler so that, if the simulator itself panics, it prints a command that replays the seed that
@@ -138,211 +150,76 @@ pub(super) fn install_panic_hint(invocation: &CommandPrefix, source: &ScenarioSo
     panics::hint_with(move |seed| invocation.replay(&paths::shown(&path), seed, &overrides));
 }
 
-/// Runs one scenario on many seeds, checks that the runs are deterministic, and builds the report.
-struct SweepRunner<'a> {
-    task: &'a ScenarioJob<'a>,
-    scenario: &'a dyn PreparedScenario,
-    plan: SweepSettings<'a>,
-    /// The scenario's path, as displayed in reports.
-    path: String,
-    /// The maximum number of seeds to rerun for the determinism check.
-    seeds_to_rerun: u64,
-}
-
-impl SweepRunner<'_> {
-    /// Runs each seed once. Returns the summary, the seeds that were stopped because the time budget expired, the run
-    /// fingerprints for the determinism check, and the elapsed time.
-    fn first_pass(&self) -> (SweepSummary, UnfinishedSeeds, Vec<u64>, Duration) {
-        let ScenarioJob { args, reports, planned: PlannedScenario { source, .. }, budget, .. } =
-            *self.task;
-        let what = match reports.is_single_scenario() {
-            true => String::from("run"),
-            false => format!("of {} ({}) run", source.name, reports.place()),
-        };
-        let seeds = self.plan.seeds.end - self.plan.seeds.start;
-        let mut progress = SweepProgress::new(what, seeds, args.quiet, budget);
-        let (mut fingerprints, mut so_far) = (Vec::new(), SaveThrottle::default());
-        let (plan, detail) = (&self.plan, reports.detail());
-        let (summary, unfinished) =
-            within(budget, self.scenario, plan, detail, |summary, event| {
-                progress.update(summary, &event);
-                match event {
-                    SweepEvent::Counted(outcome) => {
-                        if summary.ran <= self.seeds_to_rerun {
-                            fingerprints.push(outcome.fingerprint);
-                        }
-                        if so_far.is_due() {
-                            let report =
-                                SweepReport::new(&self.path, source, self.scenario, summary);
-                            results::write_interim(&args.out, &report);
-                        }
-                    }
-                    SweepEvent::Overdue(overdue) => {
-                        let (unfinished, elapsed) = (&UnfinishedSeeds::default(), progress.over());
-                        let swept = SweepResult { summary, unfinished, overdue, elapsed };
-                        self.task.report_and_exit(self.conclude(&swept, None));
-                    }
-                    SweepEvent::Waits(_) => {}
-                }
-            });
-        (summary, unfinished, fingerprints, progress.over())
+/// Writes the result files of a sweep, and returns its report.
+fn save_results(
+    task: &ScenarioJob<'_>,
+    sweep: &Sweep<'_>,
+    conclusion: &Conclusion,
+    elapsed: Duration,
+) -> anyhow::Result<ScenarioReport> {
+    let ScenarioJob { args, planned, reports, invocation, .. } = *task;
+    let PlannedScenario { source, written, flaw, .. } = planned;
+    let Conclusion { summary, unfinished, .. } = conclusion;
+    let path = paths::shown(&source.path);
+    let mut report = SweepReport::new(&path, source, sweep.scenario, conclusion);
+    if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
+        report.verdict.add_reasons(undetected_flaw_hint(flaw, conclusion));
     }
-
-    /// Reruns the first few seeds, and compares each run's fingerprint with the original. The worker threads pick up
-    /// seeds in an unpredictable order, so this also detects state that leaks from one run into the next.
-    fn check_determinism(
-        &self,
-        fingerprints: &[u64],
-        swept: &SweepResult<'_>,
-    ) -> DeterminismResult {
-        let (from, count) = (self.plan.seeds.start, fingerprints.len() as u64);
-        let (seeds, notes) = (from..from + count, WorkerOptions::default());
-        let plan = SweepSettings { seeds, fail_fast: false, remembered: 0, notes, ..self.plan };
-        let is_quiet = self.task.args.quiet;
-        let mut progress = SweepProgress::new("rerun", count, is_quiet, TimeBudget::new(None));
-        let (mut first_pass, mut differs) = (fingerprints.iter(), None);
-        let again = watched(self.scenario, &plan, SummaryDetail::Totals, |summary, event| {
-            progress.update(summary, &event);
-            match event {
-                SweepEvent::Counted(outcome) if first_pass.next() != Some(&outcome.fingerprint) => {
-                    differs = Some(outcome.seed);
-                    return ControlFlow::Break(());
-                }
-                SweepEvent::Overdue(overdue) => {
-                    progress.over();
-                    self.task
-                        .report_and_exit(self.conclude(&SweepResult { overdue, ..*swept }, None));
-                }
-                SweepEvent::Counted(_) | SweepEvent::Waits(_) => {}
-            }
-            ControlFlow::Continue(())
-        });
-        progress.over();
-        let difference =
-            |seed| NondeterministicSeed { seed, parting: parting(self.scenario, seed) };
-        DeterminismResult { seeds: again.ran, difference: differs.map(difference) }
+    if summary.ran == 0 && unfinished.stopped().is_some() {
+        results::withdraw_pass(&args.out, &source.name);
     }
-
-    /// Computes the verdict, writes the results and returns the report.
-    fn conclude(
-        &self,
-        swept: &SweepResult<'_>,
-        determinism: Option<DeterminismResult>,
-    ) -> anyhow::Result<ScenarioReport> {
-        let ScenarioJob { args, planned, reports, stop, invocation, .. } = *self.task;
-        let PlannedScenario { source, written, flaw, .. } = planned;
-        let SweepResult { summary, unfinished, overdue, elapsed } = *swept;
-        let compared = determinism.as_ref();
-        let is_cut = !summary.is_complete()
-            || !overdue.is_empty()
-            || compared.is_some_and(|found| {
-                found.difference.is_none() && found.seeds < summary.ran.min(self.seeds_to_rerun)
-            });
-        let mut ending =
-            FinalVerdict::of(summary, compared, stop.load(Ordering::Relaxed) && is_cut);
-        ending.why.extend(describe_overdue(overdue));
-        account_for_unfinished(&mut ending, summary, unfinished);
-        if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
-            ending.why.extend(undetected_flaw_hint(flaw, summary, &ending));
-        }
-        let report = SweepReport::new(&self.path, source, self.scenario, summary);
-        let mut report = SweepReport { ending, determinism, ..report };
-        if summary.ran == 0 && unfinished.stopped().is_some() {
-            results::withdraw_pass(&args.out, &source.name);
-        }
-        let results = results::write(&args.out, &report, args.max_failures, args.prune);
-        let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
-        // Add the note about stopped seeds only after the result files have been written. This keeps the files
-        // identical to what running just the completed seeds without `--budget` would produce.
-        report.ending.why.extend(stopped(unfinished));
-        let session = ExecutionDetails { elapsed, jobs: self.plan.jobs, invocation, results };
-        let seeds = match unfinished.stopped() {
-            Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
-            None => human::seeds_of(summary),
-        };
-        let options = reports.options(self.task.catalogue, summary);
-        Ok(ScenarioReport::of_sweep(report, &session, written, seeds, options)?)
-    }
+    let results = results::write(&args.out, &report, args.max_failures, args.prune);
+    let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
+    // Add the note about stopped seeds only after the result files have been written. This keeps the files
+    // identical to what running just the completed seeds without `--budget` would produce.
+    report.verdict.add_reasons(unfinished.stopped().as_deref().map(stopped_by_budget));
+    let session = ExecutionDetails { elapsed, jobs: sweep.settings.jobs, invocation, results };
+    let seeds = match unfinished.stopped() {
+        Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),
+        None => human::seeds_of(summary),
+    };
+    let options = reports.options(task.catalogue, summary);
+    Ok(ScenarioReport::of_sweep(report, &session, written, seeds, options)?)
 }
 
 /// If all runs passed even though a deliberate bug is enabled, returns a hint that names a scenario that does expose
 /// the bug.
 fn undetected_flaw_hint(
     (flaw, scenario): (&Flaw, &str),
-    summary: &SweepSummary,
-    ending: &FinalVerdict,
-) -> Option<String> {
-    let is_hidden = ending.word == VerdictKind::Passed && summary.broken_runs() == 0;
+    Conclusion { verdict, summary, .. }: &Conclusion,
+) -> Option<VerdictReason> {
+    let is_hidden = verdict.kind() == VerdictKind::Passed && summary.broken_runs() == 0;
     let name = summary.renames().flaw(flaw.name);
     is_hidden.then(|| {
-        format!("the flaw {name} caused no violation here; the scenario {scenario} exposes it")
+        VerdictReasonKind::FlawNotExposed.with_text(format!(
+            "the flaw {name} caused no violation here; the scenario {scenario} exposes it"
+        ))
     })
 }
 
-/// The result of a sweep, which may have ended before all its seeds had run.
-struct SweepResult<'a> {
-    summary: &'a SweepSummary,
-    unfinished: &'a UnfinishedSeeds,
-    /// If the sweep was interrupted, the seeds that were still running when it gave up waiting for them.
-    overdue: &'a [SeedProgress],
-    elapsed: Duration,
+/// Returns the note that these seeds were cut short because the time budget expired.
+pub(super) fn stopped_by_budget(seeds: &str) -> VerdictReason {
+    VerdictReasonKind::Budget.with_text(format!("stopped by --budget: {seeds}"))
 }
 
-/// Returns a message that lists the seeds that were still running when an interrupted sweep ended, if there were any.
-pub(super) fn describe_overdue(overdue: &[SeedProgress]) -> Option<String> {
-    let seeds = describe_slow_seeds(overdue);
-    (!seeds.is_empty()).then(|| format!("still running: {seeds}"))
-}
-
-/// Describes the seeds that were cut short because the time budget expired, if there are any.
-pub(super) fn stopped(unfinished: &UnfinishedSeeds) -> Option<String> {
-    unfinished.stopped().map(|seeds| format!("stopped by --budget: {seeds}"))
-}
-
-/// Makes the verdict inconclusive if the time budget expired before any seed finished, or if a seed violated a property
-/// too late to be included in the summary.
-pub(super) fn account_for_unfinished(
-    ending: &mut FinalVerdict,
-    summary: &SweepSummary,
-    unfinished: &UnfinishedSeeds,
-) {
-    if summary.ran == 0 && ending.word != VerdictKind::Interrupted && unfinished.stopped().is_some()
-    {
-        let why = format!(
-            "the first seed did not finish within the budget and a further {}, so raise --budget",
-            TimeBudget::GRACE
-        );
-        *ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![why]);
-    }
-    for (seed, property) in unfinished.uncounted() {
-        let property = summary.renames().property(property);
-        if ending.word == VerdictKind::Passed {
-            *ending = FinalVerdict::new(VerdictKind::Inconclusive, Vec::new());
-        }
-        ending.why.push(format!(
-            "seed {seed} violated {property}, but the budget was over before it was counted, so \
-             run it with --seed {seed}"
-        ));
-    }
-}
-
-/// Builds the settings for running a scenario's seeds from the command-line arguments.
+/// Builds the sweep that the command-line arguments ask for.
 pub(super) fn plan<'a>(
     args: &RunArgs,
-    scenario: &dyn PreparedScenario,
+    scenario: &'a dyn PreparedScenario,
     stop: &'a AtomicBool,
-) -> SweepSettings<'a> {
-    SweepSettings {
+) -> Sweep<'a> {
+    let settings = SweepSettings {
         seeds: seeds(args, scenario),
         jobs: threads(args.jobs),
         fail_fast: args.fail_fast,
         remembered: args.max_failures.max(MAX_LISTED_SEEDS),
-        notes: WorkerOptions {
-            signatures: true,
-            coverage: args.coverage || log_patterns::need_coverage(scenario),
-        },
+        notes: WorkerOptions { signatures: true, coverage: args.coverage },
         stop,
-    }
+    };
+    let mut sweep = Sweep::new(scenario, settings);
+    sweep.verified_seeds = args.verify_determinism.map(|verify| verify.0);
+    sweep.saved_failures = args.max_failures;
+    sweep
 }
 
 /// The maximum number of failing seeds that `summary.json` lists per property, unless `--max-failures` is higher.

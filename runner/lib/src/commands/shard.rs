@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use super::exit_code;
-use super::run::{describe_overdue, install_panic_hint, plan};
+use super::run::{install_panic_hint, plan};
 use crate::commands::args::RunArgs;
 use crate::commands::results;
 use sim_record::file_parts::BuildInfo;
@@ -12,15 +12,17 @@ use sim_record::run::shards::{Shard, ShardWriter, SweepParameters, program};
 use sim_record::run::signals;
 use sim_record::summary::SweepSummary;
 use sim_record::summary::shard::ShardSummary;
+use sim_record::verdict::VerdictReasonKind;
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
+use sim_search::conclusion::Conclusion;
 use sim_search::progress::SweepProgress;
-use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, SweepSettings, watched};
+use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent};
 use sim_text::durations::spent;
 use sim_text::paths;
 use sim_text::words::many;
 use sim_view::invocation::CommandPrefix;
-use sim_view::report::{ExecutionDetails, FinalVerdict, SweepReport, human};
+use sim_view::report::{ExecutionDetails, SweepReport, human};
 use sim_view::terminal::{BufferedStdout, ColorMode};
 
 /// Runs one shard of a sweep. The exit code only indicates whether the shard ran to completion. Whether the scenario
@@ -31,25 +33,27 @@ pub(super) fn run(
     (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    let whole = plan(args, scenario, signals::install_handlers());
+    let mut sweep = plan(args, scenario, signals::install_handlers());
     let path = paths::shown(&source.path);
     let invocation = CommandPrefix::of_this_process();
     install_panic_hint(&invocation, source);
-    let plan = SweepSettings { seeds: shard.seeds(&whole.seeds), ..whole };
+    let all_seeds = sweep.settings.seeds.clone();
+    sweep.settings.seeds = shard.seeds(&all_seeds);
+    let (plan, budget) = (&sweep.settings, TimeBudget::new(None));
     let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
     let mut writer = ShardWriter::new(&folder, shard)?;
     let program = program();
     let interrupted = |summary: &SweepSummary, overdue: &[SeedProgress]| {
-        let mut ending = FinalVerdict::of(summary, None, true);
-        ending.why.extend(describe_overdue(overdue));
-        ending.why.push(format!("shard {shard} is incomplete and must be run again"));
-        BufferedStdout::new(color).print(human::verdict(&ending))?;
-        Ok(ending.word.exit_code())
+        let mut verdict = Conclusion::abandoned(summary, overdue).verdict;
+        let advice = format!("shard {shard} is incomplete and must be run again");
+        verdict.add_reasons([VerdictReasonKind::Interrupted.with_text(advice)]);
+        BufferedStdout::new(color).print(human::verdict(&verdict))?;
+        Ok(verdict.kind().exit_code())
     };
     let seeds = plan.seeds.end - plan.seeds.start;
-    let mut progress = SweepProgress::new("run", seeds, args.quiet, TimeBudget::new(None));
+    let mut progress = SweepProgress::new("run", seeds, args.quiet, budget);
     // Always collect time series, because `sim merge` may later be asked for an HTML report, which needs them.
-    let summary = watched(scenario, &plan, SummaryDetail::OverTime, |summary, event| {
+    let result = sweep.run(budget, SummaryDetail::OverTime, |summary, event| {
         progress.update(summary, &event);
         match event {
             SweepEvent::Counted(outcome) if !writer.add(outcome) => return ControlFlow::Break(()),
@@ -61,26 +65,27 @@ pub(super) fn run(
         }
         ControlFlow::Continue(())
     });
-    let elapsed = progress.over();
+    let (elapsed, summary) = (progress.over(), result.summary());
     if !summary.is_complete() && writer.works() {
-        return interrupted(&summary, &[]);
+        return interrupted(summary, &[]);
     }
-    let report = SweepReport::new(&path, source, scenario, &summary);
-    let sweep = SweepParameters {
+    let mut report = SweepReport::interim(&path, source, scenario, summary);
+    let parameters = SweepParameters {
         build: BuildInfo::this(),
         program,
         scenario: report.scenario(),
         text: source.text.clone(),
-        seeds: whole.seeds,
+        seeds: all_seeds,
         of: shard.of,
         max_failures: args.max_failures,
         remembered: plan.remembered,
         coverage: args.coverage,
     };
     let took = (elapsed.as_nanos() / 1_000_000, plan.jobs);
-    let file = writer.finish((shard, sweep, ShardSummary::of(&summary)), took)?;
+    let file = writer.finish((shard, parameters, ShardSummary::of(summary)), took)?;
     let mut lines = Vec::new();
     if summary.has_failed() {
+        report.verdict = summary.conclusion().with_warnings(summary.warnings());
         let session =
             ExecutionDetails { elapsed, jobs: plan.jobs, invocation: &invocation, results: None };
         lines.extend(human::brief(&report, &session).lines().map(String::from));

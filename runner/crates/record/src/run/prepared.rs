@@ -10,7 +10,6 @@ use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::Renames;
 use sim_scenario::ConfigUsage;
 
-use crate::checklist::ChecklistVerdict;
 use crate::evidence::SweepEvidence;
 use crate::explicit_choices::ExplicitChoices;
 use crate::history::Operation;
@@ -23,6 +22,7 @@ use crate::summary::over_time::RunTimeSeries;
 use crate::summary::{Expectations, SweepSummary};
 use crate::text_trace_options::TextTraceOptions;
 use crate::variation::{RandomDecision, RunVariation};
+use crate::verdict::VerdictKind;
 
 /// A scenario that is ready to run.
 pub trait PreparedScenario: Send + Sync {
@@ -119,8 +119,9 @@ pub trait PreparedScenario: Send + Sync {
         // A single run, such as a shrunk case, is exempt from the evidence rule.
         summary.conditions.evidence = None;
         summary.add_report(report);
-        match summary.conclusion() {
-            ChecklistVerdict::Inconclusive(reasons) => reasons,
+        let verdict = summary.conclusion();
+        match verdict.kind() {
+            VerdictKind::Inconclusive => verdict.why(),
             _ => Vec::new(),
         }
     }

@@ -4,6 +4,7 @@ use super::SweepSummary;
 use crate::checklist::{CheckStatus, Checklist};
 use crate::evidence::{EvidenceGap, MessageRule, RequestCounts};
 use crate::property_results::ExpectationKind;
+use crate::verdict::VerdictReasonKind::MissingEvidence;
 use sim_text::words::listed;
 
 impl SweepSummary {
@@ -56,24 +57,25 @@ impl SweepSummary {
 
     /// Adds the missing evidence to a checklist that already has the result of each property.
     pub(crate) fn record_evidence(&self, checklist: &mut Checklist) {
+        let caveat = |gap: &EvidenceGap| MissingEvidence.with_text(gap.to_string());
         match self.message_gap() {
             Some(gap) if gap.prevents_pass() => {
-                checklist.doubt([format!("{gap}; {}", advice(&gap))])
+                checklist.doubt([MissingEvidence.with_text(format!("{gap}; {}", advice(&gap)))])
             }
-            gap => checklist.qualify(gap.iter().map(ToString::to_string)),
+            gap => checklist.qualify(gap.iter().map(caveat)),
         }
         let (serious, minor): (Vec<_>, Vec<_>) =
             self.request_gaps().into_iter().partition(EvidenceGap::prevents_pass);
-        checklist.qualify(minor.iter().map(ToString::to_string));
+        checklist.qualify(minor.iter().map(caveat));
         let Some(advice) = serious.first().map(advice) else { return };
         let unproven = self.unproven();
         let names: Vec<_> = unproven.iter().map(|name| self.renames().property(name)).collect();
         let reasons: Vec<String> = serious.iter().map(ToString::to_string).collect();
-        let why = format!(
+        let why = MissingEvidence.with_text(format!(
             "{}, so {} could not be checked; {advice}",
             reasons.join(" and "),
             listed(&names),
-        );
+        ));
         checklist.doubt([why.clone()]);
         for property in unproven.iter().filter(|property| !self.undecided.contains_key(*property)) {
             checklist

@@ -25,6 +25,7 @@ use crate::outcome::AvailabilitySamples;
 use crate::released::warning_from_text;
 use crate::report::RunReport;
 use crate::signature::FailureGroupKey;
+use crate::verdict::VerdictReasonKind;
 
 /// The serializable summary of one shard.
 #[derive(Serialize, Deserialize)]
@@ -56,6 +57,8 @@ pub struct ShardSummary {
     warning_topics: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     unchecked_reasons: BTreeMap<InternedName, String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    undecided_kinds: BTreeMap<InternedName, VerdictReasonKind>,
 }
 
 /// The results of one run that a shard file stores individually, because they must be accumulated in seed order.
@@ -180,6 +183,11 @@ impl ShardSummary {
                 .iter()
                 .map(|(property, why)| (InternedName(property), why.clone()))
                 .collect(),
+            undecided_kinds: summary
+                .undecided_kinds
+                .iter()
+                .map(|(property, kind)| (InternedName(property), *kind))
+                .collect(),
         }
     }
 
@@ -243,6 +251,10 @@ impl ShardSummary {
             summary.unchecked_reasons.entry(property).or_insert(why);
         }
         for (InternedName(property), (count, lowest)) in self.undecided {
+            // Shards of earlier releases have only the text of a reason.
+            let kind = self.undecided_kinds.get(&InternedName(property)).copied();
+            let kind = kind.unwrap_or(VerdictReasonKind::Undecided);
+            summary.undecided_kinds.entry(property).or_insert(kind);
             let undecided = summary.undecided.entry(property).or_default();
             undecided.count += count;
             let room = summary.remembered.saturating_sub(undecided.lowest.len());
@@ -422,10 +434,10 @@ mod tests {
                 };
                 (Some(Evidence::anomaly(anomaly, message).into()), Some(signature))
             }
-            1 => (
-                Some(PropertyResult::not_checked(ReasonKind::Undecided, format!("seed {seed}"))),
-                None,
-            ),
+            1 => {
+                let kind = [ReasonKind::CheckerBudget, ReasonKind::Unsupported][seed as usize % 2];
+                (Some(PropertyResult::not_checked(kind, format!("seed {seed}"))), None)
+            }
             _ => (None, None),
         };
         let mut coverage = Coverage::default();
@@ -508,6 +520,16 @@ mod tests {
             |kept: Vec<&Failure>| kept.iter().map(|failure| failure.seed).collect::<Vec<_>>();
         let by_signature = whole.failures["linearizable"].to_keep(5);
         assert_eq!(seeds(added.to_keep("linearizable", 5)), seeds(by_signature));
+    }
+
+    #[test]
+    fn a_shard_without_kinds_of_reasons_is_still_undecided() {
+        let text = serde_json::to_string(&ShardSummary::of(&sweep(0..50))).unwrap();
+        let shard: ShardSummary =
+            serde_json::from_str(&text.replace("undecided_kinds", "other")).unwrap();
+        let mut merged = SweepSummary::new(expectations(), 0..50, 5);
+        shard.add_to(&mut merged, (0..50).map(|seed| Ok(PerRunData::of(&outcome(seed))))).unwrap();
+        assert_eq!(merged.undecided_kinds["agreement"], VerdictReasonKind::Undecided);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use serde_json::{Value as Json, json};
 use sim_record::checklist::{CheckStatus, Checklist};
+use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 
 use super::{BAD, DOUBT, GOOD, headline};
 use sim_text::words::{WIDTH, clipped, many, wrapped};
@@ -46,14 +47,20 @@ impl CheckedTrace {
     /// Returns the process exit code: 1 if any invariant was violated, 3 if any could not be checked, and 0 if all
     /// held.
     pub fn exit_code(&self) -> u8 {
+        self.verdict().exit_code()
+    }
+
+    fn verdict(&self) -> VerdictKind {
         let results = self.found.iter().map(|(name, found)| match found {
             InvariantResult::Violated { .. } => (*name, CheckStatus::Violated),
             InvariantResult::Holds => (*name, CheckStatus::Held),
             InvariantResult::Untested { missing } => {
-                (*name, CheckStatus::NotChecked(format!("no {missing} event")))
+                let reason =
+                    VerdictReasonKind::NothingToCheck.with_text(format!("no {missing} event"));
+                (*name, CheckStatus::NotChecked(reason))
             }
         });
-        Checklist::of_results(results).conclusion().exit_code()
+        Checklist::of_results(results).conclusion().kind()
     }
 
     /// Formats the report as text for the terminal.
@@ -86,7 +93,11 @@ impl CheckedTrace {
     /// Returns the report as a JSON object.
     pub fn json(&self) -> Json {
         let Self { files, protocol, nodes, events, found } = self;
-        let verdict = ["holds", "violated", "", "unknown"][usize::from(self.exit_code())];
+        let verdict = match self.verdict() {
+            VerdictKind::Passed => "holds",
+            VerdictKind::Failed | VerdictKind::Unmet => "violated",
+            VerdictKind::Inconclusive | VerdictKind::Interrupted => "unknown",
+        };
         let found = found.iter().map(|(property, found)| match found {
             InvariantResult::Holds => json!({ "property": property, "verdict": "holds" }),
             InvariantResult::Violated { line, message, .. } => {

@@ -8,11 +8,11 @@ mod drawn_run;
 use anstream::adapter::strip_str;
 use serde::Serialize;
 
-use super::FinalVerdict;
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
 use sim_record::file_parts::BuildInfo;
+use sim_record::verdict::Verdict;
 use sim_text::durations::spent;
 
 pub use details::SweepStatistics;
@@ -28,23 +28,23 @@ const SCRIPTS: [&str; 4] = [
 /// The report's data. Keep this in sync with `html/report.d.ts`.
 #[derive(Serialize)]
 struct ReportData<'a> {
-    verdict: VerdictData<'a>,
+    verdict: VerdictData,
     build: String,
     scenarios: Vec<ScenarioData<'a>>,
 }
 
 /// A verdict and its reasons, as embedded in the HTML report.
 #[derive(Serialize)]
-struct VerdictData<'a> {
+struct VerdictData {
     word: &'static str,
-    why: &'a [String],
+    why: Vec<String>,
 }
 
 /// The results of one scenario, as embedded in the HTML report.
 #[derive(Serialize)]
 struct ScenarioData<'a> {
     path: &'a str,
-    verdict: VerdictData<'a>,
+    verdict: VerdictData,
     ran: &'a str,
     elapsed: String,
     /// The text version of the report, as printed in a terminal.
@@ -53,15 +53,15 @@ struct ScenarioData<'a> {
 }
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
-    let ending = suite.ending();
+    let verdict = suite.verdict();
     let data = ReportData {
-        verdict: VerdictData::of(&ending),
+        verdict: VerdictData::of(&verdict),
         build: BuildInfo::this().to_string(),
         scenarios: suite.reports.iter().map(ScenarioData::of).collect(),
     };
     let title = match suite.reports {
-        [alone] => format!("{}: {}", alone.path, ending.word.name()),
-        reports => format!("{} scenarios: {}", reports.len(), ending.word.name()),
+        [alone] => format!("{}: {}", alone.path, verdict.kind().name()),
+        reports => format!("{} scenarios: {}", reports.len(), verdict.kind().name()),
     };
     // Include a plain-text version of the report, because some CI systems serve artifacts with JavaScript disabled.
     // When JavaScript is enabled, the full report replaces this text.
@@ -74,9 +74,9 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     String::from_utf8(file).expect("all parts are UTF-8")
 }
 
-impl<'a> VerdictData<'a> {
-    fn of(ending: &'a FinalVerdict) -> Self {
-        Self { word: ending.word.name(), why: &ending.why }
+impl VerdictData {
+    fn of(verdict: &Verdict) -> Self {
+        Self { word: verdict.kind().name(), why: verdict.why() }
     }
 }
 
@@ -84,7 +84,7 @@ impl<'a> ScenarioData<'a> {
     fn of(report: &'a ScenarioReport) -> Self {
         Self {
             path: &report.path,
-            verdict: VerdictData::of(&report.ending),
+            verdict: VerdictData::of(&report.verdict),
             ran: &report.ran,
             elapsed: spent(report.elapsed),
             text: strip_str(&report.summary).to_string(),

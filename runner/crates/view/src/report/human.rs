@@ -20,10 +20,11 @@ use self::failures::{difference, failures, undecided};
 use self::layout::Layout;
 use self::properties::{measured, properties};
 pub use self::results::results_folder;
-use crate::report::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind};
+use crate::report::{ExecutionDetails, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::{Verdict, VerdictKind};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, grouped, hex, many, wrapped};
@@ -63,7 +64,7 @@ pub fn summary(
             true => sections.extend(body),
             false => sections.push(body.concat()),
         }
-        sections.extend([coverage, verdict(&report.ending)]);
+        sections.extend([coverage, verdict(&report.verdict)]);
         separated(sections, layout)
     };
     // The table of `--coverage` was requested in addition to the report, so it does not count towards its length.
@@ -77,7 +78,7 @@ pub fn summary(
 /// Formats the short report for `--quiet`, which shows only the violations and the verdict.
 pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
     let mut sections = failures(report, session, Layout::VERBOSE);
-    sections.extend([difference(report), verdict(&report.ending)]);
+    sections.extend([difference(report), verdict(&report.verdict)]);
     joined(&separated(sections, Layout::VERBOSE))
 }
 
@@ -197,9 +198,9 @@ pub(super) const fn word(word: VerdictKind) -> (&'static str, Style) {
 }
 
 /// Formats the last lines of the report: the verdict and the reasons for it.
-pub fn verdict(ending: &FinalVerdict) -> Vec<String> {
-    let (word, style) = word(ending.word);
-    let text = format!("{word}: {}", ending.why.join("; "));
+pub fn verdict(verdict: &Verdict) -> Vec<String> {
+    let (word, style) = word(verdict.kind());
+    let text = format!("{word}: {}", verdict.why().join("; "));
     let mut lines = wrapped(&text, WIDTH);
     if let Some(first) = lines.first_mut() {
         *first = first.replacen(word, &format!("{style}{word}{style:#}"), 1);

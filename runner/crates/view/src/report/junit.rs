@@ -11,12 +11,12 @@ use sim_core::Duration;
 use sim_scenario::path_under;
 use sim_text::paths;
 
-use super::VerdictKind;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
+use sim_record::verdict::VerdictKind;
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
-    let words = || suite.reports.iter().map(|report| report.ending.word);
+    let words = || suite.reports.iter().map(|report| report.verdict.kind());
     let cases: String = suite.reports.iter().map(case).collect();
     format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
@@ -53,9 +53,9 @@ fn case(report: &ScenarioReport) -> String {
     // A renamed scenario keeps its test name, so that CI servers keep its history.
     let path = paths::shown(&path_under(report.path.as_ref(), &report.name));
     let (name, time) = (escaped(&path), seconds(report.elapsed));
-    let word = report.ending.word;
+    let word = report.verdict.kind();
     let result = element(word).map(|element| {
-        let (kind, message) = (word.name(), escaped(&report.ending.why.join("; ")));
+        let (kind, message) = (word.name(), escaped(&report.verdict.why().join("; ")));
         let text = escaped(&strip_str(&report.brief).to_string());
         format!("<{element} type=\"{kind}\" message=\"{message}\">{text}</{element}>")
     });

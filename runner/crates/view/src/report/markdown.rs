@@ -12,9 +12,9 @@ use sim_text::paths::visible;
 const MAX_FAILURES: usize = 50;
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
-    let ending = suite.ending();
-    let why = ending.why.join("; ");
-    let mut text = format!("### {}: {why}\n\n{}", word(ending.word).0, suite.size());
+    let verdict = suite.verdict();
+    let why = verdict.why().join("; ");
+    let mut text = format!("### {}: {why}\n\n{}", word(verdict.kind()).0, suite.size());
     if suite.scenarios > 1 {
         text += &format!("; slowest: {}", suite.slowest().join(", "));
     }
@@ -27,8 +27,8 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     }
     text.push_str("<details><summary>All scenarios</summary>\n\n");
     text.push_str("| verdict | scenario | seeds | time |\n|---|---|---|---|\n");
-    for ScenarioReport { path, ending, ran, elapsed, .. } in suite.reports {
-        let (path, verdict) = (code(path).replace('|', "\\|"), ending.word.name());
+    for ScenarioReport { path, verdict, ran, elapsed, .. } in suite.reports {
+        let (path, verdict) = (code(path).replace('|', "\\|"), verdict.kind().name());
         text += &format!("| {verdict} | {path} | {ran} | {} |\n", spent(*elapsed));
     }
     text + "\n</details>\n\n"

@@ -5,26 +5,28 @@ use serde_json::json;
 use sim_core::Duration;
 
 use super::format::ReportFormat;
+use super::human;
 use super::json::SCHEMA;
 use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use super::suite::SuiteReport;
-use super::{FinalVerdict, VerdictKind, human};
 use sim_record::file_parts::BuildInfo;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_record::verdict::{Verdict, VerdictReasonKind};
 
 /// Builds an inconclusive report about the input at `path`. The first line of `why` is the reason in the verdict, and
 /// any further lines are details.
-pub fn report(path: &str, why: &str, exit_code: u8) -> ScenarioReport {
+pub fn report(path: &str, kind: VerdictReasonKind, why: &str, exit_code: u8) -> ScenarioReport {
     let why = strip_str(why).to_string();
     let (reason, details) = why.split_once('\n').unwrap_or((&why, ""));
-    let ending = FinalVerdict::new(VerdictKind::Inconclusive, vec![reason.into()]);
-    let lines = details.lines().map(String::from).chain(human::verdict(&ending));
+    let verdict = Verdict::inconclusive(vec![kind.with_text(reason)]);
+    let lines = details.lines().map(String::from).chain(human::verdict(&verdict));
     let text: String = lines.map(|line| line + "\n").collect();
     let json = json!({
         "schema": SCHEMA,
         "build": BuildInfo::this(),
-        "verdict": ending.word.name(),
-        "why": ending.why,
+        "verdict": verdict.kind().name(),
+        "why": verdict.why(),
+        "reasons": verdict.reasons(),
         "exit_code": exit_code,
     });
     ScenarioReport {
@@ -36,9 +38,9 @@ pub fn report(path: &str, why: &str, exit_code: u8) -> ScenarioReport {
         summary: text.clone(),
         brief: text,
         json: format!("{json:#}\n"),
-        broken: vec![UnmetExpectation { line: 1, title: ending.word.name().into(), text: why }],
+        broken: vec![UnmetExpectation { line: 1, title: verdict.kind().name().into(), text: why }],
         details: None,
-        ending,
+        verdict,
     }
 }
 

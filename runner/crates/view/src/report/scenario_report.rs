@@ -5,10 +5,11 @@ use sim_core::Duration;
 
 use super::html::SweepStatistics;
 use super::json::JsonSweepReport;
-use super::tally::violation_sentence;
-use super::{ExecutionDetails, FinalVerdict, SweepReport, VerdictKind, human};
+use super::{ExecutionDetails, SweepReport, human};
 use sim_record::property_results::{groups, property_results};
 use sim_record::run::catalogue::Catalogue;
+use sim_record::verdict::tally::violation_sentence;
+use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::lines::line_of;
 
 /// Selects the optional parts of a sweep's report.
@@ -29,7 +30,7 @@ pub struct ScenarioReport {
     /// The scenario's name, which is also the name of its results folder.
     pub name: String,
     /// The verdict, with its reasons.
-    pub ending: FinalVerdict,
+    pub verdict: Verdict,
     /// The number of seeds that ran.
     pub seeds: u64,
     /// A description of the seeds that ran, including their range.
@@ -76,7 +77,7 @@ impl ScenarioReport {
             json: json + "\n",
             broken: broken(&report, session, written),
             details: Some(SweepStatistics::of(&report, session, options)),
-            ending: report.ending,
+            verdict: report.verdict,
         })
     }
 }
@@ -113,8 +114,8 @@ pub fn broken(
             text: text.iter().map(|line| line.trim()).collect::<Vec<_>>().join("\n"),
         });
     }
-    let title = || report.ending.word.name().to_owned();
-    match report.ending.word {
+    let title = || report.verdict.kind().name().to_owned();
+    match report.verdict.kind() {
         VerdictKind::Passed | VerdictKind::Failed => {}
         VerdictKind::Unmet => {
             let unmet = summary.unmet(&property_results(summary)).into_iter();
@@ -128,7 +129,7 @@ pub fn broken(
         VerdictKind::Inconclusive | VerdictKind::Interrupted => broken.push(UnmetExpectation {
             line: line_of(written, "expect", summary.renames()),
             title: title(),
-            text: report.ending.why.join("\n"),
+            text: report.verdict.why().join("\n"),
         }),
     }
     broken

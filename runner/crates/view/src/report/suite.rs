@@ -7,7 +7,7 @@ use sim_core::Duration;
 
 use super::human::{paragraph, verdict, word};
 use super::scenario_report::ScenarioReport;
-use super::{FinalVerdict, VerdictKind};
+use sim_record::verdict::{Verdict, VerdictKind};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 use sim_text::words::{WIDTH, many, wrapped};
@@ -30,20 +30,20 @@ pub struct SuiteReport<'a> {
 
 impl SuiteReport<'_> {
     /// Returns the overall verdict for the suite.
-    pub fn ending(&self) -> FinalVerdict {
+    pub fn verdict(&self) -> Verdict {
         match self.reports {
-            [alone] if self.scenarios == 1 => alone.ending.clone(),
+            [alone] if self.scenarios == 1 => alone.verdict.clone(),
             reports => {
-                let endings: Vec<&FinalVerdict> =
-                    reports.iter().map(|report| &report.ending).collect();
-                FinalVerdict::together(&endings, self.scenarios, "scenario")
+                let verdicts: Vec<&Verdict> =
+                    reports.iter().map(|report| &report.verdict).collect();
+                Verdict::combine(&verdicts, self.scenarios, "scenario")
             }
         }
     }
 
     /// The scenarios that did not pass.
     pub(crate) fn failed(&self) -> impl Iterator<Item = &ScenarioReport> {
-        self.reports.iter().filter(|report| report.ending.word != VerdictKind::Passed)
+        self.reports.iter().filter(|report| report.verdict.kind() != VerdictKind::Passed)
     }
 
     /// Summarises the size of the suite, as in `12 scenarios, 6,000 seeds in 1min 02s`.
@@ -74,11 +74,11 @@ pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String
         }
         SuiteReport { scenarios: 1, .. } => report.summary.clone(),
         SuiteReport { is_verbose: true, .. } => format!("\n{}", report.summary),
-        SuiteReport { is_quiet: true, .. } if report.ending.word == VerdictKind::Passed => {
+        SuiteReport { is_quiet: true, .. } if report.verdict.kind() == VerdictKind::Passed => {
             String::new()
         }
         _ => {
-            let (word, style) = word(report.ending.word);
+            let (word, style) = word(report.verdict.kind());
             let ScenarioReport { path, ran, elapsed, .. } = report;
             let path = visible(path);
             let ran = format!("{ran} in {}", spent(*elapsed));
@@ -87,11 +87,11 @@ pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
             // Print the full reasons for `Unmet` and `Inconclusive`, because those verdicts alone do not say what went
             // wrong.
-            let notes = match report.ending.word {
-                VerdictKind::Unmet | VerdictKind::Inconclusive => &report.ending.why,
-                _ => &report.ending.caveats,
+            let notes = match report.verdict.kind() {
+                VerdictKind::Unmet | VerdictKind::Inconclusive => report.verdict.reasons(),
+                _ => report.verdict.caveats(),
             };
-            let notes = notes.iter().flat_map(|note| wrapped(note, WIDTH - 14));
+            let notes = notes.iter().flat_map(|note| wrapped(&note.text, WIDTH - 14));
             notes.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
         }
     }
@@ -114,6 +114,6 @@ pub(super) fn of_all(suite: &SuiteReport<'_>) -> String {
     if !suite.is_quiet || !text.is_empty() {
         lines.push(String::new());
     }
-    lines.extend(verdict(&suite.ending()));
+    lines.extend(verdict(&suite.verdict()));
     text + &lines.iter().map(|line| format!("{line}\n")).collect::<String>()
 }

@@ -11,9 +11,12 @@ use super::language::PythonRuntime;
 use crate::commands::run::salted;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::summary::Failure;
+use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
-use sim_search::sweep::{SweepSettings, sweep};
-use sim_view::report::{FinalVerdict, VerdictKind};
+use sim_search::budget::TimeBudget;
+use sim_search::conclusion::{Conclusion, Sweep};
+use sim_search::sweep::{SummaryDetail, SweepSettings};
 
 /// Runs an exercise's scenarios against a compiled solution.
 #[derive(Clone, Copy)]
@@ -95,13 +98,15 @@ impl Grader<'_> {
             notes: WorkerOptions::default(),
             stop: &AtomicBool::new(false),
         };
-        let summary = sweep(&*scenario, &plan, |summary, _| {
+        let sweep = Sweep::new(&*scenario, plan);
+        let result = sweep.run(TimeBudget::new(None), SummaryDetail::Totals, |summary, _| {
             if should_continue(summary.ran) {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
             }
         });
+        let Conclusion { verdict, summary, .. } = sweep.conclude(result, |_, _| {});
         let failed = |breaks: &str, seed, message| {
             ScenarioVerdict::Failed(SolutionFailure {
                 scenario: name.into(),
@@ -110,19 +115,17 @@ impl Grader<'_> {
                 message,
             })
         };
-        if let Some(found) = summary.failures.values().find_map(|all| all.lowest.first()) {
-            let violation = &found.violation;
-            return Ok(failed(violation.property, Some(found.seed), violation.message.clone()));
-        }
-        if !summary.is_complete() {
-            return Ok(ScenarioVerdict::Cancelled);
-        }
-        Ok(match FinalVerdict::of(&summary, None, false) {
-            FinalVerdict { word: VerdictKind::Passed, .. } if plan.seeds != seeds => {
-                ScenarioVerdict::PassedSome(summary.ran)
+        let first_failure = summary.failures.values().find_map(|all| all.lowest.first());
+        Ok(match (verdict.kind(), first_failure) {
+            (VerdictKind::Passed, _) if summary.seeds == seeds => {
+                ScenarioVerdict::Passed(summary.ran)
             }
-            FinalVerdict { word: VerdictKind::Passed, .. } => ScenarioVerdict::Passed(summary.ran),
-            FinalVerdict { word, why, .. } => failed(word.name(), None, why.join("; ")),
+            (VerdictKind::Passed, _) => ScenarioVerdict::PassedSome(summary.ran),
+            (VerdictKind::Interrupted, _) => ScenarioVerdict::Cancelled,
+            (VerdictKind::Failed, Some(Failure { seed, violation, .. })) => {
+                failed(violation.property, Some(*seed), violation.message.clone())
+            }
+            (kind, _) => failed(kind.name(), None, verdict.why().join("; ")),
         })
     }
 
@@ -158,5 +161,21 @@ impl SolutionFailure {
             || self.breaks.clone(),
             |seed| format!("seed {seed} violates {}", self.breaks),
         )
+    }
+}
+
+/// Runs one scenario as the grader of an exercise does. The error is the message that the learner would see.
+#[cfg(test)]
+pub(in crate::commands) fn grade(
+    catalogue: &Catalogue,
+    source: ScenarioSource,
+    program: &Path,
+) -> Result<(), String> {
+    let python = PythonRuntime::Wasi;
+    let grader = Grader { catalogue, jobs: 1, salt: None, max_seeds: u64::MAX, python };
+    match grader.sweep(("scenario", source), program, |_| true).expect("the scenario is valid") {
+        ScenarioVerdict::Passed(_) => Ok(()),
+        ScenarioVerdict::Failed(failure) => Err(failure.message),
+        ScenarioVerdict::PassedSome(_) | ScenarioVerdict::Cancelled => panic!("seeds were skipped"),
     }
 }

@@ -18,13 +18,13 @@ use super::hints::{self, HINTS};
 use super::language::Language;
 use super::progress::LearnerProgress;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_text::durations::spent;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
 use sim_view::invocation::{CommandPrefix, quoted};
-use sim_view::report::VerdictKind;
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};
 
 /// How often to poll the solution file for changes.

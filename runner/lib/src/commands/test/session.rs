@@ -6,12 +6,13 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
-use sim_search::sweep::{SummaryDetail, SweepEvent, SweepSettings, within};
+use sim_search::conclusion::{Conclusion, NondeterministicSeed, Sweep};
+use sim_search::sweep::SweepSettings;
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
-use sim_view::report::{FinalVerdict, NondeterministicSeed, VerdictKind};
 use sim_view::terminal::{ColorMode, print_error};
 
 use super::location::TestLocation;
@@ -31,9 +32,9 @@ pub(super) struct TestSession<'a> {
 }
 
 /// The result of a sweep that stops at its first failure.
-enum SweepResult {
+enum TestResult {
     Violated(FailingSeed),
-    Finished { verdict: FinalVerdict, warnings: Vec<String> },
+    Finished { verdict: Verdict, warnings: Vec<String> },
 }
 
 #[derive(Clone, Copy)]
@@ -45,9 +46,10 @@ pub(super) struct FailingSeed {
 impl TestSession<'_> {
     pub(super) fn run(&self) -> Result<(), TestError> {
         let scenarios = self.scenarios()?;
+        let regressions = self.saved_regressions()?;
         if self.variables.seed.is_none() {
-            for path in self.saved_regressions()? {
-                self.run_regression(&path).map_err(|error| in_regression(error, path))?;
+            for path in &regressions {
+                self.run_regression(path).map_err(|error| in_regression(error, path.clone()))?;
             }
         }
         let budget = TimeBudget::new(self.variables.budget);
@@ -55,10 +57,10 @@ impl TestSession<'_> {
             let (seeds, budget) =
                 (self.seeds(source, &**scenario), budget.share(scenarios.len() - index));
             match self.sweep(&**scenario, seeds, budget)? {
-                SweepResult::Violated(failure) => {
+                TestResult::Violated(failure) => {
                     return Err(self.diagnose_new(source, &**scenario, failure));
                 }
-                SweepResult::Finished { verdict, warnings } => {
+                TestResult::Finished { verdict, warnings } => {
                     // These bypass the harness, which hides the output of a test that passes.
                     let notice =
                         |lines: Vec<String>| print_error(ColorMode::Never, &lines.join("\n"));
@@ -70,11 +72,11 @@ impl TestSession<'_> {
                     }
                     if let Some(seed) = self.variables.seed {
                         notice(self.show_passing(source, &**scenario, seed));
-                        if !self.saved_regressions()?.is_empty() {
+                        if index == 0 && !regressions.is_empty() {
                             notice(vec!["warning: SIM_SEED skips the saved regressions".into()]);
                         }
                     }
-                    conclude(source, &verdict)?;
+                    require_pass(source, &verdict)?;
                 }
             }
         }
@@ -85,8 +87,8 @@ impl TestSession<'_> {
     pub(super) fn first_violation(&self) -> Result<Option<&'static str>, TestError> {
         for (source, scenario) in self.scenarios()? {
             match self.sweep(&*scenario, self.seeds(&source, &*scenario), TimeBudget::new(None))? {
-                SweepResult::Violated(failure) => return Ok(Some(failure.property)),
-                SweepResult::Finished { verdict, .. } => conclude(&source, &verdict)?,
+                TestResult::Violated(failure) => return Ok(Some(failure.property)),
+                TestResult::Finished { verdict, .. } => require_pass(&source, &verdict)?,
             }
         }
         Ok(None)
@@ -116,10 +118,8 @@ impl TestSession<'_> {
         let source = self.test.catalogue.read(path)?;
         let scenario = self.test.catalogue.prepare(&source)?;
         match self.sweep(&*scenario, scenario.seeds(), TimeBudget::new(None))? {
-            SweepResult::Violated(failure) => {
-                Err(self.diagnose_saved(&source, &*scenario, failure))
-            }
-            SweepResult::Finished { verdict, .. } => conclude(&source, &verdict),
+            TestResult::Violated(failure) => Err(self.diagnose_saved(&source, &*scenario, failure)),
+            TestResult::Finished { verdict, .. } => require_pass(&source, &verdict),
         }
     }
 
@@ -142,7 +142,7 @@ impl TestSession<'_> {
         scenario: &dyn PreparedScenario,
         seeds: Range<u64>,
         budget: TimeBudget,
-    ) -> Result<SweepResult, TestError> {
+    ) -> Result<TestResult, TestError> {
         let settings = SweepSettings {
             seeds,
             jobs: self.variables.jobs,
@@ -151,33 +151,21 @@ impl TestSession<'_> {
             notes: WorkerOptions::default(),
             stop: &AtomicBool::new(false),
         };
-        let mut repeated = Vec::new();
-        let (summary, unfinished) =
-            within(budget, scenario, &settings, SummaryDetail::Totals, |summary, event| {
-                if let SweepEvent::Counted(run) = event
-                    && (summary.ran <= REPEATED_SEEDS || summary.has_failed())
-                {
-                    repeated.push((run.seed, run.fingerprint));
-                }
-            });
-        for (seed, fingerprint) in repeated {
-            if let Some(difference) =
-                NondeterministicSeed::on_repetition(scenario, seed, fingerprint)
-            {
-                return Err(nondeterminism(difference));
-            }
+        let mut sweep = Sweep::new(scenario, settings);
+        sweep.verified_seeds = Some(REPEATED_SEEDS);
+        let conclusion = sweep.run_and_conclude(budget);
+        if let Some(difference) = conclusion.difference() {
+            return Err(nondeterminism(difference.clone()));
         }
+        let Conclusion { verdict, summary, unfinished, .. } = conclusion;
         let counted = summary.failures.keys().filter_map(|&it| Some((summary.shown(it)?.seed, it)));
         let failures = counted.chain(unfinished.uncounted());
         Ok(match failures.filter(|(_, property)| !summary.is_lesson(property)).min() {
             Some((seed, property)) => {
                 let property = summary.renames().property(property);
-                SweepResult::Violated(FailingSeed { seed, property })
+                TestResult::Violated(FailingSeed { seed, property })
             }
-            None => SweepResult::Finished {
-                verdict: FinalVerdict::of(&summary, None, false),
-                warnings: summary.warnings().to_vec(),
-            },
+            None => TestResult::Finished { verdict, warnings: summary.warnings().to_vec() },
         })
     }
 }
@@ -186,10 +174,10 @@ type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
 
 /// Prints a passing verdict, or turns any other into an error.
 #[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]
-fn conclude(source: &ScenarioSource, verdict: &FinalVerdict) -> Result<(), TestError> {
-    let text = format!("{}: {}", verdict.word.name().to_uppercase(), verdict.why.join("; "));
+fn require_pass(source: &ScenarioSource, verdict: &Verdict) -> Result<(), TestError> {
+    let text = format!("{}: {}", verdict.kind().name().to_uppercase(), verdict.why().join("; "));
     let report = format!("{}\n{}", title(source), wrapped(&text, WIDTH).join("\n"));
-    match verdict.word {
+    match verdict.kind() {
         VerdictKind::Passed => {
             println!("{report}");
             Ok(())

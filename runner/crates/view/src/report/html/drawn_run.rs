@@ -5,10 +5,11 @@ use std::path::Path;
 use serde::Serialize;
 
 use crate::page::{self, origin::RunOrigin};
-use crate::report::{SweepReport, VerdictKind};
+use crate::report::SweepReport;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::summary::Failure;
+use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
 
 /// Longer runs are not drawn, because their traces need too much memory.
@@ -55,7 +56,7 @@ impl DrawnRun {
         failure: &Failure,
     ) -> Option<Self> {
         let events = failure.violation.event;
-        if report.ending.word == VerdictKind::Interrupted || events > MAX_EVENTS as u64 {
+        if report.verdict.kind() == VerdictKind::Interrupted || events > MAX_EVENTS as u64 {
             return None;
         }
         let has_timeline = events <= MAX_TIMELINE_EVENTS;

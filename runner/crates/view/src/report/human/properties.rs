@@ -7,14 +7,15 @@ use sim_core::check::builtin;
 
 use super::layout::{Layout, columns};
 use super::{INDENT, labelled, paragraph};
+use crate::report::SweepReport;
 use crate::report::figures::EstimateReport;
-use crate::report::tally::Tally;
-use crate::report::{SweepReport, VerdictKind};
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::checklist::CheckStatus;
 use sim_record::measure::QuantityKind;
-use sim_record::property_results::{ExpectationKind, PropertyResult, property_results};
+use sim_record::property_results::{ExpectationKind, ExpectationResult, property_results};
 use sim_record::summary::SweepSummary;
+use sim_record::verdict::VerdictKind;
+use sim_record::verdict::tally::Tally;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, grouped, many};
 
@@ -26,8 +27,8 @@ pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String
         return table(&results, summary, &invariants);
     }
     // The verdict has the tally of a single violated property, unless it has a different problem to report.
-    let is_in_verdict = |row: &PropertyResult| {
-        let is_decided = matches!(report.ending.word, VerdictKind::Passed | VerdictKind::Failed);
+    let is_in_verdict = |row: &ExpectationResult| {
+        let is_decided = matches!(report.verdict.kind(), VerdictKind::Passed | VerdictKind::Failed);
         is_decided
             && summary.failures.len() == 1
             && row.broken > 0
@@ -63,7 +64,7 @@ enum SharedResult {
 }
 
 impl SharedResult {
-    fn of(row: &PropertyResult, summary: &SweepSummary, invariants: &[&str]) -> Option<Self> {
+    fn of(row: &ExpectationResult, summary: &SweepSummary, invariants: &[&str]) -> Option<Self> {
         use ExpectationKind::{Always, Eventually, Often, Sometimes};
         let all_failed = summary.ran > 0 && summary.broken_runs() == summary.ran;
         Some(match (row.tense, &row.status) {
@@ -128,7 +129,11 @@ impl SharedResult {
 }
 
 /// Formats a table with a row for each result.
-fn table(results: &[PropertyResult], summary: &SweepSummary, invariants: &[&str]) -> Vec<String> {
+fn table(
+    results: &[ExpectationResult],
+    summary: &SweepSummary,
+    invariants: &[&str],
+) -> Vec<String> {
     let names: Vec<String> = results.iter().map(|row| name_of(row, summary)).collect();
     let widest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let room = WIDTH.saturating_sub(INDENT + widest + 2);
@@ -170,7 +175,7 @@ fn narrowed(row: String) -> Vec<String> {
     }
 }
 
-fn name_of(row: &PropertyResult, summary: &SweepSummary) -> String {
+fn name_of(row: &ExpectationResult, summary: &SweepSummary) -> String {
     let name = summary.renames().expectation(row.property);
     match (row.within, row.tense) {
         (Some(within), _) => format!("{name} within {within}"),
@@ -182,7 +187,7 @@ fn name_of(row: &PropertyResult, summary: &SweepSummary) -> String {
 }
 
 /// Explains why some runs of a sweep without violations did not check a property.
-fn why_partly_checked(row: &PropertyResult, summary: &SweepSummary) -> Option<&'static str> {
+fn why_partly_checked(row: &ExpectationResult, summary: &SweepSummary) -> Option<&'static str> {
     let why = match row.tense {
         ExpectationKind::Eventually => "only runs that end in a long fault-free period check this",
         ExpectationKind::Always => "only complete runs with a reply check the client history",
@@ -200,7 +205,7 @@ fn fitted((phrases, style): (Vec<String>, Style), room: usize) -> Vec<Cell> {
 
 /// Describes the result of a property, such as `held in 100 runs`.
 fn property_result(
-    row: &PropertyResult,
+    row: &ExpectationResult,
     tally: Tally,
     summary: &SweepSummary,
     invariants: &[&str],
@@ -246,7 +251,7 @@ fn property_result(
 }
 
 /// Formats the result of a coverage point or a quantity.
-fn expectation_result(row: &PropertyResult, summary: &SweepSummary) -> Cell {
+fn expectation_result(row: &ExpectationResult, summary: &SweepSummary) -> Cell {
     let runs = many(row.runs, "run");
     let of = many(summary.ran, "run");
     match (row.tense, &row.status) {

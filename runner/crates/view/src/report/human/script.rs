@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use sim_core::{Duration, Time};
 
 use super::INDENT;
-use crate::report::{ExecutionDetails, SweepReport, VerdictKind};
+use crate::report::{ExecutionDetails, SweepReport};
 use sim_record::history::{Operation, OperationStatus};
+use sim_record::verdict::VerdictKind;
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 
 /// The maximum length of a request and its reply, in characters.
@@ -22,7 +23,7 @@ pub(super) fn requests(
 ) -> Vec<(String, Operation)> {
     let (seed, ran) = (report.summary.seeds.start, report.summary.ran);
     let is_quick = session.elapsed.as_nanos() < LONG_RUN.as_nanos().saturating_mul(ran);
-    if !is_quick || report.ending.word == VerdictKind::Interrupted {
+    if !is_quick || report.verdict.kind() == VerdictKind::Interrupted {
         return Vec::new();
     }
     report.prepared.script_history(seed)

@@ -3,13 +3,16 @@
 use serde::Serialize;
 use sim_core::check::builtin;
 
-use sim_record::property_results::{ExpectationKind, PropertyResult, property_results};
-use sim_record::summary::SweepSummary;
-use sim_text::words::{grouped, many};
+use crate::property_results::{ExpectationKind, ExpectationResult, groups, property_results};
+use crate::summary::SweepSummary;
+use sim_text::words::{grouped, listed, many};
+
+/// The word with which reports describe a violation.
+pub(crate) const VIOLATED: &str = "violated";
 
 /// The results of one property in the runs of a sweep. The counts add up to the number of runs.
 #[derive(Clone, Copy, Serialize)]
-pub(super) struct Tally {
+pub struct Tally {
     held: u64,
     violated: u64,
     /// Includes the runs in which the checker gave up, and those that another violation ended.
@@ -18,7 +21,7 @@ pub(super) struct Tally {
 
 impl Tally {
     /// Returns the tally of a property, or `None` for a coverage point or a quantity.
-    pub(super) fn of(row: &PropertyResult, summary: &SweepSummary) -> Option<Self> {
+    pub fn of(row: &ExpectationResult, summary: &SweepSummary) -> Option<Self> {
         use ExpectationKind::{Always, Eventually, Violated};
         let held = match row.property {
             // Every run checks these properties, but only records that if the scenario lists them.
@@ -34,16 +37,20 @@ impl Tally {
     }
 
     /// Compares the violations with the runs that checked the property, as in `9 of 10 runs`.
-    pub(super) fn share(self) -> String {
+    pub fn share(self) -> String {
         format!("{} of {}", grouped(self.violated), many(self.held + self.violated, "run"))
     }
 
     /// Describes the tally in one or two phrases, such as `violated in 9 of 10 runs` and `not checked in 70`.
-    pub(super) fn phrases(self) -> Vec<String> {
+    pub fn phrases(self) -> Vec<String> {
+        self.phrases_with(VIOLATED)
+    }
+
+    fn phrases_with(self, verb: &str) -> Vec<String> {
         let first = match (self.violated, self.held) {
             (0, 0) => return vec![format!("not checked in {}", many(self.not_checked, "run"))],
             (0, _) => format!("held in {}", many(self.held, "run")),
-            _ => format!("violated in {}", self.share()),
+            _ => format!("{verb} in {}", self.share()),
         };
         let rest =
             (self.not_checked > 0).then(|| format!("not checked in {}", grouped(self.not_checked)));
@@ -52,10 +59,36 @@ impl Tally {
 }
 
 /// Describes a violated property, as in `reply was violated in 9 of 10 runs, not checked in 70`.
-pub(super) fn violation_sentence(summary: &SweepSummary, property: &str) -> String {
+pub fn violation_sentence(summary: &SweepSummary, property: &str) -> String {
+    describe_violation(summary, property, VIOLATED)
+}
+
+fn describe_violation(summary: &SweepSummary, property: &str, verb: &str) -> String {
     let rows = property_results(summary);
     let tally =
         rows.iter().filter(|row| row.property == property).find_map(|row| Tally::of(row, summary));
     let tally = tally.expect("every violated property has a result");
-    format!("{} was {}", summary.renames().property(property), tally.phrases().join(", "))
+    format!("{} was {}", summary.renames().property(property), tally.phrases_with(verb).join(", "))
+}
+
+/// Describes either the violations that the scenario expects or all others, with a `verb` such as "violated". Returns
+/// `None` if there are none.
+pub fn describe_violations(
+    summary: &SweepSummary,
+    are_expected: bool,
+    verb: &str,
+) -> Option<String> {
+    let mut failed = groups(summary);
+    failed.retain(|(property, _)| summary.is_lesson(property) == are_expected);
+    match failed[..] {
+        [] => None,
+        [(property, _)] => Some(describe_violation(summary, property, verb)),
+        _ => {
+            let names: Vec<_> =
+                failed.iter().map(|(name, _)| summary.renames().property(name)).collect();
+            let count = grouped(failed.iter().map(|(_, failures)| failures.count).sum());
+            let runs = many(summary.ran, "run");
+            Some(format!("{} were {verb} in a total of {count} of {runs}", listed(&names)))
+        }
+    }
 }

@@ -1,0 +1,120 @@
+//! The reasons for a verdict. Code decides from their kinds, and only displays their texts.
+
+use serde::{Deserialize, Serialize};
+use sim_core::report::{Reason, ReasonKind};
+
+/// One reason for a [`Verdict`](super::Verdict), or a remark about it.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize)]
+pub struct VerdictReason {
+    /// What the reason is about.
+    pub kind: VerdictReasonKind,
+    /// A sentence for people, without a final full stop.
+    pub text: String,
+}
+
+/// The kinds of [`VerdictReason`]. Reports and shards store these names, and `docs/reference/file-formats.md` lists
+/// them.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VerdictReasonKind {
+    /// No run violated a property.
+    NoViolation,
+    /// Runs violated a property that the scenario expects to be violated.
+    ExpectedViolation,
+    /// Runs violated a property that must hold.
+    Violation,
+
+    /// An expected violation did not occur.
+    ViolationMissing,
+    /// Too few runs reached a required coverage point.
+    PointMissed,
+    /// A measured value is outside its expected range.
+    OutOfRange,
+
+    /// See [`ReasonKind::Unsupported`].
+    Unsupported,
+    /// See [`ReasonKind::Limit`].
+    Limit,
+    /// See [`ReasonKind::Escape`].
+    Escape,
+    /// See [`ReasonKind::CheckerBudget`].
+    CheckerBudget,
+    /// See [`ReasonKind::CheckerPanic`].
+    CheckerPanic,
+    /// See [`ReasonKind::NoProgress`].
+    NoProgress,
+    /// See [`ReasonKind::Precondition`].
+    Precondition,
+    /// Every run ended before a property could be checked.
+    EndedEarly,
+    /// No run gave an occasion to check an expectation.
+    NothingToCheck,
+    /// A checker could not decide, and gave no more specific reason.
+    Undecided,
+
+    /// Two runs of one seed differ.
+    Nondeterministic,
+    /// The requests and messages do not show that the system worked.
+    MissingEvidence,
+    /// A fault or a scheduled decision of the scenario was applied in no run.
+    NotApplied,
+    /// A measured value contradicts its theoretical prediction.
+    PredictionContradicted,
+    /// A coverage point was missed, or a value is out of range, but with so few seeds that it may be due to chance.
+    TooFewSeeds,
+    /// None of the seeds that ran is among those on which the swarm checks liveness.
+    LivenessNotSampled,
+    /// An exhaustive search does not model what the expectation is about.
+    OutsideSearch,
+
+    /// The time budget stopped runs.
+    Budget,
+    /// A run violated a property, but the time budget ended before the earlier seeds had finished.
+    UncountedViolation,
+    /// The sweep was stopped, or is still running.
+    Interrupted,
+    /// Some shards of the sweep are missing.
+    ShardsMissing,
+    /// The command could not run its sweep.
+    Error,
+
+    /// Something was ignored, replaced or assumed.
+    Warning,
+    /// A flaw was switched on, and caused no violation.
+    FlawNotExposed,
+    /// Counts the cells of a grid or the scenarios of a suite, each of which has reasons of its own.
+    Combined,
+}
+
+impl VerdictReasonKind {
+    /// Creates a reason of this kind.
+    #[must_use]
+    pub fn with_text(self, text: impl Into<String>) -> VerdictReason {
+        VerdictReason { kind: self, text: text.into() }
+    }
+}
+
+impl From<ReasonKind> for VerdictReasonKind {
+    fn from(kind: ReasonKind) -> Self {
+        match kind {
+            ReasonKind::Unsupported => Self::Unsupported,
+            ReasonKind::Limit => Self::Limit,
+            ReasonKind::Escape => Self::Escape,
+            ReasonKind::CheckerBudget => Self::CheckerBudget,
+            ReasonKind::CheckerPanic => Self::CheckerPanic,
+            ReasonKind::NoProgress => Self::NoProgress,
+            ReasonKind::Precondition => Self::Precondition,
+            ReasonKind::EndedEarly => Self::EndedEarly,
+            ReasonKind::NothingToCheck => Self::NothingToCheck,
+            _ => Self::Undecided,
+        }
+    }
+}
+
+impl From<&Reason> for VerdictReason {
+    fn from(reason: &Reason) -> Self {
+        VerdictReasonKind::from(reason.kind).with_text(&reason.text)
+    }
+}

@@ -1,0 +1,215 @@
+//! Turns a sweep into a verdict. `sim run`, grids, `sim merge`, `sim learn`, `Test` and `assert_passes` all get theirs
+//! from [`Sweep::conclude`], so a pass means the same in each of them.
+
+mod log_patterns;
+mod repetition;
+
+use std::ops::ControlFlow;
+use std::sync::atomic::Ordering;
+
+use sim_record::run::prepared::PreparedScenario;
+use sim_record::summary::SweepSummary;
+use sim_record::verdict::VerdictReasonKind::{
+    Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
+};
+use sim_record::verdict::{Verdict, VerdictKind};
+
+use self::repetition::Repetition;
+pub use self::repetition::{DeterminismResult, NondeterministicSeed};
+use crate::budget::TimeBudget;
+use crate::progress::so_far;
+use crate::sweep::{
+    SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, within,
+};
+use crate::unfinished::UnfinishedSeeds;
+
+/// A scenario, the seeds to run it on, and the runs to repeat afterwards.
+#[non_exhaustive]
+pub struct Sweep<'a> {
+    /// The scenario to run.
+    pub scenario: &'a dyn PreparedScenario,
+    /// The seeds, and how to run them.
+    pub settings: SweepSettings<'a>,
+    /// The number of seeds that the caller asks to run twice. The first seed runs twice in any case.
+    pub verified_seeds: Option<u64>,
+    /// The number of failures of each property that the caller will save.
+    pub saved_failures: usize,
+}
+
+/// The runs of a sweep that has no verdict yet.
+pub struct SweepResult {
+    summary: SweepSummary,
+    unfinished: UnfinishedSeeds,
+    /// The fingerprints of the first runs, which are to be repeated.
+    fingerprints: Vec<u64>,
+}
+
+/// The verdict of a sweep, and what it is based on.
+#[non_exhaustive]
+pub struct Conclusion {
+    /// The verdict, with its reasons.
+    pub verdict: Verdict,
+    /// The aggregated results of the runs.
+    pub summary: SweepSummary,
+    /// The seeds that the time budget stopped.
+    pub unfinished: UnfinishedSeeds,
+    /// The result of repeating seeds, if the caller asked for it or two runs differ.
+    pub determinism: Option<DeterminismResult>,
+}
+
+impl<'a> Sweep<'a> {
+    /// Creates a sweep that repeats no more runs than every verdict needs.
+    #[must_use]
+    pub const fn new(scenario: &'a dyn PreparedScenario, settings: SweepSettings<'a>) -> Self {
+        Self { scenario, settings, verified_seeds: None, saved_failures: 1 }
+    }
+
+    /// Runs each seed once, until the budget is used up or `on_event` returns `Break`.
+    pub fn run(
+        &self,
+        budget: TimeBudget,
+        detail: SummaryDetail,
+        mut on_event: impl FnMut(&SweepSummary, SweepEvent<'_>) -> ControlFlow<()>,
+    ) -> SweepResult {
+        let mut settings = SweepSettings { seeds: self.settings.seeds.clone(), ..self.settings };
+        settings.notes.coverage |= log_patterns::need_coverage(self.scenario);
+        let (repeated, mut fingerprints) = (self.verified_seeds.unwrap_or(0).max(1), Vec::new());
+        let (summary, unfinished) =
+            within(budget, self.scenario, &settings, detail, |summary, event| {
+                if let SweepEvent::Counted(run) = event
+                    && summary.ran <= repeated
+                {
+                    fingerprints.push(run.fingerprint);
+                }
+                on_event(summary, event)
+            });
+        SweepResult { summary, unfinished, fingerprints }
+    }
+
+    /// Decides the verdict. This runs some seeds again, and `on_repetition` receives the progress of those runs.
+    pub fn conclude(
+        &self,
+        result: SweepResult,
+        mut on_repetition: impl FnMut(&SweepSummary, SweepEvent<'_>),
+    ) -> Conclusion {
+        let SweepResult { mut summary, unfinished, fingerprints } = result;
+        log_patterns::review(&mut summary, self.scenario, self.settings.notes.coverage);
+        let repetition = match self.was_stopped(&summary) {
+            true => Repetition::Interrupted { seeds: 0 },
+            false => self.repeat(&summary, &fingerprints, &mut on_repetition),
+        };
+        let (mut verdict, seeds, difference) = match repetition {
+            Repetition::Interrupted { seeds } => (interrupted(&summary), seeds, None),
+            Repetition::Different { seeds, difference } => {
+                (nondeterministic(&summary, difference.seed), seeds, Some(difference))
+            }
+            Repetition::Identical { seeds } => (of_runs(&summary, &unfinished), seeds, None),
+        };
+        add_uncounted_violations(&mut verdict, &summary, &unfinished);
+        let verdict = verdict.with_warnings(summary.warnings());
+        let is_reported = self.verified_seeds.is_some() || difference.is_some();
+        let determinism = is_reported.then_some(DeterminismResult { seeds, difference });
+        Conclusion { verdict, summary, unfinished, determinism }
+    }
+
+    /// Runs the sweep and decides its verdict, without reporting any progress.
+    #[must_use]
+    pub fn run_and_conclude(&self, budget: TimeBudget) -> Conclusion {
+        let result = self.run(budget, SummaryDetail::Totals, |_, _| ControlFlow::Continue(()));
+        self.conclude(result, |_, _| {})
+    }
+
+    /// Whether a signal or the caller ended the sweep early.
+    fn was_stopped(&self, summary: &SweepSummary) -> bool {
+        let failed_fast = self.settings.fail_fast && summary.has_failed();
+        !summary.is_complete() && (!failed_fast || self.settings.stop.load(Ordering::Relaxed))
+    }
+}
+
+impl SweepResult {
+    /// Creates the result of a sweep that ran elsewhere. `first_fingerprint` is that of its first run, if it has one.
+    #[must_use]
+    pub fn of_shards(summary: SweepSummary, first_fingerprint: Option<u64>) -> Self {
+        assert_eq!(first_fingerprint.is_some(), summary.ran > 0, "the first run must be repeated");
+        let fingerprints = Vec::from_iter(first_fingerprint);
+        Self { summary, unfinished: UnfinishedSeeds::default(), fingerprints }
+    }
+
+    /// The aggregated results of the runs.
+    #[must_use]
+    pub const fn summary(&self) -> &SweepSummary {
+        &self.summary
+    }
+
+    /// The number of seeds, from the first one, that [`Sweep::conclude`] will repeat.
+    #[must_use]
+    pub const fn seeds_to_repeat(&self) -> u64 {
+        self.fingerprints.len() as u64
+    }
+}
+
+impl Conclusion {
+    /// Gives up on an interrupted sweep, without waiting for the `overdue` seeds.
+    #[must_use]
+    pub fn abandoned(summary: &SweepSummary, overdue: &[SeedProgress]) -> Self {
+        let (mut verdict, seeds) = (interim_verdict(summary), describe_slow_seeds(overdue));
+        if !seeds.is_empty() {
+            verdict.add_reasons([Interrupted.with_text(format!("still running: {seeds}"))]);
+        }
+        let unfinished = UnfinishedSeeds::default();
+        Self { verdict, summary: summary.clone(), unfinished, determinism: None }
+    }
+
+    /// The seed whose two runs differ, if there is one.
+    #[must_use]
+    pub fn difference(&self) -> Option<&NondeterministicSeed> {
+        self.determinism.as_ref()?.difference.as_ref()
+    }
+}
+
+/// Returns the verdict to store while a sweep is running, which remains if the process is killed.
+#[must_use]
+pub fn interim_verdict(summary: &SweepSummary) -> Verdict {
+    interrupted(summary).with_warnings(summary.warnings())
+}
+
+fn interrupted(summary: &SweepSummary) -> Verdict {
+    Verdict::interrupted(vec![
+        Interrupted.with_text(format!("after {}", so_far(summary))),
+        summary.violation_reason().unwrap_or_else(|| NoViolation.with_text("no violation so far")),
+    ])
+}
+
+/// A violation that cannot be replayed is mentioned, but does not decide the verdict.
+fn nondeterministic(summary: &SweepSummary, seed: u64) -> Verdict {
+    let reason = Nondeterministic.with_text(format!("two runs of seed {seed} differ"));
+    Verdict::inconclusive([reason].into_iter().chain(summary.violation_reason()).collect())
+}
+
+fn of_runs(summary: &SweepSummary, unfinished: &UnfinishedSeeds) -> Verdict {
+    if summary.ran == 0 && unfinished.stopped().is_some() {
+        return Verdict::inconclusive(vec![Budget.with_text(format!(
+            "the first seed did not finish within the budget and a further {}, so raise --budget",
+            TimeBudget::GRACE
+        ))]);
+    }
+    summary.conclusion()
+}
+
+/// Prevents a pass if a seed violated a property too late to be included in the summary.
+fn add_uncounted_violations(
+    verdict: &mut Verdict,
+    summary: &SweepSummary,
+    unfinished: &UnfinishedSeeds,
+) {
+    for (seed, property) in unfinished.uncounted() {
+        if verdict.kind() == VerdictKind::Passed {
+            *verdict = Verdict::inconclusive(Vec::new());
+        }
+        verdict.add_reasons([UncountedViolation.with_text(format!(
+            "seed {seed} violated {}, but the budget was over before it was counted, so run it \
+             with --seed {seed}",
+            summary.renames().property(property)
+        ))]);
+    }
+}

@@ -1,0 +1,121 @@
+//! Gives one protocol to everything that turns a sweep into a verdict.
+
+use std::fs;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use clap::Parser as _;
+use serde_json::Value;
+use sim_scenario::ScenarioSource;
+use tempfile::TempDir;
+
+use super::args::Cli;
+use super::{execute, learn};
+use crate::prelude::*;
+use crate::{Assets, Catalogue, TestErrorKind, assert_passes};
+
+static GLOBAL_COUNTER: AtomicU64 = AtomicU64::new(0);
+
+/// Each node sends one number to the others.
+#[derive(Debug, Subject)]
+struct Greeter {
+    config: Config,
+}
+
+#[derive(Clone, Default, Debug, serde::Deserialize)]
+struct Config {
+    /// `leaky` takes the number from outside the run. The setting has this name because `sim learn` fills it in.
+    program: Option<String>,
+}
+
+impl Protocol for Greeter {
+    type Config = Config;
+    type Message = u64;
+    type Timer = ();
+    type Request = Never;
+    type Reply = Never;
+    type Record = Never;
+
+    fn new(me: NodeId, cluster: &Cluster<Config>) -> Self {
+        Self { config: cluster.config(me).clone() }
+    }
+
+    fn on_start(&mut self, cx: &mut Context<Self>) {
+        cx.broadcast(match self.config.program.as_deref() {
+            Some("leaky") => GLOBAL_COUNTER.fetch_add(1, Ordering::Relaxed),
+            _ => 0,
+        });
+    }
+
+    fn on_timer(&mut self, _: &mut Context<Self>, (): ()) {}
+
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: u64) {}
+}
+
+/// A scenario of [`Greeter`] in a temporary folder.
+struct Case {
+    catalogue: Catalogue,
+    folder: TempDir,
+    scenario: PathBuf,
+}
+
+impl Case {
+    fn new(program: &str, more: &str) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let scenario = folder.path().join("greeting.yaml");
+        let text = format!(
+            "protocol: greeter\nnodes: [A, B]\nconfig: {{ program: {program} }}\n\
+             run: {{ for: 2s, seeds: 2 }}\nexpect: {{ always: [no_panic] }}\n{more}"
+        );
+        fs::write(&scenario, text).unwrap();
+        Self { catalogue: Catalogue::empty().with::<Greeter>(), folder, scenario }
+    }
+
+    fn sim(&self, arguments: &[&str]) -> u8 {
+        let arguments = [&["sim"], arguments, &["--out", self.folder.path().to_str().unwrap()]];
+        execute(&self.catalogue, &Assets::default(), &Cli::parse_from(arguments.concat()))
+    }
+
+    fn run(&self, flags: &[&str]) -> u8 {
+        self.sim(&[&["run", self.scenario.to_str().unwrap(), "--quiet"], flags].concat())
+    }
+
+    fn json(&self, file: &str) -> Value {
+        let file = self.folder.path().join("greeting").join(file);
+        serde_json::from_slice(&fs::read(file).unwrap()).unwrap()
+    }
+}
+
+#[test]
+fn no_driver_passes_a_nondeterministic_protocol() {
+    for (program, code, kind) in [("pure", 0, "no_violation"), ("leaky", 3, "nondeterministic")] {
+        let sweep = Case::new(program, "");
+        assert_eq!(sweep.run(&[]), code);
+        assert_eq!(sweep.json("summary.json")["reasons"][0]["kind"], kind);
+
+        let grid = Case::new(program, "matrix: { run.for: [2s, 3s] }");
+        assert_eq!(grid.run(&[]), code);
+        assert_eq!(grid.json("matrix.json")["cells"][1]["reasons"][0]["kind"], kind);
+
+        let shards = Case::new(program, "");
+        assert_eq!((shards.run(&["--shard=1/2"]), shards.run(&["--shard=2/2"])), (0, 0));
+        assert_eq!(shards.sim(&["merge", shards.folder.path().to_str().unwrap()]), code);
+        assert_eq!(shards.json("summary.json")["reasons"][0]["kind"], kind);
+
+        let Case { catalogue, folder, scenario } = Case::new(program, "");
+        let test = Test::of::<Greeter>().file(&scenario).regressions(folder.path().join("saved"));
+        let expected = (code != 0).then_some(TestErrorKind::Nondeterministic);
+        assert_eq!(test.try_run().err().map(|error| error.kind()), expected);
+
+        let mentions_difference = |message: &String| message.contains("two runs of seed 0 differ");
+        let expected = (code != 0).then_some(true);
+        let panic = catch_unwind(AssertUnwindSafe(|| assert_passes(&catalogue, &scenario, &[])));
+        let message = panic.err().map(|panic| *panic.downcast::<String>().unwrap());
+        assert_eq!(message.as_ref().map(mentions_difference), expected);
+
+        let source = ScenarioSource::read(&scenario).unwrap();
+        let message = learn::grade(&catalogue, source, program.as_ref()).err();
+        assert_eq!(message.as_ref().map(mentions_difference), expected);
+    }
+}
