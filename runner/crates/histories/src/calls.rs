@@ -96,13 +96,14 @@ pub(crate) struct TranslatedCalls<A, T> {
 impl<A, T> TranslatedCalls<A, T> {
     /// Translates each call with `read`, adding the line number to any error.
     pub(crate) fn read(
+        history: &RecordedHistory,
         calls: &[Call],
         read: impl Fn(&Call, &mut Vec<(A, Option<T>)>) -> Result<(), CallError>,
     ) -> Result<Self, HistoryError> {
         let mut operations = Vec::with_capacity(calls.len());
         let mut ends = Vec::with_capacity(calls.len());
         for call in calls {
-            read(call, &mut operations).map_err(|error| call.error(error))?;
+            read(call, &mut operations).map_err(|error| call.error(history, error))?;
             ends.push(operations.len());
         }
         Ok(Self { operations, ends })
@@ -166,9 +167,12 @@ impl<A, T> TranslatedCalls<A, T> {
 }
 
 impl Call {
-    /// Builds an error that points to this call's line.
-    pub(crate) fn error(&self, (what, help): CallError) -> HistoryError {
-        HistoryError::whole(format!("line {}: {what}", self.lines[0]), help)
+    /// Builds an error that points to this call's line or request.
+    pub(crate) fn error(&self, history: &RecordedHistory, (what, help): CallError) -> HistoryError {
+        let line = self.lines[0];
+        let at =
+            history.request_at(line).map_or_else(|| format!("line {line}"), |id| id.to_string());
+        HistoryError::whole(format!("{at}: {what}"), help)
     }
 
     pub(crate) fn is_ok(&self) -> bool {

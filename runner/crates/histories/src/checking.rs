@@ -25,6 +25,7 @@ mod uncommitted;
 mod workloads;
 
 use clap::ValueEnum;
+use sim_core::check::workload::Anomaly;
 
 use crate::{
     Call, CheckRequest, Consistency, FormattedOperation, HistoryError, Model, RecordedHistory,
@@ -156,12 +157,36 @@ pub struct CheckReport {
     /// If the history is linearizable and [`CheckSettings::lists_order`] is set, the operations that took effect, in a
     /// valid order.
     pub order: Vec<FormattedOperation>,
+    /// The kind of each anomaly, if they were found by the checker of a workload.
+    kinds: Vec<Anomaly>,
 }
 
 impl CheckReport {
     fn new(verdict: Verdict) -> Self {
         let (assumptions, notes, anomalies) = (Vec::new(), Vec::new(), Vec::new());
-        Self { verdict, assumptions, notes, anomalies, lacks_results: false, order: Vec::new() }
+        Self {
+            verdict,
+            assumptions,
+            notes,
+            anomalies,
+            lacks_results: false,
+            order: Vec::new(),
+            kinds: Vec::new(),
+        }
+    }
+
+    /// Returns the first violation, skipping the anomalies of a workload that `is_proven` rejects. Later ones are only
+    /// known if [`CheckSettings::lists_anomalies`] is set.
+    #[doc(hidden)]
+    pub fn first_violation(
+        &self,
+        is_proven: &dyn Fn(Anomaly) -> bool,
+    ) -> Option<&ViolationExplanation> {
+        let Verdict::Violated(first) = &self.verdict else { return None };
+        if self.kinds.first().is_none_or(|kind| is_proven(*kind)) {
+            return Some(first);
+        }
+        self.anomalies.get(self.kinds.iter().position(|kind| is_proven(*kind))?)
     }
 
     fn assuming(mut self, name: &'static str, text: impl Into<String>) -> Self {

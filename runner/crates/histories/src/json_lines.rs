@@ -249,6 +249,7 @@ impl JsonLinesParser {
             format: Format::History,
             has_times: true,
             has_lines: true,
+            requests: Vec::new(),
             has_faults: false,
             has_missing_keys: false,
             has_tuples: false,

@@ -10,6 +10,7 @@
 //! - `symbols`: interns values as integers.
 //! - `jepsen`, `log`, `json_lines`, `sessions`: parse the file formats. `operations` decodes the operation in a Jepsen
 //!   event.
+//! - `recorder`: builds a history from the requests of a simulated run.
 //! - `pairing`, `order`: match invocations with completions, and put them in order.
 //! - `model`: the supported data types. `calls` decodes operations for all of them.
 //! - `objects`, `specification`: the built-in and user-defined sequential specifications. `linearizability` checks a
@@ -58,6 +59,8 @@ mod objects;
 mod operations;
 mod order;
 mod pairing;
+#[doc(hidden)]
+pub mod recorder;
 mod sessions;
 mod specification;
 mod stream;
@@ -177,6 +180,8 @@ pub struct RecordedHistory {
     /// For each call whose reply does not match its request, the text of the request and of the reply.
     mismatches: Vec<[String; 2]>,
     metadata: ExportMetadata,
+    /// The request of each event, if the history comes from a simulated run.
+    requests: Vec<sim_core::RequestId>,
 }
 
 impl RecordedHistory {

@@ -90,7 +90,7 @@ pub(crate) fn anomalies(
 ) -> Result<Vec<ViolationExplanation>, HistoryError> {
     let mut objects: BTreeMap<Symbol, Vec<usize>> = BTreeMap::new();
     for (index, call) in recorded.calls.iter().enumerate() {
-        let single = recorded.decode_single(call).map_err(|error| call.error(error))?;
+        let single = recorded.decode_single(call).map_err(|error| call.error(recorded, error))?;
         objects.entry(single.object).or_default().push(index);
     }
     let mut all = Vec::new();
@@ -131,7 +131,7 @@ fn try_other_initial_values(
     let possible = std::mem::take(&mut initial.candidates);
     let mut calls: BTreeMap<Symbol, Vec<Call>> = BTreeMap::new();
     for call in recorded.calls.iter().filter(|_| !possible.is_empty()) {
-        let single = recorded.decode_single(call).map_err(|error| call.error(error))?;
+        let single = recorded.decode_single(call).map_err(|error| call.error(recorded, error))?;
         if possible.contains_key(&single.object) {
             calls.entry(single.object).or_default().push(*call);
         }

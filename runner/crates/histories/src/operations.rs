@@ -96,7 +96,7 @@ pub(super) fn transaction(
 
 const ACCESS: &str = "write each step as [:r :x 1], [:w :x 1] or [:append :x 1]";
 
-fn index(accesses: &[TransactionAccess]) -> u32 {
+pub(super) fn index(accesses: &[TransactionAccess]) -> u32 {
     u32::try_from(accesses.len()).expect("fewer than 2^32 accesses")
 }
 

@@ -263,6 +263,7 @@ impl HistoryBuilder {
         Ok(RecordedHistory {
             format,
             has_lines,
+            requests: Vec::new(),
             has_faults: self.has_faults,
             has_missing_keys: self.has_missing_keys,
             has_times: self.has_invocations || self.calls.is_empty(),

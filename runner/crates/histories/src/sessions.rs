@@ -100,6 +100,7 @@ impl SessionHistoryBuilder {
             format,
             has_times: false,
             has_lines: true,
+            requests: Vec::new(),
             has_faults: false,
             has_missing_keys: false,
             has_tuples: false,

@@ -181,7 +181,7 @@ fn check<S: Specification>(
     budget: u64,
     should_continue: ShouldContinue<'_>,
 ) -> Result<Verdict, HistoryError> {
-    let translated = TranslatedCalls::read(&recorded.calls, |call, into| {
+    let translated = TranslatedCalls::read(recorded, &recorded.calls, |call, into| {
         into.extend(translate::<S>(recorded, call)?);
         Ok(())
     })?;

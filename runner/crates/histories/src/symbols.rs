@@ -237,6 +237,26 @@ impl SymbolTable {
         symbol
     }
 
+    /// Interns a list.
+    pub(crate) fn list(&mut self, items: &[Symbol]) -> Symbol {
+        self.collection(LIST, items)
+    }
+
+    /// Interns a map, given its keys and values.
+    pub(crate) fn map(&mut self, mut entries: Vec<[Symbol; 2]>) -> Symbol {
+        entries.sort_unstable();
+        self.collection(MAP, entries.as_flattened())
+    }
+
+    fn collection(&mut self, kind: Symbol, items: &[Symbol]) -> Symbol {
+        let begins = self.items.len();
+        self.items.push(kind);
+        self.items.extend(items);
+        let symbol = self.intern_collection(begins);
+        self.items.truncate(begins);
+        symbol
+    }
+
     /// Parses and interns an EDN value.
     pub(crate) fn read(&mut self, text: &str) -> Result<Symbol, HistoryError> {
         let mut form = SyntaxTree::default();

@@ -31,13 +31,13 @@ pub(crate) fn read(
     let mut ends: Vec<usize> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
-        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(error))?;
+        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(recorded, error))?;
         lists.clear();
         ends.clear();
         for access in &accesses {
             if model == Model::ListAppend {
                 let add = add_list(recorded, call.outcome, access, &mut lists);
-                add.map_err(|error| call.error(error))?;
+                add.map_err(|error| call.error(recorded, error))?;
             }
             ends.push(lists.len());
         }
@@ -82,7 +82,7 @@ fn set_initial_values(
     let mut accesses: Vec<TransactionAccess> = Vec::new();
     for call in &recorded.calls {
         accesses.clear();
-        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(error))?;
+        recorded.accesses_of(call, &mut accesses).map_err(|error| call.error(recorded, error))?;
         for TransactionAccess { kind, key, value } in &accesses {
             let is_first = *value == Symbol::NIL || *value == initial.get(*key);
             if *kind == AccessKind::Write && is_first {

@@ -438,9 +438,10 @@ impl RecordedHistory {
         shown.collect()
     }
 
-    /// Formats a location in the file, such as `line 7`.
+    /// Formats a location in the file, such as `line 7`, or the request that it stands for.
     pub(crate) fn location(&self, number: u64) -> String {
-        format!("{} {number}", self.counted_by())
+        self.request_at(number)
+            .map_or_else(|| format!("{} {number}", self.counted_by()), |id| id.to_string())
     }
 
     /// Returns the word used to refer to positions in the history file. This is normally `line`, but is `index` if the

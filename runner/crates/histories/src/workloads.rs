@@ -277,7 +277,7 @@ impl WorkloadFindings {
         // object, because its partitions are identified inside the messages rather than by the call's key.
         let mut objects: BTreeMap<Symbol, (Vec<usize>, UniqueValues<_, _>)> = BTreeMap::new();
         for (index, call) in history.calls.iter().enumerate() {
-            let single = history.decode_single(call).map_err(|error| call.error(error))?;
+            let single = history.decode_single(call).map_err(|error| call.error(history, error))?;
             if !workload.workload_info().functions.contains(&single.function) {
                 let what = format!(
                     "the model {} has no function `{}`",
@@ -286,7 +286,7 @@ impl WorkloadFindings {
                 );
                 let help =
                     format!("its functions are {}", workload.workload_info().functions.join(", "));
-                return Err(call.error((what, help)));
+                return Err(call.error(history, (what, help)));
             }
             let (calls, values) = objects.entry(single.object).or_default();
             calls.push(index);
@@ -422,7 +422,7 @@ impl CheckerAdapter<'_> {
             let call = &self.history.calls[index];
             let added =
                 self.history.decode_single(call).and_then(|single| add(self.history, call, single));
-            if added.map_err(|error| call.error(error))? {
+            if added.map_err(|error| call.error(self.history, error))? {
                 self.indexes.push(index);
             }
         }

@@ -29,7 +29,7 @@ pub(super) fn check(
     let mut transactions: Vec<Vec<TransactionAccess>> = vec![Vec::new(); calls.len()];
     let mut writers: BTreeMap<(Symbol, Symbol), Vec<usize>> = BTreeMap::new();
     for (index, (call, accesses)) in calls.iter().zip(&mut transactions).enumerate() {
-        history.accesses_of(call, accesses).map_err(|error| call.error(error))?;
+        history.accesses_of(call, accesses).map_err(|error| call.error(history, error))?;
         for write in accesses.iter().filter(|access| access.kind != AccessKind::Read) {
             writers.entry((write.key, write.value)).or_default().push(index);
         }

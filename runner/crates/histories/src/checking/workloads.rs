@@ -56,8 +56,8 @@ pub(super) fn check(
 
 fn checked(findings: WorkloadFindings) -> CheckReport {
     let checked = CheckReport::new(findings.verdict());
-    let WorkloadFindings { violations, notes, unchecked, .. } = findings;
-    let checked = CheckReport { anomalies: violations, notes, ..checked };
+    let WorkloadFindings { violations, kinds, notes, unchecked, .. } = findings;
+    let checked = CheckReport { anomalies: violations, kinds, notes, ..checked };
     if unchecked.is_empty() || checked.verdict != Verdict::Holds {
         return checked;
     }
@@ -198,6 +198,7 @@ fn without_unproven(
 ) -> CheckReport {
     let mut kinds = findings.kinds.iter();
     findings.violations.retain(|_| !kinds.next().is_some_and(is_unproven));
+    findings.kinds.retain(|kind| !is_unproven(kind));
     let mut checked = checked(findings);
     if !checked.is_violated() {
         checked.verdict = Verdict::Unknown(why);

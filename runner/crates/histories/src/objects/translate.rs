@@ -23,7 +23,8 @@ pub(crate) fn history(
     initial: &InitialValues,
 ) -> Result<History<Invocation, Response>, HistoryError> {
     let reader = CallTranslator { recorded, symbols: &recorded.symbols, model, initial };
-    let mut translated = TranslatedCalls::read(calls, |call, into| reader.operations(call, into))?;
+    let mut translated =
+        TranslatedCalls::read(recorded, calls, |call, into| reader.operations(call, into))?;
     if model == Model::KeyValue {
         attach_reads(&mut translated.operations);
     }

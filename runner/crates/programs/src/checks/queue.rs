@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 use sim_core::Time;
+use sim_core::check::workload::Anomaly;
 use sim_core::history::Outcome;
 use sim_core::report::{PropertyResult, ReasonKind};
 
@@ -21,8 +22,8 @@ pub(super) fn no_lost_messages(
         |operation: &Operation| matches!(operation, Server(Enqueue(_) | Dequeue | Drain));
     check_relevant(history, is_relevant, |operations| {
         let doubt = doubt(operations, faults_ended);
-        let checked = run(operations, workload("total-queue"), &|_| false, &|why| {
-            doubt.is_none() || why.anomaly != "lost element"
+        let checked = run(operations, workload("total-queue"), &|_| false, &|anomaly| {
+            doubt.is_none() || !matches!(anomaly, Anomaly::LeftBehind { .. })
         });
         match (checked, doubt) {
             (checked @ PropertyResult::Violated(_), _) | (checked, None) => checked,

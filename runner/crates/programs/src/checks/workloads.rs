@@ -3,23 +3,17 @@
 
 use serde_json::Value;
 use sim_core::check::CheckLimits;
+use sim_core::check::workload::Anomaly;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
-use sim_histories::{
-    CheckRequest, CheckSettings, Consistency, Format, HistoryError, Model, Verdict,
-    ViolationExplanation,
-};
+use sim_histories::recorder::{Datum, Step};
+use sim_histories::{CheckRequest, CheckSettings, Consistency, HistoryError, Model, Verdict};
 
-use super::events::{JepsenHistory, NOTHING};
+use super::events::{self, NOTHING};
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
-use super::{HistoryEntry, missed_write, refused_cas, result};
+use super::{HistoryEntry, evidence, missed_write, refused_cas, result};
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation, ServerOperation};
-
-/// The anomalies that are only reported if the history contains a final read. A read is final if it was made after the
-/// nodes had enough time to converge.
-const FINAL_STATE_ANOMALIES: [&str; 4] =
-    ["lost element", "element missing at the end", "counter out of bounds", "unseen message"];
 
 /// The money that account 0 of the bank starts with, as in Jepsen.
 const BANK_TOTAL: i64 = 100;
@@ -168,10 +162,14 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
         total: None,
         limits: CheckLimits::default(),
     };
+    let has_only_lists = !has_registers && !has(|it| matches!(it, Access::Write(..)));
     match check_relevant(
         history,
         |operation| matches!(operation, Operation::Txn(_)),
-        |operations| check_safety(operations, spec),
+        |operations| {
+            invalid_transaction(operations, has_only_lists)
+                .map_or_else(|| check_safety(operations, spec), PropertyResult::Violated)
+        },
     ) {
         // Add a hint if a read returned 0 although that value was never written. This is a common mistake in Go, where
         // a map returns 0 for a missing key.
@@ -184,6 +182,23 @@ pub(super) fn isolated(history: &[HistoryEntry], consistency: Consistency) -> Pr
         }
         judgement => judgement,
     }
+}
+
+/// Finds a reply with a step that no request of the workload can result in.
+fn invalid_transaction(operations: &[&HistoryEntry], has_only_lists: bool) -> Option<Evidence> {
+    let is_on_list =
+        |step: &Step| matches!(step, Step::Append(..) | Step::Read(_, Datum::Nil | Datum::List(_)));
+    operations.iter().find_map(|entry| {
+        let expected = match events::steps(result(entry)?) {
+            None => "a read, a write or an append",
+            Some(steps) if has_only_lists && !steps.iter().all(is_on_list) => {
+                "an append or a read of a list"
+            }
+            Some(_) => return None,
+        };
+        let details = format!("{} returned a step that is not {expected}", entry.id);
+        Some(evidence("the replies do not fit the workload", &details, &[entry]))
+    })
 }
 
 /// The specification that a history is checked against.
@@ -260,11 +275,20 @@ fn check_final_state(
 ) -> PropertyResult {
     finals::check(operations, faults_ended, example, |is_final| {
         let has_final = operations.iter().any(|entry| is_final(entry));
-        let is_proven = |why: &ViolationExplanation| {
-            has_final || !FINAL_STATE_ANOMALIES.contains(&why.anomaly.as_str())
-        };
+        let is_proven = |anomaly| has_final || !needs_final_read(anomaly);
         run(operations, workload(name), is_final, &is_proven)
     })
+}
+
+/// Whether a correct system can show this anomaly until its nodes have converged.
+const fn needs_final_read(anomaly: Anomaly) -> bool {
+    matches!(
+        anomaly,
+        Anomaly::Lost { .. }
+            | Anomaly::MissingAtLast { .. }
+            | Anomaly::OutOfBounds { .. }
+            | Anomaly::Unseen { .. }
+    )
 }
 
 /// Checks `operations` against `spec`, and reports the first anomaly for which `is_proven` returns `true`.
@@ -272,14 +296,13 @@ pub(super) fn run(
     operations: &[&HistoryEntry],
     spec: CheckOptions<'_>,
     is_final: FinalReadFilter<'_>,
-    is_proven: &dyn Fn(&ViolationExplanation) -> bool,
+    is_proven: &dyn Fn(Anomaly) -> bool,
 ) -> PropertyResult {
     if operations.is_empty() {
         return PropertyResult::not_checked(ReasonKind::NoProgress, "no request could be checked");
     }
-    let events = JepsenHistory::of(operations, is_final);
     let check = || -> Result<_, HistoryError> {
-        let mut history = sim_histories::read(events.text.as_bytes(), Some(Format::Jepsen))?;
+        let mut history = events::record(operations, is_final)?;
         let mut request = CheckRequest::of(&history, spec.model);
         request.consistency = spec.consistency.unwrap_or(request.consistency);
         request.initial = spec.initial.map(String::from);
@@ -287,27 +310,22 @@ pub(super) fn run(
         settings.total = spec.total;
         settings.lists_anomalies = spec.model.is_eventual();
         settings.budget = spec.limits.configurations.unwrap_or(settings.budget);
-        history.check(&settings, spec.limits.should_continue)
+        Ok((history.check(&settings, spec.limits.should_continue)?, history))
     };
-    let checked = match check() {
+    let (checked, history) = match check() {
         Ok(checked) => checked,
         Err(HistoryError::Text { what, .. } | HistoryError::Whole { what, .. }) => {
-            let what = events.with_request_ids(&what);
-            let anomaly = "the replies do not fit the workload";
-            return Evidence::anomaly(anomaly, format!("{anomaly}: {what}")).into();
+            let why = format!("the history does not fit the workload: {what}");
+            return PropertyResult::not_checked(ReasonKind::Precondition, why);
         }
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
         Verdict::Holds => PropertyResult::Held,
-        Verdict::Violated(first) => {
-            match [&first].into_iter().chain(&checked.anomalies).find(|why| is_proven(why)) {
-                Some(why) => PropertyResult::Violated(events.evidence(why)),
-                None => {
-                    PropertyResult::not_checked(ReasonKind::NoProgress, "no final read succeeded")
-                }
-            }
-        }
+        Verdict::Violated(_) => match checked.first_violation(is_proven) {
+            Some(why) => PropertyResult::Violated(events::evidence(operations, &history, why)),
+            None => PropertyResult::not_checked(ReasonKind::NoProgress, "no final read succeeded"),
+        },
         Verdict::Exhausted if spec.model == Model::CasRegister => PropertyResult::not_checked(
             ReasonKind::CheckerBudget,
             "the search for a valid order of operations took too long; raise `limits.search`",
@@ -316,9 +334,7 @@ pub(super) fn run(
             ReasonKind::CheckerBudget,
             "the search for a valid order of operations took too long",
         ),
-        Verdict::Unknown(why) => {
-            PropertyResult::not_checked(ReasonKind::Undecided, events.with_request_ids(&why))
-        }
+        Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Undecided, why),
     }
 }
 
@@ -415,6 +431,25 @@ mod tests {
     }
 
     #[test]
+    fn a_node_is_blamed_for_its_replies_but_not_for_the_requests() {
+        let reply =
+            |step| format!(r#"1 0 1 txn [["append",0,7],["r",0,null]] => [["append",0,7],{step}]"#);
+        let mixed = r#"[["append",0,7],["w",1,8]]"#;
+        assert_all(
+            |history| isolated(history, Consistency::Serializable),
+            &[
+                (&reply(r#"["r",0,[7]]"#), "holds"),
+                (&reply(r#"["r",0,7]"#), "violated: the replies do not fit"),
+                (&reply(r#"["r ]",0,[7]]"#), "violated: the replies do not fit"),
+                (
+                    &format!("1 0 1 txn {mixed} => {mixed}"),
+                    "unknown: the history does not fit the workload: c1#1: ",
+                ),
+            ],
+        );
+    }
+
+    #[test]
     fn a_bank_keeps_its_total_and_has_no_debts() {
         let read = |balances| format!("1 0 1 transfer 0 1 5 => null; 1 2 3 balances => {balances}");
         assert_all(
@@ -434,6 +469,10 @@ mod tests {
             echoes,
             &[
                 (r#"1 0 1 echo "a b" => "a b"; 1 2 3 echo 7 => 7"#, "holds"),
+                (
+                    r#"1 0 1 echo "a" => "line 1""#,
+                    r#"violated: wrong echo: c1#1 returned "line 1""#,
+                ),
                 (r#"1 0 1 echo "7" => 7"#, "violated: wrong echo"),
                 (r#"1 0 1 echo "a" => {"echo":"a"}"#, "violated: wrong echo"),
             ],
