@@ -11,7 +11,7 @@ use std::fmt;
 
 pub use self::stop::stop_run;
 pub(crate) use self::stop::{RunStop, fail_run};
-pub use self::warning::{Warning, collect_warnings, warn};
+pub use self::warning::{Warning, WarningKind, collect_warnings, warn};
 use super::id::RequestId;
 use super::outcome::Outcome;
 

@@ -18,8 +18,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::files::FileOperation;
 use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
 use sim_core::hash::content;
-use sim_core::report::{Warning, warn};
-use sim_probe::{DISK_MODEL_TOPIC, Observation, Probe};
+use sim_probe::{Observation, Probe};
+use sim_core::report::{Warning, WarningKind, warn};
 
 use self::cache::PageCache;
 pub(crate) use self::cache::{CrashModel, SyncRequest};
@@ -152,7 +152,7 @@ impl Disk {
         if let Some(model) = self.state().cache.lost_under {
             let text =
                 format!("a failing run lost unsynced data under the {} disk model", model.name());
-            warn(Warning::new(DISK_MODEL_TOPIC, text));
+            warn(Warning::new("disk model", text).with_kind(WarningKind::ViolationContext));
         }
     }
 

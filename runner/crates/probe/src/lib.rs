@@ -19,17 +19,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use sim_core::Time;
 use sim_core::files::SparseFileContents;
 
-/// The topic of the warning that a disk has lost data. Runs without a violation discard it.
-pub const DISK_MODEL_TOPIC: &str = "disk model";
-
-/// The prefix of a warning's topic, before the name of a coverage point. A sweep drops the warning if any run reaches
-/// that point.
-pub const UNREACHED_TOPIC: &str = "unreached:";
-
-/// Like [`UNREACHED_TOPIC`], for a point that a run tried to reach. If the scenario requires the point, even a short
-/// sweep cannot put its absence down to chance.
-pub const ATTEMPTED_TOPIC: &str = "attempted:";
-
 thread_local! {
     /// The probe of the node that is taking a step.
     static CURRENT: RefCell<Option<Probe>> = const { RefCell::new(None) };

@@ -11,6 +11,7 @@
 mod anomaly;
 mod offending_operations;
 pub(crate) mod text_results;
+pub(crate) mod warning_keys;
 
 use sim_core::Time;
 use sim_core::check::Violation;

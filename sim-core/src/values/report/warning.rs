@@ -19,7 +19,9 @@ thread_local! {
 #[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Warning {
-    /// Identifies the problem. A sweep reports only the first warning on each topic.
+    /// When the warning is shown.
+    pub kind: WarningKind,
+    /// Identifies the problem. A sweep reports only the first warning of each kind on each topic.
     pub topic: String,
     /// An explanation for people.
     pub text: String,
@@ -31,11 +33,34 @@ pub struct Warning {
     pub can_wake_tasks: bool,
 }
 
+/// Determines when a [`Warning`] is shown.
+///
+/// ```
+/// use sim_core::report::{Warning, WarningKind, warn};
+///
+/// // A sweep shows this only if none of its runs reaches the coverage point `compacted`.
+/// warn(Warning::new("compacted", "the log was never compacted").with_kind(WarningKind::UnreachedPoint));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum WarningKind {
+    /// The warning is always shown.
+    General,
+    /// The warning helps to interpret a violation. A run without one discards it.
+    ViolationContext,
+    /// The topic is a coverage point. A sweep discards the warning if any run reaches that point.
+    UnreachedPoint,
+    /// Like `UnreachedPoint`, for a point that the run tried to reach. If the scenario requires the point, even a short
+    /// sweep cannot attribute its absence to chance.
+    AttemptedPoint,
+}
+
 impl Warning {
     /// Creates a warning that does not affect the verdict.
     #[must_use]
     pub fn new(topic: impl Into<String>, text: impl Into<String>) -> Self {
         Self {
+            kind: WarningKind::General,
             topic: topic.into(),
             text: text.into(),
             can_hide_violation: false,
@@ -44,13 +69,24 @@ impl Warning {
         }
     }
 
-    fn identity(&self) -> (&str, [bool; 3]) {
-        (&self.topic, [self.can_hide_violation, self.can_cause_violation, self.can_wake_tasks])
+    /// Sets the kind of the warning.
+    #[must_use]
+    pub const fn with_kind(mut self, kind: WarningKind) -> Self {
+        self.kind = kind;
+        self
+    }
+
+    fn identity(&self) -> (WarningKind, &str, [bool; 3]) {
+        (
+            self.kind,
+            &self.topic,
+            [self.can_hide_violation, self.can_cause_violation, self.can_wake_tasks],
+        )
     }
 }
 
-/// Adds a warning to the run on this thread, unless it has one with the same topic and consequences. Has no effect
-/// outside [`collect_warnings`].
+/// Adds a warning to the run on this thread, unless it has one with the same kind, topic and consequences. Has no
+/// effect outside [`collect_warnings`].
 ///
 /// ```
 /// use sim_core::report::{Warning, warn};

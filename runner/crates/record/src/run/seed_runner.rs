@@ -8,7 +8,7 @@ use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::MachineId;
-use sim_core::report::Warning;
+use sim_core::report::{Warning, WarningKind};
 use sim_core::schedule::DecisionSchedule;
 
 use super::caveats;
@@ -232,7 +232,7 @@ impl<'a> SeedRunner<'a> {
         };
         caveats::overrule(&mut report);
         if report.violated().is_none() {
-            report.warnings.retain(|warning| warning.topic != sim_probe::DISK_MODEL_TOPIC);
+            report.warnings.retain(|warning| warning.kind != WarningKind::ViolationContext);
         }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));

@@ -12,7 +12,6 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sim_core::check;
 use sim_core::counters::RunCounters;
 use sim_core::fault::FaultCategory;
-use sim_core::report::Warning;
 use sim_core::time::Time;
 
 use super::over_time::TimeSeries;
@@ -22,7 +21,7 @@ use crate::evidence::SweepEvidence;
 use crate::file_parts::StoredViolation;
 use crate::histogram::Histogram;
 use crate::outcome::AvailabilitySamples;
-use crate::released::warning_from_text;
+use crate::released::{warning_from_text, warning_keys};
 use crate::report::RunReport;
 use crate::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
@@ -177,7 +176,11 @@ impl ShardSummary {
             over_time: summary.over_time.clone(),
             evidence: summary.evidence.clone(),
             warnings: summary.warnings().to_vec(),
-            warning_topics: summary.warning_topics.clone(),
+            warning_topics: summary
+                .warning_topics
+                .iter()
+                .map(|((kind, topic), text)| (warning_keys::encode(*kind, topic), text.clone()))
+                .collect(),
             unchecked_reasons: summary
                 .unchecked_reasons
                 .iter()
@@ -239,12 +242,10 @@ impl ShardSummary {
         summary.evidence.merge(&self.evidence);
         for text in &self.warnings {
             let stored = self.warning_topics.iter().find(|(_, first)| *first == text);
-            summary.warn(
-                &stored.map_or_else(
-                    || warning_from_text(text),
-                    |(topic, _)| Warning::new(topic, text),
-                ),
-            );
+            summary.warn(&stored.map_or_else(
+                || warning_from_text(text),
+                |(key, _)| warning_keys::decode(key, text),
+            ));
         }
         summary.drop_refuted_warnings();
         for (InternedName(property), why) in self.unchecked_reasons {

@@ -5,11 +5,10 @@
 
 use serde_json::json;
 use sim_core::check::builtin::FILE_DAMAGED;
-use sim_core::report::{Warning, warn};
+use sim_core::report::{Warning, WarningKind, warn};
 use sim_core::rng::KeyedRng;
 use sim_core::{RequestId, Time};
 use sim_linux::{JobId, Termination};
-use sim_probe::ATTEMPTED_TOPIC;
 
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
@@ -78,7 +77,7 @@ impl Host {
             return Ok(());
         };
         let text = format!("every attempt at `{}` failed or did not finish", run.name);
-        warn(Warning::new(format!("{ATTEMPTED_TOPIC}{}", run.name), text));
+        warn(Warning::new(run.name, text).with_kind(WarningKind::AttemptedPoint));
         let config = &action.config;
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),

@@ -1,7 +1,6 @@
 //! Turns the reports of a machine's programs into violations and coverage points.
 
-use sim_core::report::{Evidence, Warning, warn};
-use sim_probe::UNREACHED_TOPIC;
+use sim_core::report::{Evidence, Warning, WarningKind, warn};
 use sim_text::intern::intern;
 
 use super::{ConfigError, Host, HostOutput};
@@ -70,5 +69,5 @@ impl Host {
 
 /// Adds a warning to the verdict, unless some run of the sweep reaches `point`.
 pub(super) fn warn_unless_reached(point: &str, text: String) {
-    warn(Warning::new(format!("{UNREACHED_TOPIC}{point}"), text));
+    warn(Warning::new(point, text).with_kind(WarningKind::UnreachedPoint));
 }
