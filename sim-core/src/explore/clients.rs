@@ -6,10 +6,11 @@
 
 use std::fmt::Debug;
 
-use crate::check::{HistoryChecker, HistoryVerdict, builtin};
+use crate::check::{HistoryChecker, builtin};
 use crate::contract::client::ExpectedOutcome;
 use crate::observe::history::{History, Outcome};
 use crate::values::id::{ClientId, RequestId};
+use crate::values::report::PropertyResult;
 use crate::values::time::Time;
 
 /// History checkers, each with the name of its property.
@@ -176,11 +177,11 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
         if !has_result {
             return Ok(());
         }
-        for ((property, judge), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
-            match judge.judge(&history) {
-                HistoryVerdict::Holds => {}
-                HistoryVerdict::Violated(message) => return Err((property, message)),
-                HistoryVerdict::Unknown(reason) => drop(undecided.get_or_insert(reason)),
+        for ((property, checker), undecided) in self.checkers.iter_mut().zip(&mut self.undecided) {
+            match checker.evaluate(&history) {
+                PropertyResult::Held => {}
+                PropertyResult::Violated(evidence) => return Err((property, evidence.text)),
+                PropertyResult::NotChecked(reason) => drop(undecided.get_or_insert(reason.text)),
             }
         }
         Ok(())
