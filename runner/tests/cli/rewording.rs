@@ -1,10 +1,13 @@
 //! Tests that no decision depends on the wording of a message.
 //!
-//! Each command runs twice, the second time with the text of every result replaced by "x".
+//! Each command runs twice, the second time with the text of every result replaced by "x". Only the binary that
+//! `cargo test` builds can do that, through the feature `test-messages` of `sim-record`.
+
+use std::path::Path;
 
 use serde_json::Value;
 
-use super::sandbox::{CommandOutput, Sandbox, fastest_sim};
+use super::sandbox::{CommandOutput, SIM, Sandbox};
 
 /// Everything that a sweep and the shrinking of its first failure decide.
 #[derive(PartialEq, Debug)]
@@ -23,7 +26,7 @@ fn decide(
     replacement: Option<&str>,
 ) -> (Decisions, Vec<Value>) {
     let sim = |command: &[&str]| {
-        let mut command = sandbox.command(&fastest_sim(), &[command, scenario, &["-j1"]].concat());
+        let mut command = sandbox.command(Path::new(SIM), &[command, scenario, &["-j1"]].concat());
         CommandOutput::run(command.envs(replacement.map(|text| ("SIM_TEST_MESSAGE", text))))
     };
     let swept = sim(&["run", "--seeds=4", "--format=json"]);
@@ -73,7 +76,7 @@ fn is_unaffected(sandbox: &Sandbox, scenario: &[&str], exit_code: i32) -> String
 }
 
 #[test]
-#[ignore = "needs a release build: `.ci/run slow`"]
+#[ignore = "shrinks many failures: `.ci/run slow`"]
 fn invariants_scripts_and_deadlines_do_not_depend_on_messages() {
     let raft = "protocol: raft\nnodes: [A, B, C]\nnetwork: { latency: 1ms..5ms }\nrun: { for: 3s, seeds: 0..4 }\n";
     let clients = "clients: { count: 2, rate: 5/s, timeout: 1s, mix: { put: 1, get: 1 } }";
@@ -95,7 +98,7 @@ fn invariants_scripts_and_deadlines_do_not_depend_on_messages() {
 
 #[cfg(all(feature = "all-protocols", feature = "programs"))]
 #[test]
-#[ignore = "needs a release build: `.ci/run slow`"]
+#[ignore = "shrinks many failures: `.ci/run slow`"]
 fn anomalies_do_not_depend_on_messages() {
     for (scenario, anomaly) in [
         ("raft/flaws/no_read_index", "stale read"),

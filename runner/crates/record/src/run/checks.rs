@@ -1,12 +1,11 @@
 //! Determines the result of each property of a finished run.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::LazyLock;
 
 use sim_core::MachineId;
 use sim_core::check::{CheckLimits, builtin};
 use sim_core::engine::Simulator;
-use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind};
+use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_core::world::RunLimits;
 use sim_scenario::required_point;
 
@@ -16,12 +15,13 @@ use crate::own_source::OwnSource;
 use crate::released::text_results;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
+#[cfg(feature = "test-messages")]
 #[expect(
     clippy::disallowed_methods,
     reason = "the variable is read after a run, and cannot change it"
 )]
-static REPLACEMENT: LazyLock<Option<String>> =
-    LazyLock::new(|| std::env::var("SIM_TEST_MESSAGE").ok());
+static REPLACEMENT: std::sync::LazyLock<Option<String>> =
+    std::sync::LazyLock::new(|| std::env::var("SIM_TEST_MESSAGE").ok());
 
 /// Checks the properties of a scenario.
 pub(super) struct PropertyChecks<'a> {
@@ -205,8 +205,9 @@ impl<'a> PropertyChecks<'a> {
 
     /// Completes a result of the engine or a checker, and withdraws a violation for which the simulator is to blame.
     fn interpret(&self, mut result: PropertyResult, origin: &Origin) -> PropertyResult {
+        #[cfg(feature = "test-messages")]
         if let PropertyResult::Violated(Evidence { text, .. })
-        | PropertyResult::NotChecked(Reason { text, .. }) = &mut result
+        | PropertyResult::NotChecked(sim_core::report::Reason { text, .. }) = &mut result
             && let Some(replacement) = &*REPLACEMENT
         {
             text.clone_from(replacement);
