@@ -33,7 +33,7 @@ use sim_text::names::NodeNames;
 
 pub use chain::CausalEventChain;
 #[doc(hidden)]
-pub use chain::Chain;
+pub use chain::{Chain, ChainTarget};
 #[doc(hidden)]
 pub use headline::WORLD;
 pub(crate) use recorder::TraceRecorder;

@@ -12,6 +12,7 @@ use sim_core::subject::{Flaw, Renames};
 use sim_core::{Duration, Time};
 
 use self::layout::{Detail, hanging};
+use crate::chain_title::chain_title;
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::run_trace::RunTrace;
 use sim_search::explain::{
@@ -149,13 +150,8 @@ fn causal_history(explanation: &Explanation, about: &ExplanationContext<'_>) -> 
     if explanation.chains.is_empty() && !explanation.is_complete {
         lines.extend(paragraph(about.incomplete_reason()));
     }
-    for CausalChain { to, links } in &explanation.chains {
-        let title = match to.strip_prefix("the state of ") {
-            Some(node) => format!("Crashes, restarts and role changes of {node}:"),
-            None if to == "the end" => String::from("Causal history of the violation:"),
-            None => format!("Causal history of {to}:"),
-        };
-        lines.extend(paragraph(&title));
+    for CausalChain { target, links, .. } in &explanation.chains {
+        lines.extend(paragraph(&format!("{}:", chain_title(target))));
         lines.extend(links.iter().flat_map(link));
     }
     if let Some(difference) = &explanation.first_difference {

@@ -4,6 +4,7 @@
 
 #![forbid(unsafe_code)]
 
+mod chain_title;
 #[cfg(not(target_family = "wasm"))]
 pub mod check_report;
 #[cfg(all(feature = "debugger", not(target_family = "wasm")))]

@@ -1,5 +1,7 @@
 //! Finds the short causal chains that led to a violation.
 
+use sim_core::RequestId;
+
 use super::{EventId, EventKind, RunTrace};
 
 /// A chain of causes that led to an event.
@@ -15,6 +17,33 @@ pub struct CausalEventChain {
 #[doc(hidden)]
 pub use self::CausalEventChain as Chain;
 
+/// What a chain of events explains.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum ChainTarget {
+    /// A step of the node or client with this name.
+    Step(String),
+    /// The state of the node with this name, after its crashes and role changes.
+    State(String),
+    /// The outcome of a request.
+    Request(RequestId),
+    /// A violation that was not detected at any node.
+    Violation,
+}
+
+impl ChainTarget {
+    /// Returns the value of [`CausalEventChain::to`].
+    #[must_use]
+    pub fn label(&self) -> String {
+        match self {
+            Self::Step(name) => name.clone(),
+            Self::State(name) => format!("the state of {name}"),
+            Self::Request(id) => id.to_string(),
+            Self::Violation => String::from("the end"),
+        }
+    }
+}
+
 /// The maximum number of events in a chain. A longer chain is cut down to its most recent events, which are the most
 /// relevant.
 const MAX_LINKS: usize = 16;
@@ -25,26 +54,30 @@ impl RunTrace {
     /// Returns a chain of causes for each event that is [directly involved](Self::suspects) in the violation.
     #[must_use]
     pub fn chains(&self) -> Vec<CausalEventChain> {
-        let mut chains: Vec<CausalEventChain> = self.restarts().into_iter().collect();
-        let unanswered = |to: &str| {
-            let operation = self
-                .operations
-                .iter()
-                .find(|operation| operation.is_blamed && operation.id.to_string() == to);
-            operation.map(|operation| self.unanswered(operation)).filter(|links| !links.is_empty())
+        let chains = self.chains_by_target().into_iter();
+        chains.map(|(target, links)| CausalEventChain { to: target.label(), links }).collect()
+    }
+
+    /// Like [`chains`](Self::chains), but with targets instead of their labels.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn chains_by_target(&self) -> Vec<(ChainTarget, Vec<EventId>)> {
+        let unanswered = |target: &ChainTarget| {
+            let ChainTarget::Request(id) = target else { return None };
+            let operation = self.operations.iter().find(|it| it.is_blamed && it.id == *id)?;
+            Some(self.unanswered(operation)).filter(|links| !links.is_empty())
         };
-        let suspects = self.suspects().into_iter();
-        chains.extend(suspects.map(|(to, last)| {
-            let links = unanswered(&to).unwrap_or_else(|| self.causes_leading_to(last));
-            CausalEventChain { to, links }
-        }));
-        chains
+        let chains = self.chain_ends().into_iter().map(|(target, last)| {
+            let links = unanswered(&target).unwrap_or_else(|| self.causes_leading_to(last));
+            (target, links)
+        });
+        self.restarts().into_iter().chain(chains).collect()
     }
 
     /// Returns the recent role changes, crashes and restarts of the node on which the violation was detected, or `None`
     /// if those recent events include no crash. A chain of messages alone would not show that the node lost state in a
     /// crash.
-    fn restarts(&self) -> Option<CausalEventChain> {
+    fn restarts(&self) -> Option<(ChainTarget, Vec<EventId>)> {
         let violation = self.violation?;
         let place = self.event(violation).place?;
         let ids = (0..violation.0).map(EventId).filter(|id| self.event(*id).place == Some(place));
@@ -58,10 +91,7 @@ impl RunTrace {
             .collect();
         links.drain(..links.len().saturating_sub(MAX_STATES));
         let name = self.name(place);
-        links
-            .iter()
-            .any(is_crash)
-            .then(|| CausalEventChain { to: format!("the state of {name}"), links })
+        links.iter().any(is_crash).then_some((ChainTarget::State(name), links))
     }
 
     /// Traces the causes of `last` backwards until it reaches a timer, a client action, a node start or a fault.

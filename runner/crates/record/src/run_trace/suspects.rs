@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use super::{Effect, EventId, EventKind, RunTrace};
+use super::{ChainTarget, Effect, EventId, EventKind, RunTrace};
 
 impl RunTrace {
     /// Returns the events that are directly involved in the violation, each with a label.
@@ -15,28 +15,35 @@ impl RunTrace {
     /// role change of each node that the message mentions.
     #[must_use]
     pub fn suspects(&self) -> Vec<(String, EventId)> {
+        self.chain_ends().into_iter().map(|(target, event)| (target.label(), event)).collect()
+    }
+
+    pub(super) fn chain_ends(&self) -> Vec<(ChainTarget, EventId)> {
         let Some(violation) = self.violation else { return Vec::new() };
         let blamed = self.operations.iter().filter(|operation| operation.is_blamed);
-        let mut ends: Vec<(String, EventId)> = blamed
+        let mut ends: Vec<(ChainTarget, EventId)> = blamed
             .map(|operation| {
-                (operation.id.to_string(), operation.completed.unwrap_or(operation.invoked))
+                (
+                    ChainTarget::Request(operation.id),
+                    operation.completed.unwrap_or(operation.invoked),
+                )
             })
             .collect();
         ends.sort_by_key(|(_, id)| *id);
         let seen = self.event(violation);
+        let step = seen.place.map(|place| ChainTarget::Step(self.name(place)));
         if !ends.is_empty() {
             // Add the node on which the violation was detected. There is no such node if the violation was found by
             // checking the client history after the run.
-            ends.extend(seen.place.map(|place| (self.name(place), violation)));
+            ends.extend(step.map(|step| (step, violation)));
             return ends;
         }
         let message = match &seen.what {
             EventKind::Violation { message, .. } => message.as_str(),
             _ => "",
         };
-        let name = seen.place.map_or_else(|| String::from("the end"), |place| self.name(place));
         let mut suspects = self.nodes_named(message, violation);
-        suspects.push((name, violation));
+        suspects.push((step.unwrap_or(ChainTarget::Violation), violation));
         suspects
     }
 
@@ -51,7 +58,7 @@ impl RunTrace {
 
     /// Returns each node that a violation message mentions, along with the event in which that node last changed role.
     /// The node on which the violation was detected is left out.
-    fn nodes_named(&self, message: &str, violation: EventId) -> Vec<(String, EventId)> {
+    fn nodes_named(&self, message: &str, violation: EventId) -> Vec<(ChainTarget, EventId)> {
         // Treat `/` as part of a word, so that a value such as `D/1` is not taken as a mention of node D.
         let is_word = |letter: char| letter.is_alphanumeric() || letter == '_' || letter == '/';
         let words: BTreeSet<&str> = message.split(|letter| !is_word(letter)).collect();
@@ -64,7 +71,7 @@ impl RunTrace {
             let name = self.name(*place);
             let last =
                 self.last_role_change(*place, seen.time).filter(|_| words.contains(name.as_str()));
-            last.map(|last| (name, last))
+            last.map(|last| (ChainTarget::Step(name), last))
         });
         named.collect()
     }

@@ -91,9 +91,8 @@ class Panel {
       parts.push(make("h2", {}, run.verdict === "passed" ? "All checked properties held" : "The result is undecided"));
       if (run.says) parts.push(this.verdict());
     }
-    for (const { to, events } of run.chains) {
-      const node = to.match(/^the state of (.*)/)?.[1];
-      parts.push(make("h3", {}, node ? "Crashes, restarts and role changes of " + node : "Causal history of " + (to === "the end" ? "the violation" : to)));
+    for (const { title, events } of run.chains) {
+      parts.push(make("h3", {}, title));
       parts.push(make("ol", { className: "chain" }, ...events.map((id) => make("li", {}, this.line(id)))));
     }
     parts.push(...this.explained());
