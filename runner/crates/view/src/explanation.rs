@@ -1,6 +1,5 @@
 //! Formats the output of `sim explain` in 80 columns. Only the headings and the violation are styled.
 
-mod arrows;
 pub mod brief;
 mod layout;
 mod lost_data;
@@ -16,7 +15,7 @@ use crate::chain_title::chain_title;
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::run_trace::RunTrace;
 use sim_search::explain::{
-    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve,
+    CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve, StepText,
 };
 use sim_text::durations::rough;
 use sim_text::words::{WIDTH, wrapped};
@@ -187,8 +186,8 @@ fn link(link: &EventSummary) -> Vec<String> {
 }
 
 /// Formats a step to the right of `head`.
-fn beside(head: &str, step: &str) -> Vec<String> {
-    hanging(head, &arrows::with_verbs(&with_short_durations(step)))
+fn beside(head: &str, step: &StepText) -> Vec<String> {
+    hanging(head, &with_short_durations(&step.prose))
 }
 
 fn prevention_section(explanation: &Explanation, about: &ExplanationContext<'_>) -> Vec<String> {

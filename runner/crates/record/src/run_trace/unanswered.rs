@@ -3,7 +3,7 @@
 
 use sim_core::world::Endpoint;
 
-use super::{DeliveryStatus, Effect, EventId, EventKind, Operation, RunTrace};
+use super::{DeliveryStatus, Effect, EventId, EventKind, Message, Operation, RunTrace};
 
 /// The maximum number of delivery attempts to show for a retried request.
 const MAX_DELIVERIES: usize = 3;
@@ -49,22 +49,23 @@ impl RunTrace {
         !self.undelivered(id).is_empty()
     }
 
-    /// Describes the messages that were sent during an event but never delivered, for example
-    /// `-> B, C RequestVote(term 2) (cut)`.
+    /// Returns the messages that were sent during an event but never delivered. Equal messages with the same outcome
+    /// are listed once, with all their receivers.
     #[doc(hidden)]
-    pub fn undelivered(&self, id: EventId) -> Vec<String> {
-        let mut found: Vec<(String, Vec<String>)> = Vec::new();
+    pub fn undelivered(&self, id: EventId) -> Vec<(&Message, Vec<Endpoint>)> {
+        let mut found: Vec<(&Message, Vec<Endpoint>)> = Vec::new();
         for effect in &self.event(id).effects {
             let Effect::Sent(message) = effect else { continue };
             let message = self.message(*message);
-            let Some(fate) = message.end.trouble() else { continue };
-            let said = format!("{} ({fate})", self.said(message));
-            let to = self.name(message.to);
-            match found.iter_mut().find(|(known, _)| *known == said) {
-                Some((_, receivers)) => receivers.push(to),
-                None => found.push((said, vec![to])),
+            let Some(why) = message.end.trouble() else { continue };
+            let is_same = |other: &Message| {
+                other.end.trouble() == Some(why) && self.said(other) == self.said(message)
+            };
+            match found.iter_mut().find(|(other, _)| is_same(other)) {
+                Some((_, receivers)) => receivers.push(message.to),
+                None => found.push((message, vec![message.to])),
             }
         }
-        found.into_iter().map(|(said, to)| format!("-> {} {said}", to.join(", "))).collect()
+        found
     }
 }

@@ -3,6 +3,7 @@
 use serde::Serialize;
 use sim_core::{Duration, Time};
 
+use crate::explain::StepText;
 use sim_record::run_trace::{EventId, EventKind, RunTrace};
 
 /// A summary of one event, for display in an explanation.
@@ -14,14 +15,14 @@ pub struct EventSummary {
     /// The node or client at which the event happened.
     pub who: String,
     /// A one-line description of the event.
-    pub what: String,
+    pub what: StepText,
     /// The node's new role, if the event changed it.
     pub becomes: Option<&'static str>,
     /// If the event is the arrival of a message, the time since that message was sent, in nanoseconds.
     pub travelled_ns: Option<u64>,
     /// The messages sent in this event that never arrived. Only filled in when explaining a missing reply.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub undelivered: Vec<String>,
+    pub undelivered: Vec<StepText>,
     /// If the event begins a fault that has an end, the time of that end.
     #[serde(skip)]
     pub lasts_until: Option<Time>,
@@ -34,7 +35,7 @@ impl EventSummary {
             event: id.0,
             time_ns: event.time.as_nanos(),
             who: run.whose(id),
-            what: run.headline(id),
+            what: StepText::input(run, id),
             becomes: run.becomes(id),
             travelled_ns: travelled(run, id).map(Duration::as_nanos),
             undelivered: Vec::new(),
@@ -47,7 +48,9 @@ impl EventSummary {
 
     /// Summarises an event, and also lists any messages that were sent during the event and never delivered.
     pub(super) fn with_undelivered(run: &RunTrace, id: EventId) -> Self {
-        Self { undelivered: run.undelivered(id), ..Self::of(run, id) }
+        let messages = run.undelivered(id).into_iter();
+        let undelivered = messages.map(|(message, to)| StepText::sent(run, message, &to)).collect();
+        Self { undelivered, ..Self::of(run, id) }
     }
 
     /// The time of the event.

@@ -41,6 +41,7 @@ use self::terms::{TermId, TermIndex};
 use super::handlers::{HandlerPositions, SourcePosition};
 use super::passing::PassingRunCoverage;
 use super::recorded::RecordedRun;
+use crate::explain::StepText;
 use sim_record::run_trace::source_locations::{self, SourceLocation};
 use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
@@ -85,7 +86,7 @@ struct EvidenceRow {
     event: EventId,
     /// The index of the effect within its event, or `None` for the input.
     place: Option<usize>,
-    what: String,
+    what: StepText,
     /// The description without node names, so that the same effect compares equal across nodes.
     anonymous_text: String,
     terms: Vec<TermId>,
@@ -266,8 +267,8 @@ impl<'a> EvidenceSelector<'a> {
                 time_ns: self.run.event(row.event).time.as_nanos(),
                 who: self.run.whose(row.event),
                 rank,
-                what: row.what.clone(),
-                changes: changes.into_iter().map(|change| change.text.clone()).collect(),
+                what: row.what.notation.clone(),
+                changes: changes.into_iter().map(|change| change.text.notation.clone()).collect(),
                 line: own.map(|line| SourcePosition::of(line).line),
                 is_only_here: own.is_some_and(|line| passing.lacks_line(line)),
                 step: step.0,

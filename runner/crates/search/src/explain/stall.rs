@@ -134,7 +134,7 @@ fn final_states(
         let fields = fields.iter().filter(|(path, _)| changed.contains(path)).map(|field| {
             let (path, value) = field;
             let text = if path.is_empty() { value.clone() } else { format!("{path} = {value}") };
-            RankedText { rank: holders[field] * text.len(), text, position: None }
+            RankedText { rank: holders[field] * text.len(), text: text.into(), position: None }
         });
         let stacks = stacks.remove(&who).unwrap_or_default().trim().to_owned();
         FinalState { who, role, fields: fields.collect(), stacks }

@@ -103,10 +103,10 @@ pub(super) fn best(
 
 /// Lists the best items that fit in `budget` characters after `head`, and counts the other ones.
 pub(super) fn listed(head: &str, items: &[RankedText], budget: usize, noun: &str) -> Vec<String> {
-    let shown = best(items, budget, |item| columns(&item.text));
+    let shown = best(items, budget, |item| columns(&item.text.prose));
     let omitted = (shown.len() < items.len()).then(|| more(items.len() - shown.len(), noun));
     let mut lines: Vec<String> = Vec::new();
-    for text in shown.into_iter().map(|item| &item.text).chain(&omitted) {
+    for text in shown.into_iter().map(|item| &item.text.prose).chain(&omitted) {
         match lines.last_mut() {
             None => lines = hanging(head, text),
             Some(last) if columns(last) + 2 + columns(text) <= WIDTH => {

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use super::layout::{Detail, best, hanging, listed, more, with_position};
 use super::{beside, heading, time};
 use sim_record::run_trace::RunTrace;
-use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails};
+use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails, StepText};
 
 /// The short explanation shows at least `MIN_STEPS` steps, and further ones while all fit in `MAX_LINES` lines.
 const MIN_STEPS: usize = 10;
@@ -76,8 +76,8 @@ pub(super) fn lines(explanation: &Explanation, detail: Detail) -> Vec<String> {
 
 /// Whether `step` has the same input, changes and effects as `model`, and may be abbreviated.
 fn is_repetition(step: &StepDetails, model: &StepDetails) -> bool {
-    fn texts(step: &StepDetails) -> impl Iterator<Item = &str> {
-        step.changes.iter().flatten().chain(&step.effects).map(|item| &*item.text)
+    fn texts(step: &StepDetails) -> impl Iterator<Item = &StepText> {
+        step.changes.iter().flatten().chain(&step.effects).map(|item| &item.text)
     }
     !(step.is_violating || step.is_first_difference || step.is_restart || step.view.is_some())
         && step.input == model.input
@@ -112,7 +112,7 @@ fn effects(step: &StepDetails, detail: Detail) -> Vec<&RankedText> {
 }
 
 fn step(step: &StepDetails, detail: Detail) -> Vec<String> {
-    let row = |head: &str, text: &str, position: Option<&SourcePosition>| {
+    let row = |head: &str, text: &StepText, position: Option<&SourcePosition>| {
         with_position(detail.limited(beside(head, text)), position)
     };
     let head = format!("{} {} ", time(step.time_ns), RunTrace::place_label(&step.who));

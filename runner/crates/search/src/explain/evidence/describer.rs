@@ -6,6 +6,7 @@ use sim_core::world::Endpoint;
 use sim_core::{Duration, Time};
 
 use super::focus::step_start;
+use crate::explain::StepText;
 use sim_record::run_trace::{
     DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, RunTrace, StateFieldChange,
 };
@@ -30,7 +31,7 @@ pub(in crate::explain) struct StepDescriber<'a> {
 
 /// The description of an input or an effect.
 pub(super) struct RowDescription {
-    pub(super) what: String,
+    pub(super) what: StepText,
     /// The description with node names removed, so that the same action on different nodes has the same text.
     pub(super) anonymous_text: String,
     /// How informative the description is. Each step is represented by its most informative input or effect.
@@ -87,12 +88,12 @@ impl<'a> StepDescriber<'a> {
     /// Describes the input of a step. A duplicated or late message is given a higher importance if its receiver acts on
     /// it.
     pub(super) fn input(&self, id: EventId) -> Option<RowDescription> {
-        let (event, what) = (self.run.event(id), self.run.headline(id));
+        let (event, what) = (self.run.event(id), StepText::input(self.run, id));
         let message = match event.what {
             EventKind::Received(message) => message,
             EventKind::Timer(_) | EventKind::Start { .. } | EventKind::Disk { .. } => {
                 return Some(RowDescription {
-                    anonymous_text: what.clone(),
+                    anonymous_text: what.notation.clone(),
                     what,
                     importance: INPUT,
                 });
@@ -105,7 +106,7 @@ impl<'a> StepDescriber<'a> {
         };
         let has_acted = !event.effects.is_empty() || !event.changed.is_empty();
         Some(RowDescription {
-            what: format!("{what} ({mark})"),
+            what: what.with_remark(&mark),
             anonymous_text,
             importance: if has_acted { MAJOR } else { INPUT },
         })
@@ -153,8 +154,8 @@ impl<'a> StepDescriber<'a> {
             Effect::Note(_) | Effect::SetTimer { .. } | Effect::CancelTimer { .. } => MINOR,
             Effect::Sync { .. } | Effect::Flush | Effect::Completed(_) => return None,
         };
-        let what = self.run.in_words(&effects[place]);
-        Some(RowDescription { anonymous_text: what.clone(), what, importance })
+        let what = StepText::effect(self.run, &effects[place]);
+        Some(RowDescription { anonymous_text: what.notation.clone(), what, importance })
     }
 
     /// Combines all coverage points that a step reached into one description. To avoid repeating it, returns `None`
@@ -169,8 +170,8 @@ impl<'a> StepDescriber<'a> {
         }
         let mut points: Vec<&str> = effects.iter().filter_map(point).collect();
         points.dedup();
-        let what = format!("reached {}", points.join(", "));
-        Some(RowDescription { anonymous_text: what.clone(), what, importance: EFFECT })
+        let what = StepText::reached(&points);
+        Some(RowDescription { anonymous_text: what.notation.clone(), what, importance: EFFECT })
     }
 
     /// Describes a sent message. Receivers with the same delivery outcome share one description, which is returned only
@@ -182,25 +183,24 @@ impl<'a> StepDescriber<'a> {
             let Message { text, request, .. } = run.message(*other);
             let is_same =
                 (text, request) == (&message.text, &message.request) && self.fate(*other) == fate;
-            is_same.then(|| run.name(run.message(*other).to))
+            is_same.then(|| run.message(*other).to)
         };
         if effects[..place].iter().rev().any(|effect| receiver(effect).is_some()) {
             return None;
         }
-        let mut to: Vec<String> = effects[place..].iter().filter_map(receiver).collect();
+        let mut to: Vec<Endpoint> = effects[place..].iter().filter_map(receiver).collect();
         to.dedup();
         let anonymous_text = run.said(message);
-        let mark = fate.map(|fate| format!(" ({fate})")).unwrap_or_default();
+        let mut what = StepText::sent(run, message, &to);
+        if self.overtaken.contains(&id) {
+            what = what.with_remark("overtaken");
+        }
         let importance = match message.end {
             _ if message.kind == "redirect" => MINOR,
             DeliveryStatus::Received(_) | DeliveryStatus::UnderWay => EFFECT,
             _ => MAJOR,
         };
-        Some(RowDescription {
-            what: format!("-> {} {anonymous_text}{mark}", to.join(", ")),
-            anonymous_text,
-            importance,
-        })
+        Some(RowDescription { what, anonymous_text, importance })
     }
 
     /// Returns a label if the message was not delivered, or was delivered out of order.

@@ -8,6 +8,7 @@ use sim_core::RequestId;
 use sim_core::check::builtin;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
+use crate::explain::StepText;
 use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
 use sim_record::state::{Edit, StateChange};
 
@@ -24,7 +25,7 @@ pub struct StepDetails {
     /// The best rank of any evidence in this step.
     pub rank: usize,
     /// A description of the input.
-    pub input: String,
+    pub input: StepText,
     /// The code that handled the input.
     pub handler: Option<SourcePosition>,
     /// The changes to the node's state, or `None` if they are unknown.
@@ -47,7 +48,7 @@ pub struct StepDetails {
 #[non_exhaustive]
 pub struct RankedText {
     /// The description of the item.
-    pub text: String,
+    pub text: StepText,
     /// Items with lower numbers are more worth showing.
     #[serde(skip)]
     pub rank: usize,
@@ -112,7 +113,10 @@ impl EvidenceSelector<'_> {
             time_ns: event.time.as_nanos(),
             who: run.whose(step),
             rank: usize::MAX,
-            input: self.describer.input(step).map_or_else(|| run.headline(step), |it| it.what),
+            input: self
+                .describer
+                .input(step)
+                .map_or_else(|| StepText::input(run, step), |it| it.what),
             handler: self.handlers.get(step).filter(|it| !(has_panicked && it.is_approximate)),
             changes: changes.map(|changes| self.ranked_changes(&changes)),
             is_restart: matches!(event.what, EventKind::Start { found: Some(_) }),
@@ -132,8 +136,10 @@ impl EvidenceSelector<'_> {
         let effects = effects.filter_map(|(place, effect)| {
             let (text, rank) = match effect {
                 // Syncs are never evidence by themselves, but their place among the effects shows what was durable.
-                Effect::Flush => (self.flush(event), ORDINARY),
-                Effect::Sync { .. } | Effect::Completed(_) => (self.run.in_words(effect), ORDINARY),
+                Effect::Flush => (self.flush(event).into(), ORDINARY),
+                Effect::Sync { .. } | Effect::Completed(_) => {
+                    (StepText::effect(self.run, effect), ORDINARY)
+                }
                 Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Note(_) => {
                     (described.remove(&place)?.what, ROUTINE)
                 }
@@ -171,7 +177,11 @@ impl EvidenceSelector<'_> {
             let acknowledged = run.event(operation.completed.filter(|end| *end < crash)?).time;
             let text =
                 format!("lost write: {request} caused it, and was acknowledged at {acknowledged}");
-            operation.is_blamed.then_some(RankedText { text, rank: EVIDENCE, position: None })
+            operation.is_blamed.then(|| RankedText {
+                text: text.into(),
+                rank: EVIDENCE,
+                position: None,
+            })
         })
     }
 
@@ -188,10 +198,10 @@ impl EvidenceSelector<'_> {
     /// Each field gets one change before any gets a second, so that a bulk update cannot hide the others.
     fn ranked_changes(&self, changes: &[StateChange]) -> Vec<RankedText> {
         let unranked =
-            |it: &StateChange| RankedText { text: it.to_string(), rank: 0, position: None };
+            |it: &StateChange| RankedText { text: it.to_string().into(), rank: 0, position: None };
         let mut ranked: Vec<RankedText> = changes.iter().map(unranked).collect();
         let key = |index: usize| {
-            let text = &ranked[index].text;
+            let text = &ranked[index].text.notation;
             let density = (1.0 + self.terms.weight_of_text(text)) / text.len() as f64;
             (matches!(changes[index].edit, Edit::Removed(_)), density, index)
         };

@@ -79,7 +79,7 @@ mod tests {
         let at_b = evidence.rows.iter().filter(|row| run.whose(row.event) == "B");
         let shown = evidence.restarts(&at_b.collect::<Vec<_>>());
         let shown: Vec<(String, &str)> =
-            shown.iter().map(|row| (run.whose(row.event), row.what.as_str())).collect();
+            shown.iter().map(|row| (run.whose(row.event), row.what.notation.as_str())).collect();
         assert_eq!(shown, [("C".to_owned(), "disk: loses Append(1/1 no-op)")]);
     }
 }

@@ -8,6 +8,7 @@ use sim_core::world::Endpoint;
 
 use super::describer::RowDescription;
 use super::{EvidenceRow, EvidenceSelector};
+use crate::explain::StepText;
 use sim_record::run_trace::source_locations::SourceLocation;
 use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
@@ -104,11 +105,12 @@ impl EvidenceSelector<'_> {
                 continue;
             }
             let what = match run.event(ended).what {
-                EventKind::Crash { .. } => format!("crash cancels timer {name} (never set again)"),
-                _ => format!("timer {name} fires (never set again)"),
+                EventKind::Crash { .. } => format!("crash cancels timer {name}").into(),
+                _ => StepText::timer_fires(name),
             };
+            let what = what.with_remark("never set again");
             let description =
-                RowDescription { anonymous_text: what.clone(), what, importance: 1.0 };
+                RowDescription { anonymous_text: what.notation.clone(), what, importance: 1.0 };
             let mut row = EvidenceRow::new(ended, None, description, setting.line);
             row.terms = terms.read(&format!("{name} at {}", run.name(node)));
             let weight = row.terms.iter().map(|term| terms.weight(*term)).sum();
