@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use sim_text::words::clipped;
 
-pub use self::diff::{Edit, StateChange, changes, differing_leaves};
+pub use self::diff::{Edit, StateChange, changes, differing_leaves, field_of};
 pub use self::history::StateHistory;
 pub use self::outline::outline;
 
@@ -240,6 +240,15 @@ mod tests {
     use std::fmt;
 
     use super::*;
+
+    #[test]
+    fn nested_fields_are_distinct_but_the_items_of_a_collection_are_not() {
+        let paths = ["primary.waiting[2].id", "primary.acknowledged", "next.B", "votes member"];
+        assert_eq!(
+            paths.map(field_of),
+            ["primary.waiting", "primary.acknowledged", "next", "votes"]
+        );
+    }
 
     #[derive(Debug)]
     #[expect(dead_code, reason = "the fields are only read through `Debug`")]

@@ -37,12 +37,17 @@ impl StateChange {
     /// The start of the path, up to the first index or key that is not a lowercase identifier. This is `log` for
     /// `log[3].term`, and so groups the changes to one collection.
     pub fn field(&self) -> &str {
-        let is_end = |(at, separator): &(usize, &str)| {
-            *separator != "." || !self.path[at + 1..].starts_with(char::is_lowercase)
-        };
-        let end = self.path.match_indices(['.', '[', ' ']).filter(|(at, _)| *at > 0).find(is_end);
-        end.map_or(&self.path, |(at, _)| &self.path[..at])
+        field_of(&self.path)
     }
+}
+
+/// Returns the [field](StateChange::field) that a path belongs to.
+pub fn field_of(path: &str) -> &str {
+    let is_end = |(at, separator): &(usize, &str)| {
+        *separator != "." || !path[at + 1..].starts_with(char::is_lowercase)
+    };
+    let end = path.match_indices(['.', '[', ' ']).filter(|(at, _)| *at > 0).find(is_end);
+    end.map_or(path, |(at, _)| &path[..at])
 }
 
 impl fmt::Display for StateChange {

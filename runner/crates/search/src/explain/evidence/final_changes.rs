@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{EvidenceRow, EvidenceSelector};
 use crate::explain::stall::settled_at;
 use sim_record::run_trace::{EventId, EventKind};
+use sim_record::state::field_of;
 
 /// The number of steps to show.
 const MAX_STEPS: usize = 3;
@@ -21,7 +22,7 @@ impl EvidenceSelector<'_> {
         let mut last_changes = BTreeMap::new();
         for step in inputs().map(|row| row.event) {
             for change in self.describer.events(step).flat_map(|id| &run.event(id).changed) {
-                let field = change.path.split(['.', '[']).next();
+                let field = field_of(&change.path);
                 last_changes.insert((run.event(step).place, field), step);
             }
         }
