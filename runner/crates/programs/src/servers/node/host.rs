@@ -6,6 +6,7 @@ mod assertions;
 mod crash_test;
 mod damage;
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -414,16 +415,16 @@ impl Host {
 
     fn on_server_log(&mut self, line: &str) {
         self.server_log.add(line);
-        let plain = without_colours(line);
-        self.report_log("server", &plain);
-        self.events.push(HostOutput::ServerLog(plain.to_string()));
-        let matches = |pattern: &Regex| matches_line(pattern, line, &plain);
+        let line = LogLine::new(line);
+        self.report_log("server", &line.plain);
+        self.events.push(HostOutput::ServerLog(line.plain.to_string()));
+        let matches = |pattern: &Regex| line.matches(pattern);
         if let ServerPhase::Starting(job) = self.phase
             && self.plan.ready.as_ref().is_some_and(matches)
         {
             self.become_ready(Some(job));
         }
-        self.fail_if_forbidden("server", line);
+        self.fail_if_forbidden("server", &line);
         let [roles, points] = [&self.plan.roles, &self.plan.points].map(|patterns| {
             patterns.iter().filter(|(_, pattern)| matches(pattern)).map(|(name, _)| *name)
         });
@@ -431,16 +432,14 @@ impl Host {
     }
 
     /// The installation is exempt, because a server's first start often logs errors that later ones must not.
-    fn fail_if_forbidden(&mut self, program: &str, line: &str) {
-        let plain = without_colours(line);
+    fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) {
         if !self.is_installing
-            && let Some(pattern) =
-                self.plan.forbidden.iter().find(|it| matches_line(it, line, &plain))
+            && let Some(pattern) = self.plan.forbidden.iter().find(|it| line.matches(it))
         {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",
                 self.plan.host(),
-                clipped(&plain)
+                clipped(&line.plain)
             );
             self.fail(format!("forbidden line /{pattern}/"), text);
         }
@@ -448,7 +447,7 @@ impl Host {
 
     fn on_client_log(&mut self, line: String) {
         if self.plan.crash_test.is_some() {
-            self.fail_if_forbidden("crash test", &line);
+            self.fail_if_forbidden("crash test", &LogLine::new(&line));
         }
         self.report_log("client", &line);
         self.client_log.add(&line);
@@ -576,7 +575,20 @@ fn not_simulated(plan: &LaunchPlan, end: &Termination) -> ConfigError {
     )
 }
 
-/// Whether `pattern` matches a log line, either as it was written or as `plain`, without its colour codes.
-fn matches_line(pattern: &Regex, line: &str, plain: &str) -> bool {
-    pattern.is_match(plain) || plain != line && pattern.is_match(line)
+/// A line of a log, as it was written and without its colour codes.
+struct LogLine<'a> {
+    written: &'a str,
+    plain: Cow<'a, str>,
+}
+
+impl<'a> LogLine<'a> {
+    fn new(written: &'a str) -> Self {
+        Self { written, plain: without_colours(written) }
+    }
+
+    /// Whether `pattern` matches either form.
+    fn matches(&self, pattern: &Regex) -> bool {
+        pattern.is_match(&self.plain)
+            || self.plain != self.written && pattern.is_match(self.written)
+    }
 }
