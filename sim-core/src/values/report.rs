@@ -158,6 +158,12 @@ pub enum FailureKind {
     Unclassified,
 }
 
+impl FailureKind {
+    /// Identifies the [anomaly](Self::Anomaly) in which a read misses an earlier write.
+    #[doc(hidden)]
+    pub const STALE_READ: &'static str = "stale read";
+}
+
 /// Why a property was not checked.
 ///
 /// ```

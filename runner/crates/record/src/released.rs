@@ -9,6 +9,7 @@
 )]
 
 mod anomaly;
+pub mod message_lines;
 mod offending_operations;
 pub(crate) mod text_results;
 pub(crate) mod warning_keys;

@@ -7,7 +7,7 @@ use super::list_append::{ListInterner, TransactionRecord, values};
 use super::{Anomaly, CommitStatus, Dependency, DependencyKind, Finding, RequiredOrder};
 use crate::check::rows::{ColumnWidths, OperationRow};
 use crate::observe::history::{Access, Operation, Outcome, Value};
-use crate::values::report::Evidence;
+use crate::values::report::{Evidence, FailureKind};
 
 /// An anomaly, together with the data needed to describe it in terms of the original operations.
 pub(super) struct Counterexample<'a> {
@@ -253,7 +253,7 @@ fn cycle_name(edges: &[Edge<'_>]) -> &'static str {
         |edge: &Edge<'_>| matches!(edge.kind, DependencyKind::Session | DependencyKind::Time);
     match (missed().count(), lists.len()) {
         (0, _) => "circular information flow",
-        (1, _) if edges.iter().any(is_temporal) => "stale read",
+        (1, _) if edges.iter().any(is_temporal) => FailureKind::STALE_READ,
         (1, _) => "read skew",
         (_, 1) => "lost update",
         _ => "write skew",

@@ -25,7 +25,11 @@ impl Counterexample {
             ["get", "read"].iter().any(|verb| self.stuck.verb().eq_ignore_ascii_case(verb));
         if is_read || state == expected {
             // A read that conflicts with no other operation returned a value that no write could have produced.
-            return Some(if self.window.len() == 1 { "garbage read" } else { "stale read" });
+            return Some(if self.window.len() == 1 {
+                "garbage read"
+            } else {
+                FailureKind::STALE_READ
+            });
         }
         let shown = self.shown();
         if shown.iter().any(|one| shown.iter().any(|other| one.is_concurrent_duplicate_of(other))) {
