@@ -5,7 +5,9 @@
 
 use clap::ValueEnum;
 
-use crate::{CheckRequest, Consistency, Model, Outcome, Verdict};
+use crate::{
+    CheckRequest, CheckSettings, Consistency, ConsistencyGuarantee, Model, Outcome, Verdict,
+};
 
 /// A read, a write or, if it does both, a compare-and-set. Both registers start at 0.
 #[derive(Clone, Copy, Debug)]
@@ -185,14 +187,21 @@ fn to_edn(operations: &[Operation], model: Model) -> String {
     events.into_iter().map(|(_, line)| line).collect()
 }
 
-#[test]
-fn every_consistency_model_matches_brute_force() {
-    let rounds = option_env!("ROUNDS").map_or(250, |rounds| rounds.parse().expect("a number"));
-    let mut seed = 5_u64;
-    let mut below = |bound: usize| {
+fn rounds() -> usize {
+    option_env!("ROUNDS").map_or(250, |rounds| rounds.parse().expect("a number"))
+}
+
+/// Returns a function that draws a number below its argument.
+fn random(mut seed: u64) -> impl FnMut(usize) -> usize {
+    move |bound| {
         seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         usize::try_from(seed >> 33).expect("31 bits") % bound
-    };
+    }
+}
+
+#[test]
+fn every_consistency_model_matches_brute_force() {
+    let (rounds, mut below) = (rounds(), random(5));
     for model in [Model::CasRegister, Model::RwRegister] {
         for &consistency in Consistency::value_variants().iter().filter(|it| it.is_about(model)) {
             let mut counts = [0; 2];
@@ -224,4 +233,39 @@ fn every_consistency_model_matches_brute_force() {
             assert!(counts.iter().all(|count| count * 10 > rounds), "{consistency:?}: {counts:?}");
         }
     }
+}
+
+/// Whether the operations have an order in which each successful one reads a value that it or an earlier one tried to
+/// write. Running an operation never disables another, so no backtracking is needed.
+fn is_read_uncommitted(mut left: Vec<Operation>) -> bool {
+    let mut written = vec![(0, Some(0)), (1, Some(0))];
+    while let Some(next) = left.iter().position(|it| {
+        it.outcome != Outcome::Ok
+            || [None, it.written].contains(&it.read)
+            || written.contains(&(it.key, it.read))
+    }) {
+        let next = left.remove(next);
+        written.push((next.key, next.written));
+    }
+    left.is_empty()
+}
+
+#[test]
+fn read_uncommitted_matches_its_definition() {
+    let (mut counts, mut below) = ([0; 2], random(6));
+    for _ in 0..rounds() {
+        let operations = generate(&mut below);
+        let text = to_edn(&operations, Model::RwRegister);
+        let mut history = crate::read(text.as_bytes(), None).expect("the history parses");
+        let mut settings = CheckSettings::from(CheckRequest::of(&history, Model::RwRegister));
+        settings.guarantee = ConsistencyGuarantee::ReadUncommitted;
+        settings.initial = Some("0".into());
+        let verdict = history.check(&settings, &|| true).expect("the check applies").verdict;
+        // This checker does not try each writer of a repeated value.
+        if !matches!(verdict, Verdict::Unknown(_)) {
+            assert_eq!(verdict == Verdict::Holds, is_read_uncommitted(operations), "{text}");
+            counts[usize::from(verdict == Verdict::Holds)] += 1;
+        }
+    }
+    assert!(counts.iter().all(|count| count * 20 > rounds()), "{counts:?}");
 }
