@@ -6,6 +6,7 @@ use std::rc::Rc;
 use crate::contract::client::ScriptedTask;
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
+use crate::environment::fault::FaultPlan;
 use crate::environment::world::{EnvironmentSettings, TrafficLimits};
 use crate::run::sim::{CrashLimit, SeedChange};
 use crate::values::id::RequestId;
@@ -70,6 +71,9 @@ pub struct RunPlan {
     pub seed: u64,
     /// The environment, including the fault schedule.
     pub world: EnvironmentSettings,
+    /// If set, this plan replaces the fault schedule in `world`.
+    #[doc(hidden)]
+    pub faults: Option<FaultPlan>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// The config of each node.
@@ -195,6 +199,7 @@ impl RunPlan {
         Self {
             seed,
             world,
+            faults: None,
             traffic: TrafficLimits::default(),
             cluster,
             upgrades: Vec::new(),
@@ -220,6 +225,7 @@ impl Debug for RunPlan {
         f.debug_struct("Plan")
             .field("seed", &self.seed)
             .field("world", &self.world)
+            .field("faults", &self.faults)
             .field("load", &self.load)
             .finish_non_exhaustive()
     }

@@ -362,13 +362,14 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let crash_limit = plan.crash_limit.take();
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
+        let faults = plan.faults.take();
         let setup = self.setup(plan);
         let simulation = match &mut self.simulation {
             Some(simulation) => {
-                simulation.restart(setup);
+                simulation.restart_with_plan(setup, faults);
                 simulation
             }
-            empty => empty.insert(Simulation::new(setup)),
+            empty => empty.insert(Simulation::with_plan(setup, faults)),
         };
         simulation.limit(traffic);
         if let Some(limit) = crash_limit {

@@ -7,8 +7,13 @@ use crate::values::id::MachineId;
 use crate::values::time::Time;
 
 mod disk_fault;
+mod plan;
+pub(crate) mod released;
 
 pub use self::disk_fault::DiskFault;
+#[doc(hidden)]
+pub use self::plan::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
+use self::released::KILL;
 
 /// The former name of [`DiskFault`], kept for backward compatibility.
 #[doc(hidden)]
@@ -170,39 +175,11 @@ pub enum FaultKind {
     Heal,
 }
 
-/// A sentinel value for `Upgrade::to`, meaning that the fault is a kill rather than an upgrade. It is too large to be a
-/// real upgrade index.
-const KILL: u32 = u32::MAX;
-
 impl FaultKind {
-    /// Creates a fault that kills a process and restarts it when the fault ends.
-    ///
-    /// Unlike a crash, a kill leaves the machine running. The new process therefore sees all earlier writes to
-    /// [files](crate::files), although unsynced writes can still be lost in a later crash. Any log records that the
-    /// process wrote become durable. In fault statistics, a kill counts as a [`FaultCategory::Crash`].
-    ///
-    /// ```
-    /// use sim_core::MachineId;
-    /// use sim_core::fault::{FaultCategory, FaultKind};
-    ///
-    /// let kill = FaultKind::kill(MachineId(1));
-    /// assert_eq!((kill.name(), kill.family(), kill.seats()), ("kill", FaultCategory::Crash, &[MachineId(1)][..]));
-    /// ```
-    #[must_use]
-    pub const fn kill(seat: MachineId) -> Self {
-        Self::Upgrade { seat, to: KILL }
-    }
-
-    /// Whether this fault is a [kill](Self::kill).
-    #[must_use]
-    pub const fn is_kill(&self) -> bool {
-        matches!(self, Self::Upgrade { to: KILL, .. })
-    }
-
     /// The name of the fault in scenarios and traces.
     #[must_use]
     pub const fn name(&self) -> &'static str {
-        if self.is_kill() { "kill" } else { self.family().name() }
+        if matches!(self, Self::Upgrade { to: KILL, .. }) { "kill" } else { self.family().name() }
     }
 
     /// Returns the category under which this fault is counted.

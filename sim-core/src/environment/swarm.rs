@@ -264,6 +264,21 @@ impl SwarmSettings {
     /// Panics if a range's lower bound exceeds its upper bound, or if the list of partition shapes is empty.
     #[must_use]
     pub fn draw(&self, base: &EnvironmentSettings, keys: &RootRngKeys) -> EnvironmentSettings {
+        let mut world = self.draw_unsorted(base, keys);
+        // `sort_by_cached_key` is stable like `sort_by_key`, but generates far less code when the element type is
+        // large.
+        world.faults.sort_by_cached_key(|fault| fault.at);
+        world
+    }
+
+    /// Like [`draw`](Self::draw), but the drawn faults follow those of `base`, so that a caller can tell them apart.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn draw_unsorted(
+        &self,
+        base: &EnvironmentSettings,
+        keys: &RootRngKeys,
+    ) -> EnvironmentSettings {
         let mut world = base.clone();
         world.chaos = self.chaos;
         if !self.node_count.is_empty() {
@@ -303,9 +318,6 @@ impl SwarmSettings {
                 &mut keys.nemesis.about(SwarmFeature::PermanentFailures as u64).draw(),
             );
         }
-        // `sort_by_cached_key` is stable like `sort_by_key`, but generates far less code when the element type is
-        // large.
-        world.faults.sort_by_cached_key(|fault| fault.at);
         world
     }
 

@@ -103,11 +103,6 @@ impl EnvironmentSettings {
         }
     }
 
-    /// Returns the scheduled fault at the given index.
-    pub(crate) fn fault(&self, number: u32) -> Fault {
-        self.faults[number as usize].clone()
-    }
-
     /// Returns the number of simulated machines: one for each node, plus one for each Byzantine twin.
     ///
     /// # Panics

@@ -1,6 +1,6 @@
 //! Failure detector metrics, such as detection time, that can be measured over many runs.
 
-use sim_core::fault::FaultKind;
+use sim_core::fault::FaultCategory;
 use sim_protocol_parts::prelude::*;
 
 use super::SwimSubject;
@@ -28,14 +28,8 @@ type Run = RunOf<SwimSubject>;
 /// Returns the members that the scenario crashes permanently, with the time of each crash.
 fn crashes(run: &Run) -> impl Iterator<Item = (NodeId, Time)> {
     let permanent = run.world().faults.iter().filter(|fault| fault.until.is_none());
-    permanent.flat_map(|fault| {
-        let seats = match &fault.kind {
-            FaultKind::Crash { seats, .. } => &seats[..],
-            kill if kill.is_kill() => kill.seats(),
-            _ => &[],
-        };
-        seats.iter().map(|seat| (NodeId(seat.0), fault.at))
-    })
+    let crashes = permanent.filter(|fault| fault.kind.family() == FaultCategory::Crash);
+    crashes.flat_map(|fault| fault.kind.seats().iter().map(|seat| (NodeId(seat.0), fault.at)))
 }
 
 /// For each running node, yields the time at which it stopped believing that `member` is alive, or `None` if it still

@@ -8,7 +8,7 @@ use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::subject::CoveragePoint;
 
 use crate::ExpectedProperties;
-use crate::actions::Actions;
+use crate::generators::actions::Actions;
 
 /// Returns `facts` with the operations and coverage points that the configs in `terms` declare.
 pub fn with_declared_names(

@@ -3,12 +3,12 @@
 //! The stages are `source` (decode the file and apply `--set`), `yaml` (parse it into a tree with positions), `de`
 //! (deserialize the tree into the types in `schema`) and `compile` (resolve names and validate). The protocol name is
 //! read first, because it determines the type of `config`. `swarm_all` adds the defaults of `swarm: all`.
+//! Afterwards, `generators` draws the environment and the faults of each seed from the compiled scenario.
 //!
 //! This crate is an implementation detail of `sim-runner`, which re-exports the items that have a stable interface.
 
 #![forbid(unsafe_code)]
 
-mod actions;
 mod added_entries;
 mod added_names;
 mod built_in;
@@ -24,8 +24,8 @@ mod empty_keys;
 mod error;
 mod explicit;
 mod fault_spec;
+mod generators;
 pub mod json_schema;
-mod kills_and_jumps;
 pub mod lines;
 mod matrix;
 mod overrides;
@@ -44,7 +44,6 @@ pub mod spelling;
 mod splice;
 mod suggestion;
 mod swarm_all;
-mod tactics;
 mod unvaried;
 
 pub mod vocabulary;
@@ -62,9 +61,9 @@ use sim_core::engine::{
     ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, TypedValueStore, ValueStore,
 };
 use sim_core::explore::StateSpaceBounds;
+use sim_core::fault::FaultPlan;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::protocol::Cluster;
-use sim_core::rng::RootRngKeys;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::{ConfigOf, ResultOf, Subject, TaskOf};
 use sim_core::swarm::SwarmSettings;
@@ -88,7 +87,9 @@ pub use self::declared::with_declared_names;
 pub use self::error::ScenarioDiagnostic;
 pub use self::error::ScenarioErrors;
 pub use self::explicit::{explicit, fault_entries, key_order};
-use self::kills_and_jumps::KillsAndJumps;
+pub use self::generators::DrawnRun;
+use self::generators::GeneratorSettings;
+use self::generators::tactics::SwarmRandomizer;
 pub use self::matrix::{Matrix, MatrixCell};
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
@@ -104,7 +105,6 @@ pub use self::source::files_below;
 pub use self::suggestion::SuggestedFix;
 use self::suggestion::{choose, did_you_mean, set_at, write};
 use self::swarm_all::Preset;
-use self::tactics::{GeneratedRequest, SwarmRandomizer};
 use sim_text::names::NodeNames;
 use sim_text::suggest;
 use sim_text::words::many;
@@ -166,10 +166,9 @@ pub struct CompiledScenario {
     pub seeded_resume: bool,
     /// The limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
-    pub(crate) kills_and_jumps: KillsAndJumps,
-    pub(crate) actions: actions::Actions,
-    /// The additional randomisation that is applied to each seed if the scenario uses `swarm: all`.
-    pub(crate) tactics: Option<SwarmRandomizer>,
+    /// The faults and actions that the scenario lists, in chronological order.
+    pub(crate) written_faults: FaultPlan,
+    pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,
 }
@@ -366,47 +365,15 @@ impl<S: Subject> Scenario<S> {
 }
 
 impl CompiledScenario {
-    /// Generates the environment and fault schedule for a seed.
-    pub fn world_of(&self, seed: u64) -> EnvironmentSettings {
-        let (base, keys) = (&self.outline.world, RootRngKeys::new(seed));
-        let mut world = match (&self.outline.swarm, &self.tactics) {
-            (Some(swarm), Some(tactics)) => tactics.draw(swarm, base, seed),
-            (Some(swarm), None) => swarm.draw(base, &keys),
-            (None, _) => base.clone(),
-        };
-        if let Some(preset) = &self.preset {
-            preset.adjust(base, &mut world);
-        }
-        if let Some(swarm) = &self.outline.swarm {
-            self.kills_and_jumps.add(swarm, base, &mut world, &keys);
-        }
-        let (actions_end, is_damaged) = self.disruption(&world, seed);
-        world.chaos = world.chaos.max(actions_end);
-        world.safety_only |= is_damaged;
-        world.seat_twins();
-        world
-    }
-
-    /// Returns the requests that a seed adds to the script, each with its text. `world` is the seed's environment.
-    pub fn generated_requests(
-        &self,
-        world: &EnvironmentSettings,
-        seed: u64,
-    ) -> Vec<GeneratedRequest<'_>> {
-        let tactics = self.tactics.as_ref();
-        let reads = tactics.into_iter().flat_map(|it| it.script(&self.outline.world, world, seed));
-        self.random_actions(world, seed).chain(reads).collect()
-    }
-
     /// Whether only some seeds check liveness, as under `swarm: all`.
     pub const fn samples_liveness(&self) -> bool {
-        self.tactics.is_some()
+        self.generators.tactics.is_some()
     }
 
     /// Whether some seeds have [generated requests](Self::generated_requests).
     pub fn generates_requests(&self) -> bool {
-        !self.actions.random.is_empty()
-            || self.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
+        !self.generators.actions.random.is_empty()
+            || self.generators.tactics.as_ref().is_some_and(SwarmRandomizer::has_final_reads)
     }
 
     /// Returns the keys that `swarm: all` would vary if the scenario did not set them.
@@ -574,10 +541,10 @@ where
     let CompiledScenario { traffic, answered_within, asks, queue, measured, .. } = &compiled;
     let waits = *queue && asks.is_empty();
     let has_extra_checks = answered_within.is_some() || !measured.is_empty();
-    let KillsAndJumps { kill, jump } = &compiled.kills_and_jumps;
+    let GeneratorSettings { kill_share, clock_jumps, .. } = &compiled.generators;
     let has_extra_faults = compiled.preset.is_none()
-        && (!kill.is_never()
-            || jump.is_some()
+        && (!kill_share.is_never()
+            || clock_jumps.is_some()
             || compiled.seeded_resume && !compiled.outline.world.seeded_ties);
     let has_limits = compiled.crash_limit.is_some() || *traffic != TrafficLimits::default();
     if has_extra_faults || has_limits || has_extra_checks || waits {

@@ -5,7 +5,6 @@
 //!
 //! The defaults depend on the model of the configured cluster, and are added to the typed scenario before it is compiled.
 
-mod adjustments;
 mod faults;
 mod model;
 mod pitfalls;
@@ -24,7 +23,6 @@ use sim_core::engine::{ConfigId, ProtocolMetadata, ValueStore};
 use sim_core::subject::{FaultClass, FaultModel};
 use sim_core::time::Duration;
 use sim_core::units::InclusiveRange;
-use sim_core::world::EnvironmentSettings;
 use sim_yaml::Node;
 
 use self::model::ConfiguredModel;
@@ -67,9 +65,9 @@ pub(crate) struct Preset {
     /// The warnings for the verdict.
     pub(crate) warnings: Vec<String>,
     /// Whether clients wait for their replies in runs that check liveness, despite a `rate`.
-    closes_the_loop: bool,
+    pub(crate) closes_the_loop: bool,
     /// Whether the settings of regions and links take precedence over those that a seed draws.
-    keeps_written_links: bool,
+    pub(crate) keeps_written_links: bool,
 }
 
 impl Preset {
@@ -137,16 +135,6 @@ impl Preset {
         let tree = standalone::with_defaults(tree.clone(), document);
         let model = model.latency_up_to(timing.fault_unit);
         Ok(Self { tree, model, pinned, warnings, closes_the_loop, keeps_written_links })
-    }
-
-    /// Adapts the environment that a seed has drawn from `base`.
-    pub(crate) fn adjust(&self, base: &EnvironmentSettings, world: &mut EnvironmentSettings) {
-        if self.closes_the_loop {
-            adjustments::close_the_loop(world);
-        }
-        if self.keeps_written_links {
-            adjustments::keep_written_links(base, world);
-        }
     }
 }
 

@@ -2,15 +2,14 @@
 
 use sim_core::chance::Probability;
 use sim_core::engine::ProtocolMetadata;
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::fault::{Fault, FaultCategory, FaultEffect, FaultPlan};
 use sim_core::trap::TriggeredAction;
 use sim_text::words::many;
 use sim_yaml::Node;
 
 use crate::ScenarioSettings;
-use crate::kills_and_jumps::KillsAndJumps;
+use crate::generators::GeneratorSettings;
 use crate::spelling::KEYS;
-use crate::tactics::SwarmRandomizer;
 
 /// The maximum number of unused request types to list by name.
 const MAX_LISTED: usize = 15;
@@ -20,12 +19,13 @@ pub(crate) fn unvaried(
     tree: &Node,
     facts: &ProtocolMetadata,
     outline: &ScenarioSettings,
-    tactics: Option<&SwarmRandomizer>,
-    more: &KillsAndJumps,
+    written: &FaultPlan,
+    generators: &GeneratorSettings,
 ) -> Vec<String> {
     let ScenarioSettings { swarm: Some(swarm), world, knobs, .. } = outline else {
         return Vec::new();
     };
+    let tactics = generators.tactics.as_ref();
     let mut fixed = Vec::new();
     let size = swarm.node_count.first().copied().unwrap_or(world.nodes);
     if swarm.node_count.iter().all(|other| *other == size) {
@@ -33,7 +33,7 @@ pub(crate) fn unvaried(
     }
     let planned = world.faults.iter().map(|Fault { kind, .. }| kind.family());
     let trapped = world.traps.iter().map(|trap| trap.blow.family());
-    let jumps = more.jump.as_ref().map(|_| FaultCategory::Jump);
+    let jumps = generators.clock_jumps.as_ref().map(|_| FaultCategory::Jump);
     let mut families: Vec<FaultCategory> =
         planned.chain(trapped).chain(swarm.families()).chain(jumps).collect();
     let disables_minority = !swarm.remains.is_never();
@@ -95,10 +95,13 @@ pub(crate) fn unvaried(
     let absent = FaultCategory::ALL.into_iter().filter(|family| !families.contains(family));
     let mut left_out: Vec<&str> =
         absent.filter(|family| is_a_gap(*family, facts)).map(name).collect();
-    let has_kills = !more.kill.is_never()
-        || world.faults.iter().any(|fault| fault.kind.is_kill())
-        || (world.traps.iter())
-            .any(|trap| matches!(&trap.blow, TriggeredAction::Fault(kind) if kind.is_kill()));
+    let kills = |effect: &FaultEffect| matches!(effect, FaultEffect::Kill { .. });
+    let has_kills = !generators.kill_share.is_never()
+        || written.entries.iter().any(|fault| kills(&fault.effect))
+        || (world.traps.iter()).any(|trap| match &trap.blow {
+            TriggeredAction::Fault(kind) => kills(&kind.clone().into()),
+            _ => false,
+        });
     left_out.extend((facts.has_disk && !has_kills).then_some("kill"));
     if let [first, rest @ ..] = &left_out[..] {
         fixed.push(format!("faults left out: {first}"));

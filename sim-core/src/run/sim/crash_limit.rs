@@ -5,7 +5,7 @@
 use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{FaultCategory, FaultKind};
+use crate::environment::fault::{FaultEffect, FaultKind, PlannedFault, released};
 use crate::environment::swarm::AffectedNodeLimit;
 use crate::run::node::Node;
 use crate::values::id::MachineId;
@@ -56,7 +56,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Removes the targets that must not crash from a fault that is about to begin.
     pub(super) fn apply_crash_limit(&mut self, fault: u32) {
         if let Some(allowance) = self.allowance() {
-            allowance.narrow(&mut self.state.world.faults[fault as usize].kind);
+            self.state.narrow_fault(fault as usize, allowance);
         }
     }
 
@@ -73,11 +73,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 }
 
 impl RunState {
-    /// Whether the limit has removed all targets of a fault, which must then not appear in the trace.
-    pub(super) fn is_skipped(&self, kind: &FaultKind) -> bool {
-        self.crash_limit.is_some()
-            && kind.family() == FaultCategory::Crash
-            && kind.seats().is_empty()
+    /// Restricts a fault to the targets that fit in `allowance`, and skips it if none does.
+    fn narrow_fault(&mut self, index: usize, allowance: Allowance) {
+        let fault = &mut self.faults[index];
+        fault.take_if(|fault| !allowance.narrow(&mut fault.effect));
+        let shown = fault.as_ref().and_then(PlannedFault::to_released);
+        self.world.faults[index].kind = shown.map_or(released::SKIPPED, |fault| fault.kind);
     }
 }
 
@@ -96,11 +97,15 @@ impl Allowance {
         fits
     }
 
-    fn narrow(mut self, kind: &mut FaultKind) {
-        if let FaultKind::Crash { seats, .. } = kind {
-            seats.retain(|&seat| self.take(seat));
-        } else if kind.is_kill() && !kind.seats().iter().all(|&seat| self.take(seat)) {
-            *kind = FaultKind::Crash { seats: Vec::new(), mid_step: false };
+    /// Removes the targets that do not fit, and returns whether anything is left of the effect.
+    fn narrow(mut self, effect: &mut FaultEffect) -> bool {
+        match effect {
+            FaultEffect::Basic { kind: FaultKind::Crash { seats, .. } } => {
+                seats.retain(|&seat| self.take(seat));
+                !seats.is_empty()
+            }
+            FaultEffect::Kill { machine } => self.take(*machine),
+            FaultEffect::Basic { .. } | FaultEffect::Action { .. } => true,
         }
     }
 }

@@ -5,7 +5,7 @@ use super::lifecycle::PageCacheRetention;
 use crate::contract::client::Client;
 use crate::contract::context::Context;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{Fault, FaultCategory, FaultKind};
+use crate::environment::fault::{FaultCategory, FaultEffect, FaultKind};
 use crate::environment::network::LinkState;
 use crate::observe::trace::TraceEvent;
 use crate::run::fault_causes::FaultCause;
@@ -21,13 +21,40 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     #[inline(never)]
     pub(super) fn begin_fault(&mut self, number: u32) {
         self.apply_crash_limit(number);
-        let fault = self.state.world.fault(number);
-        if self.state.is_skipped(&fault.kind) {
-            return;
+        // Moving the fault out and back avoids a copy of its lists of nodes.
+        let Some(fault) = self.state.faults[number as usize].take() else { return };
+        if let Some(trace) = &mut self.trace {
+            let fault = &self.state.world.faults[number as usize];
+            trace.happened(self.state.now, &TraceEvent::FaultBegins { fault });
         }
-        self.emit(|| TraceEvent::FaultBegins { fault: &fault });
+        match &fault.effect {
+            FaultEffect::Basic { kind } => self.begin_basic_fault(number, kind, fault.until),
+            FaultEffect::Kill { machine } => {
+                self.begin_crash(number, *machine, false, PageCacheRetention::Kept);
+            }
+            FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
+        }
+        self.state.faults[number as usize] = Some(fault);
+    }
+
+    #[inline(never)]
+    pub(super) fn end_fault(&mut self, number: u32) {
+        let Some(fault) = self.state.faults[number as usize].take() else { return };
+        if let Some(trace) = &mut self.trace {
+            let fault = &self.state.world.faults[number as usize];
+            trace.happened(self.state.now, &TraceEvent::FaultEnds { fault });
+        }
+        match &fault.effect {
+            FaultEffect::Basic { kind } => self.end_basic_fault(number, kind),
+            FaultEffect::Kill { machine } => self.release(*machine, FaultCause::Fault(number)),
+            FaultEffect::Action { .. } => unreachable!("an action runs as a request"),
+        }
+        self.state.faults[number as usize] = Some(fault);
+    }
+
+    fn begin_basic_fault(&mut self, number: u32, kind: &FaultKind, until: Option<Time>) {
         let (network, id) = (&mut self.state.network, number as usize);
-        match &fault.kind {
+        match kind {
             FaultKind::Partition { groups } => network.partition(id, groups),
             FaultKind::Cut { from, to } => network.cut(id, from, to),
             FaultKind::Clog { from, to } => network.clog(id, from, to),
@@ -39,26 +66,23 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 return;
             }
             FaultKind::Restart { seats } | FaultKind::Start { seats } => {
-                return self.each(&fault, seats, &|sim, seat| sim.restart_seat(seat));
-            }
-            FaultKind::Upgrade { seat, .. } if fault.kind.is_kill() => {
-                return self.begin_crash(number, *seat, false, PageCacheRetention::Kept);
+                return self.each(kind, seats, &|sim, seat| sim.restart_seat(seat));
             }
             FaultKind::Upgrade { seat, to } => {
-                return self.begin_upgrade(number, *seat, *to, fault.until.is_none());
+                return self.begin_upgrade(number, *seat, *to, until.is_none());
             }
             FaultKind::Pause { seats } => {
-                return self.each(&fault, seats, &|sim, seat| sim.pause(number, seat));
+                return self.each(kind, seats, &|sim, seat| sim.pause(number, seat));
             }
-            FaultKind::Resume { seats } => return self.each(&fault, seats, &Self::resume),
-            FaultKind::Leave { seats } => return self.each(&fault, seats, &Self::leave),
+            FaultKind::Resume { seats } => return self.each(kind, seats, &Self::resume),
+            FaultKind::Leave { seats } => return self.each(kind, seats, &Self::leave),
             FaultKind::Jump { seats, by_nanos } => {
                 for seat in seats {
                     self.nodes[seat.index()].clock.jump(*by_nanos);
                 }
             }
             FaultKind::ClockStops { seats } => {
-                let until = fault.until.unwrap_or(Time::MAX);
+                let until = until.unwrap_or(Time::MAX);
                 for seat in seats {
                     let node = &mut self.nodes[seat.index()];
                     let (after, by) = node.clock.stop(self.state.now, until);
@@ -67,7 +91,7 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
             }
             FaultKind::Buggify { site } => self.context().arm(site),
             FaultKind::Disk { seats, ails } => {
-                return self.each(&fault, seats, &|sim, seat| {
+                return self.each(kind, seats, &|sim, seat| {
                     sim.nodes[seat.index()].disk.add_fault(number, *ails)
                 });
             }
@@ -82,17 +106,11 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.release_held();
             }
         }
-        self.state.counters.fault(fault.kind.family());
+        self.state.counters.fault(kind.family());
     }
 
-    #[inline(never)]
-    pub(super) fn end_fault(&mut self, number: u32) {
-        let fault = self.state.world.fault(number);
-        if self.state.is_skipped(&fault.kind) {
-            return;
-        }
-        self.emit(|| TraceEvent::FaultEnds { fault: &fault });
-        match &fault.kind {
+    fn end_basic_fault(&mut self, number: u32, kind: &FaultKind) {
+        match kind {
             FaultKind::Partition { .. }
             | FaultKind::Cut { .. }
             | FaultKind::Clog { .. }
@@ -149,13 +167,13 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Calls `act` for each target machine, and counts the fault once for each machine on which it had an effect.
     fn each(
         &mut self,
-        fault: &Fault,
+        kind: &FaultKind,
         seats: &[MachineId],
         act: &dyn Fn(&mut Self, MachineId) -> bool,
     ) {
         for &seat in seats {
             if act(self, seat) {
-                self.state.counters.fault(fault.kind.family());
+                self.state.counters.fault(kind.family());
             }
         }
     }

@@ -5,7 +5,7 @@
 //! types, put it in an `impl RunState` block, either here or in the module that it relates to.
 
 use std::any::Any;
-use std::mem::swap;
+use std::mem::{swap, take};
 
 use super::CrashLimit;
 use super::deadlines::Deadlines;
@@ -14,7 +14,7 @@ use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
-use crate::environment::fault::{Fault, FaultKind};
+use crate::environment::fault::{Fault, FaultPlan, PlannedFault};
 use crate::environment::network::{LinkCounters, Network};
 use crate::environment::world::EnvironmentSettings;
 use crate::observe::violation::Violation;
@@ -30,6 +30,9 @@ use crate::values::time::{Duration, Time};
 pub(super) struct RunState {
     pub(super) keys: RootRngKeys,
     pub(super) world: EnvironmentSettings,
+    /// The faults that the engine applies, with `None` for each that it has skipped. `world.faults` shows them to
+    /// observers in their released form, under the same indices.
+    pub(super) faults: Vec<Option<PlannedFault>>,
     pub(super) now: Time,
     /// The number of events processed since simulated time last advanced.
     pub(super) at_this_instant: u32,
@@ -87,21 +90,27 @@ pub(super) enum InitialEvent {
 
 impl RunState {
     /// Creates the initial state of a run. `configs` is the number of node configs, which must equal the number of
-    /// nodes.
+    /// nodes. A `plan` replaces the faults of `world`.
     pub(super) fn new(
         seed: u64,
         mut world: EnvironmentSettings,
+        plan: Option<FaultPlan>,
         configs: u32,
         reply_within: Option<Duration>,
         decider: Option<SharedDecider>,
     ) -> Self {
         assert_eq!(configs, world.nodes, "the cluster must have one config for each node");
+        let mut plan = plan.unwrap_or_else(|| FaultPlan::from_released(take(&mut world.faults)));
+        plan.entries.retain(|fault| !fault.effect.is_action());
+        world.faults = plan.to_released();
+        assert_eq!(world.faults.len(), plan.entries.len(), "only an action has no released form");
         world.seat_twins();
         let keys = RootRngKeys::new(seed);
         let traps = TriggeredFaultStates::new(&world);
         let network = Network::new(keys.network, world.seats(), &world.network);
         Self {
             keys,
+            faults: plan.entries.into_iter().map(Some).collect(),
             now: Time::ZERO,
             at_this_instant: 0,
             network,
@@ -154,7 +163,7 @@ impl RunState {
     /// Events with the same time are ordered as follows: faults first, then process start-ups, then client events. The
     /// exception is a fault that affects a process at time zero, which is queued after that process has started.
     pub(super) fn queue_initial_events(&self, plan: &mut dyn FnMut(Time, InitialEvent)) {
-        for (number, fault) in (0..).zip(&self.world.faults) {
+        for (number, fault) in (0..).zip(self.faults.iter().flatten()) {
             if !hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
@@ -167,7 +176,7 @@ impl RunState {
                 plan(Time::ZERO, InitialEvent::Start(seat));
             }
         }
-        for (number, fault) in (0..).zip(&self.world.faults) {
+        for (number, fault) in (0..).zip(self.faults.iter().flatten()) {
             if hits_process_at_start(fault) {
                 plan(fault.at, InitialEvent::FaultBegins(number));
             }
@@ -249,13 +258,9 @@ impl RunState {
     }
 }
 
-/// Whether a fault crashes, upgrades or pauses a process at time zero.
-fn hits_process_at_start(fault: &Fault) -> bool {
-    let strikes_process = matches!(
-        fault.kind,
-        FaultKind::Crash { .. } | FaultKind::Upgrade { .. } | FaultKind::Pause { .. }
-    );
-    strikes_process && fault.at == Time::ZERO
+/// Whether a fault ends or pauses a process at time zero.
+fn hits_process_at_start(fault: &PlannedFault) -> bool {
+    fault.effect.stops_process() && fault.at == Time::ZERO
 }
 
 /// Returns whether a machine starts at time zero. Two kinds of machines are started by a fault instead: nodes that join

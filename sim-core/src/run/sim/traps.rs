@@ -11,7 +11,7 @@ use crate::contract::client::Client;
 use crate::contract::context::Effect;
 use crate::contract::decide::{MidStepCrash, StepCause, ask};
 use crate::contract::protocol::{MessageKindId, Protocol};
-use crate::environment::fault::Fault;
+use crate::environment::fault::{Fault, FaultOrigin, PlannedFault};
 use crate::environment::schedule::StepKind;
 use crate::environment::trap::{
     MessageTampering, Trigger, TriggeredAction, TriggeredFault, TriggeredFaultTargets,
@@ -324,7 +324,9 @@ impl RunState {
         let Some((at, until)) = interval(trap, self.now, &mut draw) else { return };
         let Some(kind) = targets.resolve(kind, &mut draw) else { return };
         self.record_firing(number);
-        self.world.faults.push(Fault { at, until, kind });
+        let fault = Fault { at, until, kind };
+        self.faults.push(Some(PlannedFault::from_released(fault.clone(), FaultOrigin::Triggered)));
+        self.world.faults.push(fault);
     }
 }
 

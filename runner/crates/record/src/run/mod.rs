@@ -8,7 +8,6 @@ mod caveats;
 mod checks;
 pub mod editable;
 pub(crate) mod exploration;
-mod fault_exemptions;
 pub mod file_hashes;
 pub mod inspection;
 pub mod memory;

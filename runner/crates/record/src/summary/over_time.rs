@@ -80,12 +80,11 @@ impl RunTimeSeries {
 /// Returns whether the fault `later` ends the fault `earlier`. For example, `heal` ends a partition.
 pub fn is_ended_by(earlier: &FaultKind, later: &FaultKind) -> bool {
     match (earlier, later) {
-        (FaultKind::Pause { seats }, FaultKind::Resume { seats: back })
-        | (FaultKind::Crash { seats, .. }, FaultKind::Restart { seats: back }) => {
+        (FaultKind::Pause { seats }, FaultKind::Resume { seats: back }) => {
             seats.iter().all(|seat| back.contains(seat))
         }
-        (_, FaultKind::Restart { seats }) if earlier.is_kill() => {
-            seats.contains(&earlier.seats()[0])
+        (_, FaultKind::Restart { seats: back }) if earlier.family() == FaultCategory::Crash => {
+            earlier.seats().iter().all(|seat| back.contains(seat))
         }
         (_, FaultKind::Heal) => {
             matches!(earlier.targets(), FaultTargets::Sides(_) | FaultTargets::Link { .. })

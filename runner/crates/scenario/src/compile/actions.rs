@@ -1,4 +1,4 @@
-//! Compiles the operators' actions under `script` and `swarm.faults.actions`.
+//! Compiles the operators' actions under `swarm.faults.actions`.
 
 use sim_core::engine::ValueStore;
 use sim_core::time::{Duration, Time};
@@ -6,7 +6,7 @@ use sim_core::world::EnvironmentSettings;
 
 use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::interval;
-use crate::actions::{Actions, RandomAction, Target, end_of};
+use crate::generators::actions::{Actions, RandomAction, Target, end_of};
 use crate::schema::{RandomActionSpec, ScenarioDocument};
 use crate::suggestion::did_you_mean;
 
@@ -22,11 +22,6 @@ pub(super) fn actions(
     terms: &mut dyn ValueStore,
 ) -> Actions {
     let declared = terms.declarations().map(|it| it.actions.clone()).unwrap_or_default();
-    let lines = section(&document.script).into_iter().flatten().filter_map(|it| it.value.as_ref());
-    let scripted = lines.filter_map(|line| {
-        let disruption = declared.get(section(&line.task)?.trim())?;
-        Some((Time::ZERO.saturating_add(given(&line.at)?), *disruption))
-    });
     let swarm = section(&document.swarm);
     let startup = swarm.and_then(|it| given(&it.startup)).unwrap_or(startup);
     let entries = swarm.and_then(|it| section(&section(&it.faults)?.actions));
@@ -49,9 +44,9 @@ pub(super) fn actions(
         let target = target(diagnostics, spec);
         let task =
             terms.task(name, &|_| None).expect("a protocol parses the actions that it declares");
-        Some(RandomAction { name, task, disruption, every: every?, target: target? })
+        Some(RandomAction { name, task, every: every?, target: target? })
     });
-    Actions { scripted: scripted.collect(), random: random.collect(), startup }
+    Actions { random: random.collect(), declared, startup }
 }
 
 fn target(diagnostics: &mut Diagnostics<'_>, spec: &RandomActionSpec) -> Option<Target> {

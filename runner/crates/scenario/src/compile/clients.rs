@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use sim_core::client::{ExpectedOutcome, ScriptedTask};
 use sim_core::engine::{ResultId, TaskId, ValueStore};
-use sim_core::id::{ClientId, NodeId};
+use sim_core::fault::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
+use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
 use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLimits};
@@ -297,13 +298,14 @@ pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
 /// The scripted requests of each workload client, in chronological order.
 pub(super) type ClientScripts = Vec<Vec<ScriptedClientRequest<TaskId>>>;
 
-/// Reads the requests of the script, and their expected results.
+/// Reads the requests of the script, and their expected results. Also adds those that are actions to `plan`.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     document: &ScenarioDocument,
     end: Time,
     terms: &mut dyn ValueStore,
+    plan: &mut FaultPlan,
 ) -> (Script, ClientScripts) {
     let (mut script, mut asks) = (Vec::new(), Vec::new());
     if has_client_scripts(document) {
@@ -314,9 +316,18 @@ pub(super) fn script(
         lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
     for UnparsedRequest { sender, at, task, expect } in lines {
+        let action = task.and_then(|task| action_name(task, terms));
         let task =
             task.and_then(|task| parse_operation(diagnostics, (topology, vocabulary), task, terms));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
+        if let Some(name) = action {
+            let machine = match sender {
+                RequestSender::AtNode(node) => Some(MachineId(node.0)),
+                RequestSender::Client(_) => None,
+            };
+            let effect = FaultEffect::Action { name, machine };
+            plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
+        }
         match sender {
             RequestSender::AtNode(through) => {
                 let expect = expect.and_then(|at| expected(diagnostics, vocabulary, at, terms));
@@ -336,6 +347,12 @@ pub(super) fn script(
         }
     }
     (script, asks)
+}
+
+/// Returns the operator's action that a script line names, if any.
+fn action_name(task: &Spanned<String>, terms: &dyn ValueStore) -> Option<&'static str> {
+    let (name, _) = terms.declarations()?.actions.get_key_value(task.value.as_deref()?.trim())?;
+    Some(name)
 }
 
 /// The client that sends a scripted request.

@@ -3,7 +3,7 @@
 
 use sim_core::adversary::{ByzantineAttack, ByzantineBehaviour};
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{DiskFault, FaultKind};
+use sim_core::fault::{DiskFault, FaultEffect, FaultKind};
 use sim_core::id::{ClientId, MachineId, NodeId};
 use sim_core::trap::{self, TriggeredAction};
 use sim_core::world::{Endpoint, LinkSettings, NetworkSettings};
@@ -30,12 +30,19 @@ pub(super) struct FaultEntryCompiler<'a, 't> {
 
 const OPERAND: &str = "a fault builder only reads the operand type that its definition declares";
 
+/// Converts an effect for the released [`TriggeredAction`], from which the engine must get the same effect back.
+pub(super) fn triggered_kind(effect: &FaultEffect) -> FaultKind {
+    let kind = effect.to_released().filter(|kind| FaultEffect::from(kind.clone()) == *effect);
+    kind.expect("only an effect with an exact released form accepts a trigger or a role")
+}
+
 impl FaultEntryCompiler<'_, '_> {
     /// Builds the engine faults for an entry that has a fixed start time.
-    pub(super) fn faults(&mut self) -> Vec<FaultKind> {
+    pub(super) fn faults(&mut self) -> Vec<FaultEffect> {
         match self.named.kind.build {
-            FaultCompileFn::One(build) => build(self).into_iter().collect(),
-            FaultCompileFn::Many(build) => build(self),
+            FaultCompileFn::One(build) => build(self).into_iter().map(Into::into).collect(),
+            FaultCompileFn::Many(build) => build(self).into_iter().map(Into::into).collect(),
+            FaultCompileFn::Effects(build) => build(self),
             FaultCompileFn::Tamper(_) => Vec::new(),
         }
     }
@@ -46,13 +53,14 @@ impl FaultEntryCompiler<'_, '_> {
             FaultCompileFn::Tamper(build) => {
                 build(self).map(TriggeredAction::Tamper).into_iter().collect()
             }
-            _ => self.faults().into_iter().map(|fault| self.triggered_action(fault)).collect(),
+            _ => self.faults().iter().map(|effect| self.triggered_action(effect)).collect(),
         }
     }
 
     /// Converts a fault into the action to perform when its trigger fires. If the fault is a crash with `mid_step` set,
     /// the node crashes partway through the step that fired the trigger.
-    fn triggered_action(&mut self, fault: FaultKind) -> TriggeredAction {
+    fn triggered_action(&mut self, effect: &FaultEffect) -> TriggeredAction {
+        let fault = triggered_kind(effect);
         let FaultKind::Crash { seats, mid_step: true } = &fault else {
             return TriggeredAction::Fault(fault);
         };
@@ -238,13 +246,13 @@ impl FaultEntryCompiler<'_, '_> {
 
     /// Builds one `kill` fault per node. An entry with a trigger may only name one node, because each of its faults
     /// would be triggered independently.
-    pub(super) fn kills(&mut self) -> Vec<FaultKind> {
+    pub(super) fn kills(&mut self) -> Vec<FaultEffect> {
         let seats = self.seats().unwrap_or_default();
         if seats.contains(&trap::REST) || (self.keys.when.is_some() && seats.len() > 1) {
             let what = "a `kill` fault with a trigger or a role can only name single nodes";
             self.error(what, "write a separate entry for each node");
         }
-        seats.into_iter().map(FaultKind::kill).collect()
+        seats.into_iter().map(|machine| FaultEffect::Kill { machine }).collect()
     }
 
     /// Builds one `upgrade` fault per node, because each node's new config depends on its old one.

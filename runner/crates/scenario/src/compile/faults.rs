@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::fault::{
+    Fault, FaultCategory, FaultEffect, FaultKind, FaultOrigin, FaultPlan, PlannedFault,
+};
 use sim_core::id::{Endpoint, NodeId};
 use sim_core::time::{Duration, Time};
 use sim_core::trap::TriggeredFault;
@@ -12,7 +14,7 @@ use sim_yaml::Node;
 
 use super::ambiguous::{self, AmbiguousName};
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span, span_of};
-use super::fault_entry::FaultEntryCompiler;
+use super::fault_entry::{FaultEntryCompiler, triggered_kind};
 use super::kinds::{FaultTypeDefinition, KINDS};
 use super::topology::Topology;
 use super::traps;
@@ -26,7 +28,9 @@ use sim_text::suggest;
 
 /// The compiled `faults` section.
 #[derive(Default)]
-pub(super) struct FaultPlan {
+pub(super) struct CompiledFaults {
+    pub(super) written: FaultPlan,
+    /// The released form and the position of each fault in `written`, for diagnostics.
     pub(super) faults: Vec<SpannedFault>,
     pub(super) traps: Vec<TriggeredFault>,
     /// For each triggered fault in `traps`, the scenario entry that defined it.
@@ -68,10 +72,10 @@ pub(super) fn faults(
     vocabulary: &ProtocolVocabulary,
     (tree, document): (&Node, &ScenarioDocument),
     (calm, end): (Time, Time),
-) -> FaultPlan {
+) -> CompiledFaults {
     let list = section(&document.faults).map_or(&[][..], |list| list);
     let written = tree.get("faults").map_or(&[][..], Node::items);
-    let mut plan = FaultPlan::default();
+    let mut plan = CompiledFaults::default();
     for (entry, (at, written)) in list.iter().zip(written).enumerate() {
         let Some(FaultSpec { kinds, keys }) = &at.value else { continue };
         let extent = at.span.start..list.get(entry + 1).map_or(usize::MAX, |next| next.span.start);
@@ -118,23 +122,23 @@ pub(super) fn faults(
         let times = times(diagnostics, at, keys, end);
         let by_role = names.and_then(|names| topology.with_role(&text[names]));
         let topology = by_role.as_ref().map_or(topology, |(topology, _)| topology);
-        let kinds =
+        let effects =
             FaultEntryCompiler { diagnostics, topology, network, vocabulary, named, keys }.faults();
         let Some((at, until)) = times else { continue };
-        for mut kind in kinds {
+        for mut effect in effects {
             if let Some((_, role)) = by_role {
-                plan.traps.push(traps::for_role(role, kind, (at, until)));
+                plan.traps.push(traps::for_role(role, triggered_kind(&effect), (at, until)));
                 plan.entries.push(triggered(role));
                 continue;
             }
-            if !kind.is_kill()
-                && let FaultKind::Upgrade { seat, to } = &mut kind
-            {
+            if let FaultEffect::Basic { kind: FaultKind::Upgrade { seat, to }, .. } = &mut effect {
                 *to =
                     u32::try_from(plan.upgrades.len()).expect("the number of upgrades fits in u32");
                 plan.upgrades.push(PlannedUpgrade { node: NodeId(seat.0), at, entry });
             }
-            let fault = Fault { at, until, kind };
+            let planned = PlannedFault::new(at, until, FaultOrigin::Written, effect);
+            let fault = planned.to_released().expect("`faults` cannot list an action");
+            plan.written.entries.push(planned);
             let regardless = given(&keys.regardless).unwrap_or(false);
             plan.faults.push(SpannedFault { fault, span: span.clone(), regardless });
         }
@@ -146,7 +150,7 @@ pub(super) fn faults(
 /// Warns about link faults that would be counted as injected although they cannot affect any message.
 fn warn_about_ineffective(
     diagnostics: &mut Diagnostics<'_>,
-    plan: &FaultPlan,
+    plan: &CompiledFaults,
     network: &NetworkSettings,
     has_swarm: bool,
 ) {

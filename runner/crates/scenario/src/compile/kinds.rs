@@ -4,11 +4,11 @@
 //! convert a fault in a scenario into one or more faults for the simulation engine. The row's [`FaultCategory`]
 //! determines whether the fault has a duration, can be triggered, and counts as an outage.
 
-use sim_core::fault::{DiskFault, FaultCategory, FaultKind};
+use sim_core::fault::{DiskFault, FaultCategory, FaultEffect, FaultKind};
 use sim_core::id::{Endpoint, MachineId};
 use sim_core::trap::{IT, MessageTampering, REST};
 
-use self::FaultCompileFn::{Many, One, Tamper};
+use self::FaultCompileFn::{Effects, Many, One, Tamper};
 use self::FaultOperandKind::{All, Length, Link, Nodes, Sides, Sites, Truth};
 use super::fault_entry::FaultEntryCompiler;
 use crate::spelling::KEYS;
@@ -45,7 +45,7 @@ pub(crate) static KINDS: &[FaultTypeDefinition] = &[
         .ends("restart {targets}"),
     FaultTypeDefinition {
         key: "kill",
-        ..FaultTypeDefinition::new(FaultCategory::Crash, Nodes, Many(|entry| entry.kills()))
+        ..FaultTypeDefinition::new(FaultCategory::Crash, Nodes, Effects(|entry| entry.kills()))
     }
     .ends("restart {targets}"),
     FaultTypeDefinition::new(
@@ -220,6 +220,8 @@ pub enum FaultOperandKind {
 pub(super) enum FaultCompileFn {
     One(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<FaultKind>),
     Many(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultKind>),
+    /// Builds effects that have no variant in [`FaultKind`].
+    Effects(fn(&mut FaultEntryCompiler<'_, '_>) -> Vec<FaultEffect>),
     /// Builds an action that drops, delays or duplicates the message that triggers the fault.
     Tamper(fn(&mut FaultEntryCompiler<'_, '_>) -> Option<MessageTampering>),
 }

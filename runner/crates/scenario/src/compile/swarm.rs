@@ -13,7 +13,7 @@ use sim_yaml::Node;
 use super::diagnostics::{Diagnostics, given, section, span_of};
 use crate::de::{OneOrMore, Spanned};
 use crate::error::ScenarioDiagnostic;
-use crate::kills_and_jumps::{JumpSettings, KillsAndJumps};
+use crate::generators::clock_jumps::JumpSettings;
 use crate::schema::{
     DiskParameterRanges, MessagePrioritiesSpec, OptionalField, RandomDataLossSpec,
     RandomFaultsSpec, RandomOutageSpec, ScenarioDocument, SwarmSpec, WorkloadParameterRanges,
@@ -209,23 +209,17 @@ fn crashes(
     Some(OutageSettings { mid_step, aims, for_ever, ..outages? })
 }
 
-pub(super) fn kills_and_jumps(
+pub(super) fn kill_share(document: &ScenarioDocument) -> Probability {
+    let faults = section(&document.swarm).and_then(|swarm| section(&swarm.faults));
+    faults.and_then(|it| given(&section(&it.crash)?.kill)).unwrap_or(Probability::NEVER)
+}
+
+pub(super) fn clock_jumps(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
     chaos: Time,
-) -> KillsAndJumps {
-    let faults = section(&document.swarm).and_then(|swarm| section(&swarm.faults));
-    KillsAndJumps {
-        kill: faults.and_then(|it| given(&section(&it.crash)?.kill)).unwrap_or(Probability::NEVER),
-        jump: faults.and_then(|faults| jumps(diagnostics, faults, chaos)),
-    }
-}
-
-fn jumps(
-    diagnostics: &mut Diagnostics<'_>,
-    faults: &RandomFaultsSpec,
-    chaos: Time,
 ) -> Option<JumpSettings> {
+    let faults = section(&section(&document.swarm)?.faults)?;
     let (at, spec) = (faults.jump.as_ref()?, section(&faults.jump)?);
     if spec.by.is_none() {
         diagnostics.error(

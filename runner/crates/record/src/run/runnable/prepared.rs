@@ -96,7 +96,7 @@ impl PreparedScenario for RunnableScenario {
 
     fn drawn(&self, seed: u64) -> Option<String> {
         let sizes = &self.outline().swarm.as_ref()?.node_count;
-        let size = sim_text::words::many(self.world_of(seed).nodes.into(), "node");
+        let size = sim_text::words::many(self.scenario.draw(seed).world.nodes.into(), "node");
         match self.outline().knobs.describe(seed, self.renames()).as_str() {
             "" => (sizes.len() > 1).then_some(size),
             settings => Some(format!("{size}, {settings}")),
@@ -138,8 +138,7 @@ impl PreparedScenario for RunnableScenario {
 
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {
         let entries = retraced.map_or(&[][..], |retraced| &retraced.entries);
-        let world = self.world_of(seed);
-        sim_scenario::explicit(text, (&self.scenario, &self.facts), &world, seed, entries)
+        sim_scenario::explicit(text, (&self.scenario, &self.facts), seed, entries)
     }
 
     fn as_editable_scenario(&self, text: &str, seed: u64) -> String {
@@ -149,8 +148,7 @@ impl PreparedScenario for RunnableScenario {
             matches!(chosen, ScheduledDecision::Timer { timer, is, .. } if timer == TASK_DELAY && is.as_nanos() > 0)
         });
         let entries: Vec<_> = delays.map(|delay| self.entry(delay)).collect();
-        let world = self.world_of(seed);
-        sim_scenario::explicit(text, (&self.scenario, &self.facts), &world, seed, &entries)
+        sim_scenario::explicit(text, (&self.scenario, &self.facts), seed, &entries)
     }
 
     fn record(&self, text: &str, seed: u64) -> (String, Recording) {

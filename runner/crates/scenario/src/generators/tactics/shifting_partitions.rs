@@ -4,36 +4,31 @@
 //! each quorum must work with whatever the previous one left behind. Many of the partitions are partial, so that two
 //! nodes that cannot reach each other compete for a third.
 
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::FaultKind;
 use sim_core::id::MachineId;
 use sim_core::rng::KeyedRng;
 use sim_core::time::{Duration, Time};
-use sim_core::world::EnvironmentSettings;
 
 use super::{INSTANT, ends, pick};
+use crate::generators::DrawnRun;
 use crate::swarm_all::percent;
 
 /// Fills the fault phase with partitions, whose durations are multiples of `latency`. If `may_stall` is set, some runs
 /// hold messages back instead of dropping them.
-pub(super) fn add(
-    world: &mut EnvironmentSettings,
-    latency: Duration,
-    may_stall: bool,
-    draw: &mut KeyedRng,
-) {
-    if world.nodes < 2 {
+pub(super) fn add(run: &mut DrawnRun, latency: Duration, may_stall: bool, draw: &mut KeyedRng) {
+    if run.world.nodes < 2 {
         return;
     }
     let longest = percent(latency, pick(&[500, 1_200], draw));
     let stalls = draw.below(3) == 0 && may_stall;
     let bridge_percent = pick(&[0, 70, 100], draw);
     let mut at = Time::ZERO;
-    while at < world.chaos {
+    while at < run.world.chaos {
         let lasting = draw.between(percent(longest, 25), longest).max(INSTANT);
-        let until = at.saturating_add(lasting).min(world.chaos);
-        let has_bridge = draw.below(100) < bridge_percent && world.nodes > 2;
-        let [left, right] = sides(world.nodes, has_bridge, draw).map(|side| ends(&side));
-        let mut inject = |kind| world.faults.push(Fault { at, until: Some(until), kind });
+        let until = at.saturating_add(lasting).min(run.world.chaos);
+        let has_bridge = draw.below(100) < bridge_percent && run.world.nodes > 2;
+        let [left, right] = sides(run.world.nodes, has_bridge, draw).map(|side| ends(&side));
+        let mut inject = |kind| run.add(at, Some(until), kind);
         if stalls {
             inject(FaultKind::Clog { from: left.clone(), to: right.clone() });
             inject(FaultKind::Clog { from: right, to: left });
@@ -42,7 +37,7 @@ pub(super) fn add(
         }
         at = until;
     }
-    world.faults.sort_by_key(|fault| fault.at);
+    run.plan.sort();
 }
 
 /// Divides the nodes into two non-empty sides. A bridge belongs to neither, and so reaches both.

@@ -11,7 +11,7 @@ mod workload;
 
 use sim_core::chance::{DelayDistribution, Probability};
 use sim_core::engine::{PropertyKind, ProtocolMetadata, ValueStore};
-use sim_core::fault::{Fault, FaultCategory, FaultKind};
+use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
 use sim_core::hash::content;
 use sim_core::id::MachineId;
 use sim_core::protocol::MessageKindId;
@@ -27,8 +27,8 @@ use sim_core::world::{Endpoint, EnvironmentSettings};
 use sim_yaml::Node;
 
 use self::final_reads::FinalReads;
-pub(crate) use self::final_reads::GeneratedRequest;
 use self::workload::WorkloadVariations;
+use super::{DrawnRun, GeneratedRequest};
 use crate::ScenarioSettings;
 use crate::swarm_all::{at, percent, weight};
 
@@ -75,6 +75,20 @@ pub(crate) struct SwarmRandomizer {
     /// The role that [`failovers`] disrupt, or `None` if there are no such runs.
     leading_role: Option<&'static str>,
     final_reads: Option<FinalReads>,
+}
+
+/// The choices of one seed that precede its faults.
+pub(super) struct Tactics<'a> {
+    randomizer: &'a SwarmRandomizer,
+    seed: u64,
+    keys: RootRngKeys,
+    kind: RunKind<'a>,
+    /// The scenario's ranges, adapted to this run.
+    swarm: SwarmSettings,
+    /// The written environment, adapted to this run.
+    base: EnvironmentSettings,
+    /// The end of a run that is not shortened.
+    latest_end: Time,
 }
 
 /// The kind of run that a seed gets.
@@ -193,17 +207,18 @@ impl SwarmRandomizer {
         RunKind { safety_only, faults, final_reads: self.final_reads.as_ref().filter(|_| reads) }
     }
 
-    /// Generates the environment and fault schedule for a seed.
-    pub(crate) fn draw(
+    /// Chooses the kind of run for a seed, and adapts the scenario's ranges and environment to it.
+    pub(super) fn tactics(
         &self,
         swarm: &SwarmSettings,
         base: &EnvironmentSettings,
         seed: u64,
-    ) -> EnvironmentSettings {
-        let keys = &RootRngKeys::new(seed);
+    ) -> Tactics<'_> {
+        let keys = RootRngKeys::new(seed);
         let about = |purpose: &str| keys.swarm.about(content(purpose)).draw();
         let (mut swarm, mut base) = (swarm.clone(), base.clone());
-        let RunKind { safety_only, faults, final_reads } = self.run_kind(&base, seed);
+        let kind = self.run_kind(&base, seed);
+        let RunKind { safety_only, faults, final_reads } = kind;
         let latest_end = base.end;
         if safety_only {
             self.drop_liveness(faults, &mut swarm, &mut base, &mut about("length"));
@@ -228,39 +243,7 @@ impl SwarmRandomizer {
         if !self.may_trap_nodes {
             swarm.traps = None;
         }
-        let healthy =
-            (faults != FaultStrategy::Mixed).then(|| healthy(&swarm, &mut about("network")));
-        let mut world = healthy.as_ref().unwrap_or(&swarm).draw(&base, keys);
-        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
-        // inject more faults than the protocol tolerates.
-        world.safety_only |= safety_only;
-        match faults {
-            FaultStrategy::Mixed => {
-                if swarm.traps.is_some() {
-                    self.add_triggered_faults(&mut world, &mut about("steps"));
-                }
-                self.tamper(&swarm, &mut world, &mut about("tampering"));
-                self.kill_a_node(&swarm, &mut world, &mut about("death"));
-            }
-            FaultStrategy::Failovers(role) => {
-                let draw = &mut about("failover");
-                world.traps.push(failovers::trap(role, &swarm, &world, self.latency, draw));
-            }
-            FaultStrategy::ShiftingPartitions => {
-                let draw = &mut about("partitions");
-                shifting_partitions::add(&mut world, self.latency, swarm.clog.is_some(), draw);
-            }
-        }
-        self.silence_clients(
-            &mut world,
-            seed,
-            if self.checks_safety { liveness_period(&base) } else { 1 },
-        );
-        self.leave_time_to_start(&base, &mut world);
-        if let Some(reads) = final_reads {
-            reads.extend(&mut world, latest_end, swarm.partition.is_some());
-        }
-        world
+        Tactics { randomizer: self, seed, keys, kind, swarm, base, latest_end }
     }
 
     /// Shortens a run that checks only safety, and lets its clients send any operation.
@@ -290,51 +273,6 @@ impl SwarmRandomizer {
         }
     }
 
-    /// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
-    /// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
-    /// data.
-    fn leave_time_to_start(&self, written: &EnvironmentSettings, world: &mut EnvironmentSettings) {
-        if self.startup.is_zero() {
-            return;
-        }
-        let started = Time::ZERO + self.startup.min(percent(world.chaos.since(Time::ZERO), 75));
-        world.faults.retain_mut(|fault| {
-            if written.faults.contains(fault) || fault.kind.family() == FaultCategory::Corrupt {
-                return true;
-            }
-            fault.at = fault.at.max(started);
-            fault.until.is_none_or(|until| until > started)
-        });
-        world.faults.sort_by_key(|fault| fault.at);
-        let mut drawn = world.traps.split_off(written.traps.len());
-        drawn.retain(|trap| trap.until > started);
-        for mut trap in drawn {
-            trap.from = trap.from.max(started);
-            if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
-                trap.rest = trap.rest.max(self.startup);
-            }
-            world.traps.push(trap);
-        }
-    }
-
-    /// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
-    fn add_triggered_faults(&self, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
-        if draw.below(3) == 0 {
-            return;
-        }
-        for _ in 0..=draw.below(6) {
-            let (when, chance) = self.trigger(draw);
-            let longest = percent(self.latency, pick(&[5, 50, 400, 1_500], draw));
-            let lasting =
-                Some(DelayDistribution::Uniform { from: percent(longest, 10), to: longest });
-            // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
-            // next fault has something to disrupt.
-            let rest = longest.saturating_add(percent(self.latency, pick(&[0, 300], draw)));
-            let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
-            world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
-        }
-    }
-
     /// Randomly picks a protocol event to use as a trigger, and the probability that each occurrence of the event
     /// causes a fault.
     fn trigger(&self, draw: &mut KeyedRng) -> (Trigger, Probability) {
@@ -347,78 +285,169 @@ impl SwarmRandomizer {
         };
         (when, Probability::from_percent(pick(&percents, draw)))
     }
+}
 
-    /// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
-    fn tamper(&self, swarm: &SwarmSettings, world: &mut EnvironmentSettings, draw: &mut KeyedRng) {
-        if self.messages == 0 || draw.below(2) == 0 {
-            return;
-        }
-        let chaos = world.chaos.since(Time::ZERO);
-        for _ in 0..=draw.below(3) {
-            let longest = percent(self.latency, pick(&[100, 500, 2_500], draw));
-            let longest = longest.min(percent(chaos, 40));
-            let delay = DelayDistribution::Uniform { from: percent(longest, 10), to: longest };
-            let (tampering, is_allowed) = match draw.below(4) {
-                0 => (MessageTampering::Drop, swarm.loss.is_some()),
-                1 => (
-                    MessageTampering::Copy(delay),
-                    swarm.duplicate.is_some() && swarm.clog.is_some(),
-                ),
-                _ => (
-                    MessageTampering::Delay(delay),
-                    swarm.reorder.is_some() && swarm.clog.is_some(),
-                ),
-            };
-            // Stop early enough that the last delayed message arrives before the fault-free phase begins.
-            let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
-            let trap = TriggeredFault::set(
-                Trigger::Message(kind(self.all_messages, draw)),
-                TriggeredAction::Tamper(tampering),
-                until,
-            );
-            let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
-            world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
-        }
+impl Tactics<'_> {
+    /// Draws from this seed's ranges. The drawn faults follow the written ones.
+    pub(super) fn draw_from_ranges(&self) -> EnvironmentSettings {
+        let healthy = (self.kind.faults != FaultStrategy::Mixed)
+            .then(|| healthy(&self.swarm, &mut self.stream("network")));
+        let mut world =
+            healthy.as_ref().unwrap_or(&self.swarm).draw_unsorted(&self.base, &self.keys);
+        // Set this flag only after generating the faults, because `SwarmSettings::draw` would take it as permission to
+        // inject more faults than the protocol tolerates.
+        world.safety_only |= self.kind.safety_only;
+        world
     }
 
-    /// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
-    /// the protocol's fault model specifies that it tolerates the loss of one such node.
-    fn kill_a_node(
-        &self,
-        swarm: &SwarmSettings,
-        world: &mut EnvironmentSettings,
-        draw: &mut KeyedRng,
-    ) {
-        let PermanentCrashTolerance::OneAfter(special) = self.deaths else { return };
-        let ordinary = world.nodes.saturating_sub(special);
-        if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
-            return;
-        }
-        let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
-        let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
-        let place = world.faults.partition_point(|fault| fault.at <= at);
-        let kind = FaultKind::Crash { seats, mid_step: false };
-        world.faults.insert(place, Fault { at, until: None, kind });
+    fn stream(&self, purpose: &str) -> KeyedRng {
+        self.keys.swarm.about(content(purpose)).draw()
     }
+}
 
-    /// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
-    /// then recover without being prompted by further requests.
-    ///
-    /// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
-    fn silence_clients(&self, world: &mut EnvironmentSettings, seed: u64, period: u64) {
-        let chosen = |runs_ago: u64| {
-            let keys = RootRngKeys::new(seed.checked_sub(runs_ago * period)?);
-            let mut draw = keys.swarm.about(content("silence")).draw();
-            (draw.below(4) == 0).then_some(draw)
+/// In two thirds of the runs, adds up to six faults that are triggered by protocol events.
+pub(super) fn add_triggered_faults(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed || tactics.swarm.traps.is_none() {
+        return;
+    }
+    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    let draw = &mut tactics.stream("steps");
+    if draw.below(3) == 0 {
+        return;
+    }
+    for _ in 0..=draw.below(6) {
+        let (when, chance) = randomizer.trigger(draw);
+        let longest = percent(randomizer.latency, pick(&[5, 50, 400, 1_500], draw));
+        let lasting = Some(DelayDistribution::Uniform { from: percent(longest, 10), to: longest });
+        // Pause before the fault can be triggered again. This lets the protocol make some progress, so that the
+        // next fault has something to disrupt.
+        let rest = longest.saturating_add(percent(randomizer.latency, pick(&[0, 300], draw)));
+        let trap = TriggeredFault::set(when, random_action(world.nodes, draw), world.chaos);
+        world.traps.push(TriggeredFault { chance, rest, lasting, ..trap });
+    }
+}
+
+/// In half of the runs, picks up to three message types to delay, drop or duplicate frequently.
+pub(super) fn tamper(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed {
+        return;
+    }
+    let Tactics { randomizer, swarm, .. } = tactics;
+    let (world, draw) = (&mut run.world, &mut tactics.stream("tampering"));
+    if randomizer.messages == 0 || draw.below(2) == 0 {
+        return;
+    }
+    let chaos = world.chaos.since(Time::ZERO);
+    for _ in 0..=draw.below(3) {
+        let longest = percent(randomizer.latency, pick(&[100, 500, 2_500], draw));
+        let longest = longest.min(percent(chaos, 40));
+        let delay = DelayDistribution::Uniform { from: percent(longest, 10), to: longest };
+        let (tampering, is_allowed) = match draw.below(4) {
+            0 => (MessageTampering::Drop, swarm.loss.is_some()),
+            1 => (MessageTampering::Copy(delay), swarm.duplicate.is_some() && swarm.clog.is_some()),
+            _ => (MessageTampering::Delay(delay), swarm.reorder.is_some() && swarm.clog.is_some()),
         };
-        if self.may_silence_clients
-            && !world.safety_only
-            && let Some(mut draw) = chosen(0)
-            && (chosen(1).is_none() || chosen(2).is_none())
-        {
-            let chaos = world.chaos.since(Time::ZERO);
-            world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
+        // Stop early enough that the last delayed message arrives before the fault-free phase begins.
+        let until = Time::from_nanos(chaos.as_nanos() - longest.as_nanos());
+        let trap = TriggeredFault::set(
+            Trigger::Message(kind(randomizer.all_messages, draw)),
+            TriggeredAction::Tamper(tampering),
+            until,
+        );
+        let chance = Probability::from_percent(pick(&[10, 40, 80], draw));
+        world.traps.extend(is_allowed.then_some(TriggeredFault { chance, ..trap }));
+    }
+}
+
+/// In a quarter of the runs, permanently crashes one of the nodes that have no special role. Does nothing unless
+/// the protocol's fault model specifies that it tolerates the loss of one such node.
+pub(super) fn crash_permanently(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults != FaultStrategy::Mixed {
+        return;
+    }
+    let Tactics { randomizer, swarm, .. } = tactics;
+    let (world, draw) = (&run.world, &mut tactics.stream("death"));
+    let PermanentCrashTolerance::OneAfter(special) = randomizer.deaths else { return };
+    let ordinary = world.nodes.saturating_sub(special);
+    if swarm.crash.is_none() || ordinary < 2 || draw.below(4) > 0 {
+        return;
+    }
+    let seats = vec![pick(&(special..world.nodes).map(MachineId).collect::<Vec<_>>(), draw)];
+    let at = Time::ZERO + draw.between(Duration::ZERO, world.chaos.since(Time::ZERO));
+    let place = run.plan.entries.partition_point(|fault| fault.at <= at);
+    let kind = FaultKind::Crash { seats, mid_step: false };
+    run.plan.entries.insert(place, PlannedFault::new(at, None, run.origin, kind.into()));
+}
+
+pub(super) fn add_failovers(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let FaultStrategy::Failovers(role) = tactics.kind.faults {
+        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("failover"));
+        run.world.traps.push(failovers::trap(role, &tactics.swarm, &run.world, latency, draw));
+    }
+}
+
+pub(super) fn shift_partitions(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if tactics.kind.faults == FaultStrategy::ShiftingPartitions {
+        let (latency, draw) = (tactics.randomizer.latency, &mut tactics.stream("partitions"));
+        shifting_partitions::add(run, latency, tactics.swarm.clog.is_some(), draw);
+    }
+}
+
+/// In a quarter of the runs that check liveness, stops the clients before fault injection ends. The protocol must
+/// then recover without being prompted by further requests.
+///
+/// Such a run may not check `reply`. There are never three of them in a row, so that a short sweep still checks it.
+pub(super) fn silence_clients(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let (randomizer, seed, world) = (tactics.randomizer, tactics.seed, &mut run.world);
+    let period = if randomizer.checks_safety { liveness_period(&tactics.base) } else { 1 };
+    let chosen = |runs_ago: u64| {
+        let keys = RootRngKeys::new(seed.checked_sub(runs_ago * period)?);
+        let mut draw = keys.swarm.about(content("silence")).draw();
+        (draw.below(4) == 0).then_some(draw)
+    };
+    if randomizer.may_silence_clients
+        && !world.safety_only
+        && let Some(mut draw) = chosen(0)
+        && (chosen(1).is_none() || chosen(2).is_none())
+    {
+        let chaos = world.chaos.since(Time::ZERO);
+        world.clients.until = Time::ZERO + draw.between(percent(chaos, 50), chaos).max(INSTANT);
+    }
+}
+
+/// Delays random faults until the cluster has started, and spaces out triggered faults so that restarts can finish.
+/// Otherwise, a node that is slow to start might never serve a request, and the run could not expose bugs that lose
+/// data.
+pub(super) fn leave_time_to_start(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    let (randomizer, world) = (tactics.randomizer, &mut run.world);
+    if randomizer.startup.is_zero() {
+        return;
+    }
+    let started = Time::ZERO + randomizer.startup.min(percent(world.chaos.since(Time::ZERO), 75));
+    run.plan.entries.retain_mut(|fault| {
+        let is_byzantine =
+            matches!(fault.effect, FaultEffect::Basic { kind: FaultKind::Corrupt { .. }, .. });
+        if !fault.origin.is_drawn() || is_byzantine {
+            return true;
         }
+        fault.at = fault.at.max(started);
+        fault.until.is_none_or(|until| until > started)
+    });
+    run.plan.sort();
+    let mut drawn = world.traps.split_off(tactics.base.traps.len());
+    drawn.retain(|trap| trap.until > started);
+    for mut trap in drawn {
+        trap.from = trap.from.max(started);
+        if !matches!(trap.blow, TriggeredAction::Tamper(_)) {
+            trap.rest = trap.rest.max(randomizer.startup);
+        }
+        world.traps.push(trap);
+    }
+}
+
+pub(super) fn add_final_reads(tactics: &Tactics<'_>, run: &mut DrawnRun) {
+    if let Some(reads) = tactics.kind.final_reads {
+        reads.extend(run, tactics.latest_end, tactics.swarm.partition.is_some());
     }
 }
 

@@ -1,14 +1,20 @@
 //! Adapts the environment that a seed has drawn to written values that the ranges of a swarm cannot express.
 
 use sim_core::chance::DelayDistribution;
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::fault::{FaultEffect, FaultKind, PlannedFault};
 use sim_core::id::MachineId;
 use sim_core::time::Duration;
-use sim_core::world::{Endpoint, EnvironmentSettings, LinkSettings, RequestPacing};
+use sim_core::world::{Endpoint, LinkSettings, RequestPacing};
+
+use super::{DrawnRun, Inputs};
 
 /// In a run that checks liveness, makes each client wait for its reply, and then pause for as long as the written rate
 /// implies. An open loop could overload a correct cluster, which would then miss any deadline.
-pub(super) const fn close_the_loop(world: &mut EnvironmentSettings) {
+pub(super) fn close_the_loop(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+    if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.closes_the_loop) {
+        return;
+    }
+    let world = &mut run.world;
     if let (RequestPacing::Open { every }, false) = (world.clients.pace, world.safety_only) {
         let (from, to) = (Duration::ZERO, every.saturating_add(every));
         world.clients.pace =
@@ -17,13 +23,21 @@ pub(super) const fn close_the_loop(world: &mut EnvironmentSettings) {
 }
 
 /// Restores `network.regions` and `network.links` after the fault that applies the drawn network settings to all links.
-pub(super) fn keep_written_links(base: &EnvironmentSettings, world: &mut EnvironmentSettings) {
-    let drawn = world.faults.iter().enumerate().find_map(|(index, fault)| match fault.kind {
-        FaultKind::Link { link, .. } if !base.faults.contains(fault) => Some((index, link)),
+pub(super) fn keep_written_links(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+    if !inputs.scenario.preset.as_ref().is_some_and(|preset| preset.keeps_written_links) {
+        return;
+    }
+    let (base, faults) = (&inputs.scenario.outline.world, &mut run.plan.entries);
+    let drawn = faults.iter().enumerate().find_map(|(index, fault)| match fault.effect {
+        FaultEffect::Basic { kind: FaultKind::Link { link, .. }, .. }
+            if fault.origin.is_drawn() =>
+        {
+            Some((index, link))
+        }
         _ => None,
     });
     let Some((index, drawn)) = drawn else { return };
-    let (Fault { at, until, .. }, nodes) = (world.faults[index].clone(), world.nodes);
+    let (at, until, nodes) = (faults[index].at, faults[index].until, run.world.nodes);
     let members = |region| -> Vec<Endpoint> {
         let members = (0..nodes).zip(&base.network.regions.of).filter(|it| *it.1 == Some(region));
         members.map(|(node, _)| Endpoint::Seat(MachineId(node))).collect()
@@ -39,7 +53,8 @@ pub(super) fn keep_written_links(base: &EnvironmentSettings, world: &mut Environ
     let links = links.map(|(&(from, to), &link)| (present(from), present(to), link));
     let restored = (regions.chain(links))
         .filter(|(from, to, _)| from.iter().any(|one| to.iter().any(|other| one != other)))
-        .map(|(from, to, link)| Fault { at, until, kind: FaultKind::Link { from, to, link } });
-    let later = world.faults.split_off(index + 1);
-    world.faults.extend(restored.chain(later));
+        .map(|(from, to, link)| FaultKind::Link { from, to, link })
+        .map(|kind| PlannedFault::new(at, until, run.origin, kind.into()));
+    let later = faults.split_off(index + 1);
+    faults.extend(restored.chain(later));
 }

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use sim_core::client::ScriptedTask;
-use sim_core::engine::{ProtocolMetadata, ResultId, TaskId, ValueStore};
-use sim_core::fault::{Fault, FaultKind};
+use sim_core::engine::{ProtocolMetadata, TaskId, ValueStore};
+use sim_core::fault::FaultKind;
 use sim_core::id::{MachineId, NodeId};
 use sim_core::subject::ArgumentLimits;
 use sim_core::swarm::SwarmSettings;
@@ -16,13 +16,11 @@ use sim_core::time::{Duration, Time};
 use sim_core::world::EnvironmentSettings;
 
 use super::ends;
+use crate::generators::{DrawnRun, GeneratedRequest};
 use crate::swarm_all::percent;
 
 /// With more keys than this, the reads would cost more than the rest of the run.
 const MAX_KEYS: u32 = 100;
-
-/// A generated line of the script, and the text of its request.
-pub(crate) type GeneratedRequest<'a> = (ScriptedTask<TaskId, ResultId>, &'a str);
 
 #[derive(Clone, Debug)]
 pub(super) struct FinalReads {
@@ -67,16 +65,16 @@ impl FinalReads {
     }
 
     /// Stops the workload at the end of a run, and extends the run by as many turns as end by `limit`.
-    pub(super) fn extend(&self, world: &mut EnvironmentSettings, limit: Time, may_isolate: bool) {
-        world.clients.until = world.end;
-        for Turn { node, begins, reads_at, ends: end } in self.turns(world, limit) {
+    pub(super) fn extend(&self, run: &mut DrawnRun, limit: Time, may_isolate: bool) {
+        run.world.clients.until = run.world.end;
+        for Turn { node, begins, reads_at, ends: end } in self.turns(&run.world, limit) {
             let (alone, rest): (Vec<_>, Vec<_>) =
-                (0..world.nodes).map(MachineId).partition(|machine| machine.0 == node);
+                (0..run.world.nodes).map(MachineId).partition(|machine| machine.0 == node);
             if may_isolate && !rest.is_empty() {
                 let kind = FaultKind::Partition { groups: vec![ends(&alone), ends(&rest)] };
-                world.faults.push(Fault { at: begins, until: Some(reads_at), kind });
+                run.add(begins, Some(reads_at), kind);
             }
-            world.end = end;
+            run.world.end = end;
         }
     }
 

@@ -1,0 +1,116 @@
+//! Schedules operators' actions, such as a compaction or a graceful restart.
+//!
+//! An action is an entry of the fault plan. It reaches its node as a scripted request, so that it has an outcome. Time
+//! limits for liveness begin after the last action.
+
+use std::collections::BTreeMap;
+
+use sim_core::client::ScriptedTask;
+use sim_core::engine::TaskId;
+use sim_core::fault::{FaultEffect, PlannedFault};
+use sim_core::hash::content;
+use sim_core::id::{MachineId, NodeId};
+use sim_core::subject::Disruption;
+use sim_core::swarm::{Span, SwarmSettings};
+use sim_core::time::{Duration, Time};
+use sim_core::world::EnvironmentSettings;
+
+use super::{DrawnRun, GeneratedRequest, Inputs};
+
+/// The actions of a scenario.
+#[derive(Clone, Default, Debug)]
+pub(crate) struct Actions {
+    /// The actions that the configs define.
+    pub(crate) declared: BTreeMap<&'static str, Disruption>,
+    pub(crate) random: Vec<RandomAction>,
+    /// The time that the cluster gets to start before the first random action.
+    pub(crate) startup: Duration,
+}
+
+/// An entry of `swarm.faults.actions`.
+#[derive(Clone, Debug)]
+pub(crate) struct RandomAction {
+    pub(crate) name: &'static str,
+    pub(crate) task: TaskId,
+    /// The time from one start to the next.
+    pub(crate) every: Span<Duration>,
+    pub(crate) target: Target,
+}
+
+/// How a random action chooses its node.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Target {
+    Any,
+    /// The same node throughout a run.
+    One,
+    /// Each node in turn.
+    Rolling,
+}
+
+/// Returns when an action is over, and its request has been answered or has timed out.
+pub(crate) fn end_of(at: Time, disruption: Disruption, world: &EnvironmentSettings) -> Time {
+    at.saturating_add(disruption.lasting.max(world.clients.timeout))
+}
+
+pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+    let (scenario, world) = (inputs.scenario, &run.world);
+    let actions = &scenario.generators.actions;
+    let chaos = world.chaos.min(scenario.outline.world.chaos);
+    let mut drawn = Vec::new();
+    for action in &actions.random {
+        let nodes = (0..world.nodes).filter(|node| !scenario.spared.contains(&MachineId(*node)));
+        let nodes: Vec<MachineId> = nodes.map(MachineId).collect();
+        let mut draw = inputs.keys.nemesis.about(content(&("action", action.name))).draw();
+        if nodes.is_empty() || !draw.chance(swarm.keep_each) {
+            continue;
+        }
+        let (shortest, longest) = action.every;
+        let mut turn = draw.below(nodes.len() as u64) as usize;
+        let first = actions.startup.saturating_add(draw.between(Duration::ZERO, longest));
+        let mut at = Time::ZERO.saturating_add(first);
+        while end_of(at, actions.declared[action.name], world) <= chaos {
+            drawn.push((at, nodes[turn], action.name));
+            at = at.saturating_add(draw.between(shortest, longest));
+            turn = match action.target {
+                Target::Any => draw.below(nodes.len() as u64) as usize,
+                Target::One => turn,
+                Target::Rolling => (turn + 1) % nodes.len(),
+            };
+        }
+    }
+    drawn.sort_by_key(|(at, ..)| *at);
+    for (at, machine, name) in drawn {
+        run.add(at, None, FaultEffect::Action { name, machine: Some(machine) });
+    }
+}
+
+/// Extends the fault phase to the end of the last action. After permanent damage, a run need not make progress at all.
+pub(super) fn allow_for_recovery(inputs: &Inputs<'_>, run: &mut DrawnRun) {
+    let (end, is_permanent) = inputs.scenario.generators.actions.disruption(run);
+    run.world.chaos = run.world.chaos.max(end);
+    run.world.safety_only |= is_permanent;
+}
+
+impl Actions {
+    /// Returns the request for a drawn fault, if that is an action.
+    pub(super) fn request(&self, fault: &PlannedFault) -> Option<GeneratedRequest<'static>> {
+        let FaultEffect::Action { name, machine } = fault.effect else { return None };
+        let action = self.random.iter().find(|action| action.name == name);
+        let task = action.expect("only random actions are drawn").task;
+        let through = NodeId(machine.expect("a drawn action has a machine").0);
+        Some((ScriptedTask { at: fault.at, through, task, expect: None }, name))
+    }
+
+    /// Returns when the last action of a run is over, and whether any does permanent damage.
+    pub(crate) fn disruption(&self, run: &DrawnRun) -> (Time, bool) {
+        let (mut end, mut is_permanent) = (Time::ZERO, false);
+        for fault in &run.plan.entries {
+            if let FaultEffect::Action { name, .. } = fault.effect {
+                let disruption = self.declared[name];
+                end = end.max(end_of(fault.at, disruption, &run.world));
+                is_permanent |= disruption.is_permanent;
+            }
+        }
+        (end.min(run.world.end), is_permanent)
+    }
+}

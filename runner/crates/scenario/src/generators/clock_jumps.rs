@@ -1,0 +1,53 @@
+//! Draws the jumps of wall clocks that `swarm.faults.clock_jump` asks for.
+
+use sim_core::fault::FaultKind;
+use sim_core::hash::content;
+use sim_core::id::MachineId;
+use sim_core::rng::KeyedRng;
+use sim_core::swarm::{Span, SwarmSettings};
+use sim_core::time::{Duration, Time};
+
+use super::{DrawnRun, Inputs};
+
+/// Random jumps of one node's wall clock. Each is undone by a second jump, so that the errors do not add up.
+#[derive(Clone, Debug)]
+pub(crate) struct JumpSettings {
+    /// The time from one correction to the next jump.
+    pub(crate) every: Span<Duration>,
+    /// The time from a jump to its correction.
+    pub(crate) lasting: Span<Duration>,
+    /// The size of a jump, in either direction.
+    pub(crate) by: Span<Duration>,
+}
+
+pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
+    let Some(jumps) = &inputs.scenario.generators.clock_jumps else { return };
+    let mut draw = inputs.keys.nemesis.about(content("jump")).draw();
+    if draw.chance(swarm.keep_each) {
+        jumps.add(run, &mut draw);
+        run.plan.sort();
+    }
+}
+
+impl JumpSettings {
+    fn add(&self, run: &mut DrawnRun, draw: &mut KeyedRng) {
+        let mut corrected = Time::ZERO;
+        loop {
+            let [gap, lasting, size] =
+                [self.every, self.lasting, self.by].map(|(from, to)| draw.between(from, to));
+            let at = corrected.saturating_add(gap);
+            corrected = at.saturating_add(lasting);
+            if corrected > run.world.chaos {
+                return;
+            }
+            let node =
+                u32::try_from(draw.below(run.world.nodes.into())).expect("the bound is a u32");
+            let size = i64::try_from(size.as_nanos()).unwrap_or(i64::MAX).max(1);
+            let by = if draw.below(2) == 0 { size } else { -size };
+            for (at, by_nanos) in [(at, by), (corrected, -by)] {
+                let kind = FaultKind::Jump { seats: vec![MachineId(node)], by_nanos };
+                run.add(at, None, kind);
+            }
+        }
+    }
+}
