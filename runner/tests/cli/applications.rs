@@ -61,6 +61,23 @@ run: { for: 1min, seeds: 0..1 }
 expect: { always: [no_panic] }
 "#;
 
+const UPGRADE_AND_WIPE: &str = r#"
+protocol: linux
+nodes: [n0]
+config:
+  command: sh -c '[ -e seen ] || echo release 1 found an empty disk; touch seen; sync; echo release 1 is up; sleep 99'
+  ready: is up
+  forbid: [release 1 found an empty disk]
+  actions:
+    upgrade: { restart: 100ms, upgrade: { command: "sh -c 'echo release 2 is up; sleep 99'" } }
+script: [{ at: 1s, through: n0, do: upgrade, expect: ok }]
+faults:
+  - { crash: n0, at: 5s, until: 6s }
+  - { disk_wipe: n0, at: 5500ms }
+run: { for: 8s, seeds: 0..1 }
+expect: { always: [stays_up] }
+"#;
+
 fn sandbox(scenario: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.write("a.yaml", scenario);
@@ -160,6 +177,16 @@ fn each_kind_of_action_has_its_effect_under_ptrace() {
     expect(sandbox, "replay", &[both], 0, &["killed a server", "serves other"]);
     let slow = ["config.actions.edit.run=sleep 99", "script=[{ at: 1s, through: n0, do: edit }]"];
     expect(sandbox, "replay", &slow, 0, &["outlasted its `grace`", "serves good"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_upgrade_outlasts_a_wipe_but_not_its_run_under_ptrace() {
+    let sandbox = &sandbox(UPGRADE_AND_WIPE);
+    expect(sandbox, "replay", &[], 0, &["loses all its data", "release 2 is up"]);
+    expect(sandbox, "run", &["script=[]"], 1, &["release 1 found an empty disk"]);
+    let every_run = ["config.points={ old: release 1 is up }", "expect.often={ old: 100% }"];
+    expect(sandbox, "run --seeds=3 --jobs=1", &every_run, 0, &[]);
 }
 
 #[test]

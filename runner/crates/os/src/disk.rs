@@ -170,7 +170,8 @@ impl Disk {
         self.state().kernel_memory.take()?.downcast().ok().map(|value| *value)
     }
 
-    /// Gives access to what a supervisor records about this machine. Programs cannot see it, and it survives power cuts.
+    /// Gives access to what a supervisor records about the data on this disk. Programs cannot see it. It survives power
+    /// cuts, and a wipe removes it together with that data.
     ///
     /// # Panics
     ///

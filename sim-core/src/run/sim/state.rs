@@ -5,6 +5,7 @@
 //! types, put it in an `impl RunState` block, either here or in the module that it relates to.
 
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::mem::{swap, take};
 
 use super::CrashLimit;
@@ -12,6 +13,7 @@ use super::deadlines::Deadlines;
 use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
+use crate::contract::context::SupervisorSlot;
 use crate::contract::decide::SharedDecider;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultPlan, PlannedFault};
@@ -70,6 +72,7 @@ pub(super) struct RunState {
     /// Whether the seed orders the inputs that are waiting at the end of a pause.
     pub(super) seeded_resume: bool,
     pub(super) crash_limit: Option<Box<CrashLimit>>,
+    pub(super) supervisors: SupervisorSlots,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
     /// The number of crashes so far that were not listed in the fault schedule.
@@ -78,6 +81,16 @@ pub(super) struct RunState {
     pub(super) running: Option<MachineId>,
     /// Whether the run has panicked, which leaves the simulation's state unreliable (rule 12 in the crate docs).
     pub(super) poisoned: bool,
+}
+
+/// The slots of the machines' supervisors. They are kept apart from the nodes and disks, on which faults act.
+#[derive(Default)]
+pub(super) struct SupervisorSlots(BTreeMap<MachineId, SupervisorSlot>);
+
+impl SupervisorSlots {
+    pub(super) fn of(&mut self, machine: MachineId) -> SupervisorSlot {
+        self.0.entry(machine).or_default().clone()
+    }
 }
 
 /// An event that is scheduled before the run begins. Scheduled and event-triggered faults are identified by index.
@@ -132,6 +145,7 @@ impl RunState {
             armed: ArmedTraps::default(),
             seeded_resume: false,
             crash_limit: None,
+            supervisors: SupervisorSlots::default(),
             observed: false,
             cluster_observed: false,
             swap: None,

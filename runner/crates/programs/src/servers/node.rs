@@ -132,7 +132,7 @@ impl Protocol for Server {
             }
         };
         disk.warn_of_losses();
-        let host = Host::boot(self.plan.clone(), &disk, cx.entropy());
+        let host = Host::boot(self.plan.clone(), &disk, cx.supervisor_state(), cx.entropy());
         self.host = Some(host.unwrap_or_else(|it| it.end_run()));
         self.step(cx, HostInput::Start);
     }

@@ -8,7 +8,7 @@ mod damage;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
@@ -107,13 +107,18 @@ impl ServerPhase {
     }
 }
 
-/// What is known about a machine from before its last crash.
+/// What the supervisor knows about a machine. No fault changes it.
 #[derive(Default)]
-struct Notes {
+pub(super) struct SupervisorState {
+    /// The last action that replaced the server, whose executable is not on the simulated disk.
+    upgrade: Option<&'static str>,
+}
+
+/// What is known about the data on a disk. After a wipe, that data is neither expected nor an excuse for an exit.
+#[derive(Default)]
+struct DiskNotes {
     /// The output of a crash test's workload, once that has started.
     printed: Option<String>,
-    /// The last action that replaced the server.
-    upgrade: Option<&'static str>,
     is_damaged: bool,
 }
 
@@ -123,6 +128,7 @@ pub(super) struct Host {
     pub(super) phase: ServerPhase,
     guest: Guest,
     probe: Option<Probe>,
+    supervisor: Arc<Mutex<SupervisorState>>,
     server_log: LogExcerpt,
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
     client: Option<JobId>,
@@ -143,6 +149,7 @@ impl Host {
     pub(super) fn boot(
         plan: Arc<LaunchPlan>,
         disk: &Disk,
+        supervisor: Arc<Mutex<SupervisorState>>,
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
         let guest = Guest::on_disk(plan.image.clone(), plan.machine.clone(), disk, random);
@@ -165,6 +172,7 @@ impl Host {
             actions: RunningActions::default(),
             crash_test: CrashTestPhase::Idle,
             reported_points: BTreeSet::new(),
+            supervisor,
             plan,
         };
         if host.plan.has_sdk {
@@ -182,7 +190,11 @@ impl Host {
         })
     }
 
-    fn notes<R>(&mut self, access: impl FnOnce(&mut Notes) -> R) -> R {
+    fn supervisor(&self) -> MutexGuard<'_, SupervisorState> {
+        self.supervisor.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn notes<R>(&mut self, access: impl FnOnce(&mut DiskNotes) -> R) -> R {
         self.guest.machine().fs().disk().with_notes(access)
     }
 
@@ -321,7 +333,7 @@ impl Host {
 
     fn start_server(&mut self) -> Result<(), ConfigError> {
         self.server_log = LogExcerpt::quoting(QUOTED_LINES);
-        let upgrade = self.notes(|notes| notes.upgrade);
+        let upgrade = self.supervisor().upgrade;
         match self.spawn(|plan| plan.server_after(upgrade))? {
             Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),
             job => self.become_ready(job),

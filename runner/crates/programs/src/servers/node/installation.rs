@@ -140,7 +140,7 @@ impl ClusterInstaller {
                 probe.enter(Time::ZERO);
             }
             let disk = Disk::with_files(None, plan.files.clone());
-            Host::boot(plan.clone(), &disk, ChaCha8Rng::seed_from_u64(node as u64))
+            Host::boot(plan.clone(), &disk, Arc::default(), ChaCha8Rng::seed_from_u64(node as u64))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
         Ok(Self { hosts, now: Time::ZERO, pending: BTreeMap::new(), sent: 0, reply: None, probes })

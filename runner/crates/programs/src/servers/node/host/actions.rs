@@ -195,7 +195,7 @@ impl Host {
         }
         if let Some(server) = action.upgrade.clone().filter(|_| result.is_ok()) {
             self.on_action_log(format!("the server is now {}", server.executable.path()));
-            self.notes(|notes| notes.upgrade = Some(run.name));
+            self.supervisor().upgrade = Some(run.name);
         }
         self.answer(&run, result);
     }
