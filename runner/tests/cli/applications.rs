@@ -78,6 +78,25 @@ run: { for: 8s, seeds: 0..1 }
 expect: { always: [stays_up] }
 "#;
 
+const ONE_DOWN: &str = "
+protocol: linux
+nodes: [n0, n1, n2]
+config:
+  # The installation is start 1, and the beginning of the run is start 2.
+  command: sh -c 'echo >>starts; sync; echo {{ name }} start $(wc -l <starts) is up; sleep 99'
+  ready: is up
+  forbid: [n1 start 3]
+  actions:
+    bounce: { restart: 3s }
+down: { at_most: one }
+script: [{ at: 1s, through: n0, do: bounce }]
+faults:
+  - { crash: n1, at: 2s, until: 3s }
+  - { crash: n2, at: 6s, until: 7s }
+run: { for: 9s, seeds: 0..1 }
+expect: { always: [stays_up] }
+";
+
 fn sandbox(scenario: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.write("a.yaml", scenario);
@@ -187,6 +206,58 @@ fn an_upgrade_outlasts_a_wipe_but_not_its_run_under_ptrace() {
     expect(sandbox, "run", &["script=[]"], 1, &["release 1 found an empty disk"]);
     let every_run = ["config.points={ old: release 1 is up }", "expect.often={ old: 100% }"];
     expect(sandbox, "run --seeds=3 --jobs=1", &every_run, 0, &[]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_is_skipped_while_an_action_has_stopped_another_server_under_ptrace() {
+    let sandbox = &sandbox(ONE_DOWN);
+    expect(sandbox, "replay", &[], 0, &["n0 start 3", "n2 start 3"]);
+    for weaker in ["down.at_most=any", "down.actions=false"] {
+        expect(sandbox, "run", &[weaker], 1, &["forbidden line: n1 start 3"]);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_action_is_skipped_while_another_server_is_down_under_ptrace() {
+    let sandbox = &sandbox(ONE_DOWN);
+    let during_crash = "script=[{ at: 6500ms, through: n1, do: bounce }]";
+    let during_action =
+        "script=[{ at: 1s, through: n0, do: bounce }, { at: 2s, through: n1, do: bounce }]";
+    for script in [during_crash, during_action] {
+        let crash = "faults=[{ crash: n2, at: 6s, until: 7s }]";
+        let settings = [script, crash, "run.for=13s", "down.actions=false"];
+        expect(sandbox, "replay", &settings[..3], 0, &["`bounce` is skipped"]);
+        expect(sandbox, "run", &settings, 1, &["forbidden line: n1 start 3"]);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_saved_failure_keeps_the_limit_with_which_it_ran_under_ptrace() {
+    let failure = "results/a/failures/assertions-0.json";
+    let limited = &sandbox(&ONE_DOWN.replace("[n1 start 3]", "[n1 start 3, n2 start 3]"));
+    expect(limited, "run", &[], 1, &["forbidden line: n2 start 3"]);
+    assert!(!limited.sim(&["replay", failure]).assert_code(1).out.contains("n1 start 3"));
+
+    // Release 1ed99455 did not limit actions, and had no key for that.
+    let released = &sandbox(&ONE_DOWN.replace("at_most: one", "at_most: one, actions: false"));
+    expect(released, "run", &[], 1, &["forbidden line: n1 start 3"]);
+    let saved =
+        released.read(failure).replace(", actions: false", "").replace("actions: false", "");
+    released.write(failure, &saved);
+    assert!(released.sim(&["replay", failure]).assert_code(1).out.contains("n1 start 3"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_random_action_avoids_an_exempt_node_under_ptrace() {
+    let swarm = "swarm: { enable_chance: 100%, faults: { actions: { note: { every: 1s, target: rolling } } } }";
+    let nodes = "[n0, { name: n1, no_random_faults: true }, n2]";
+    let scenario = SERVICE.replace("for: 6s", "chaos: 4s, calm: 1s").replace("[n0]", nodes);
+    let text = expect(&sandbox(&(scenario + swarm)), "replay", &[], 0, &[]);
+    assert_eq!([0, 1, 2].map(|n| text.contains(&format!("on n{n} as node"))), [true, false, true]);
 }
 
 #[test]

@@ -214,6 +214,7 @@ pub(super) struct TriggerSpec {
 pub(super) struct CrashLimitSpec {
     pub(super) at_most: OptionalField<String>,
     pub(super) roles: OptionalField<OneOrMore<Spanned<String>>>,
+    pub(super) actions: OptionalField<bool>,
 }
 
 /// An entry of `schedule`. Exactly one of the first five keys must be set, to identify a random decision. The remaining

@@ -1,4 +1,4 @@
-//! Keeps crashes from taking down more nodes than a [`CrashLimit`] allows.
+//! Keeps crashes and operators' actions from taking down more nodes than a [`CrashLimit`] allows.
 //!
 //! The limit cannot be applied when the faults are generated, because only the run shows how long a recovery takes.
 
@@ -26,19 +26,24 @@ pub struct CrashLimit {
     pub at_most: AffectedNodeLimit,
     /// The roles in which a running node counts as down.
     pub roles: Vec<&'static str>,
+    /// Whether an operator's action that stops a server is treated like a crash, which is the default.
+    pub includes_actions: bool,
 }
 
 impl CrashLimit {
     /// Creates a limit under which nodes in these `roles` count as down.
     #[must_use]
     pub const fn new(at_most: AffectedNodeLimit, roles: Vec<&'static str>) -> Self {
-        Self { at_most, roles }
+        Self { at_most, roles, includes_actions: true }
     }
 
     fn counts<P: Protocol>(&self, node: &Node<P>) -> bool {
         // A mid-step crash sets `down_by` before the process ends.
         !node.down_by.is_empty()
-            || node.process.as_ref().is_none_or(|process| self.roles.contains(&process.role()))
+            || node.process.as_ref().is_none_or(|process| {
+                self.roles.contains(&process.role())
+                    || (self.includes_actions && process.is_stopped_by_action())
+            })
     }
 }
 
@@ -51,6 +56,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Whether the limit, if there is one, allows this machine to crash now.
     pub(super) fn may_crash(&self, seat: MachineId) -> bool {
         self.allowance().is_none_or(|mut allowance| allowance.take(seat))
+    }
+
+    /// Whether the limit, if there is one, allows an action to stop the server on this machine now.
+    pub(super) fn may_stop_server(&self, machine: MachineId) -> bool {
+        let limit = self.state.crash_limit.as_ref();
+        limit.is_none_or(|limit| !limit.includes_actions || self.may_crash(machine))
     }
 
     /// Removes the targets that must not crash from a fault that is about to begin.

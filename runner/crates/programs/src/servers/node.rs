@@ -141,6 +141,10 @@ impl Protocol for Server {
         self.host.take().map(Host::kill).unwrap_or_default()
     }
 
+    fn is_stopped_by_action(&self) -> bool {
+        self.host.as_ref().is_some_and(Host::is_stopped_by_action)
+    }
+
     fn reply_when_killed(packet: &Packet) -> Option<Packet> {
         packet.refusal_after_kill()
     }
@@ -159,10 +163,9 @@ impl Protocol for Server {
         if let Some(name) = body["name"].as_str().filter(|_| body["type"] == ACTION) {
             // Unlike a choice of the context, this stays the same when shrinking removes an earlier action.
             let draw = self.action_key.about(cx.now().as_nanos()).draw();
-            self.step(
-                cx,
-                HostInput::Action(ActionRun { id, name: intern(name), role: self.role, draw }),
-            );
+            let may_stop_server = cx.may_stop_server();
+            let run = ActionRun { id, name: intern(name), role: self.role, may_stop_server, draw };
+            self.step(cx, HostInput::Action(run));
         } else if self.plan.client.is_some() {
             self.step(cx, HostInput::Request(id, request));
         } else if !self.installation.has_client() {

@@ -119,6 +119,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
             let source = |lines: &[String]| {
                 migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
             };
+            let plan = source(&file.plan).resuming_in_arrival_order().with_unlimited_actions();
             Ok(SavedFailure {
                 source: source(&file.text),
                 seed: file.violation.seed()?,
@@ -126,7 +127,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 message: file.violation.message,
                 fingerprint: file.violation.fingerprint,
                 build: file.build.to_string(),
-                run: Some((source(&file.plan).resuming_in_arrival_order(), file.recording)),
+                run: Some((plan, file.recording)),
                 image: file.image,
             })
         }

@@ -1,9 +1,9 @@
-//! Compiles the `down` section, which limits how many nodes crashes may take down.
+//! Compiles the `down` section, which limits how many nodes crashes and actions may take down.
 
 use sim_core::engine::CrashLimit;
 use sim_core::swarm::AffectedNodeLimit;
 
-use super::diagnostics::{Diagnostics, section};
+use super::diagnostics::{Diagnostics, given, section};
 use super::swarm::named;
 use crate::schema::ScenarioDocument;
 use crate::vocabulary::ProtocolVocabulary;
@@ -26,5 +26,7 @@ pub(super) fn crash_limit(
         }
         None => AffectedNodeLimit::Minority,
     };
-    Some(CrashLimit::new(at_most, roles))
+    let mut limit = CrashLimit::new(at_most, roles);
+    limit.includes_actions = given(&spec.actions).unwrap_or(true);
+    Some(limit)
 }

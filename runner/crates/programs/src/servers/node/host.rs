@@ -255,6 +255,10 @@ impl Host {
         matches!(self.phase, ServerPhase::Ready(_))
     }
 
+    pub(super) const fn is_stopped_by_action(&self) -> bool {
+        self.actions.has_stopped_server
+    }
+
     /// Returns an excerpt of the server's log to include in an error message.
     pub(super) const fn server_log(&self) -> &LogExcerpt {
         &self.server_log
@@ -333,6 +337,7 @@ impl Host {
 
     fn start_server(&mut self) -> Result<(), ConfigError> {
         self.server_log = LogExcerpt::quoting(QUOTED_LINES);
+        self.actions.has_stopped_server = false;
         let upgrade = self.supervisor().upgrade;
         match self.spawn(|plan| plan.server_after(upgrade))? {
             Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),

@@ -29,12 +29,16 @@ pub(crate) struct ActionRun {
     pub(crate) name: &'static str,
     /// The server's role when the action began.
     pub(crate) role: &'static str,
+    /// Whether `down.at_most` leaves room for this node.
+    pub(crate) may_stop_server: bool,
     pub(crate) draw: KeyedRng,
 }
 
 /// The actions that are in progress on a machine.
 #[derive(Default)]
 pub(super) struct RunningActions {
+    /// Set from the signal that stops the server until its next start.
+    pub(super) has_stopped_server: bool,
     shutdown: Option<Shutdown>,
     /// The script that keeps the server down, and when it is killed.
     blocking_script: Option<(JobId, Time)>,
@@ -88,7 +92,13 @@ impl Host {
                 self.on_action_log(format!("the server is paused for {length}"));
                 self.answer(&run, Ok(()));
             }
+            (Some(_), None) if !run.may_stop_server => {
+                let text = "skipped, because more nodes would be down than `down.at_most` allows";
+                self.on_action_log(format!("`{}` is {text}", run.name));
+                self.answer(&run, Err((UNAVAILABLE, text.into())));
+            }
             (Some(server), None) => {
+                self.actions.has_stopped_server = true;
                 match config.signal {
                     Some(StopSignal::Int) => self.guest.interrupt(server),
                     Some(StopSignal::Term) | None => self.guest.terminate(server),
