@@ -262,6 +262,17 @@ fn a_random_action_avoids_an_exempt_node_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_trace_counts_actions_as_faults_under_ptrace() {
+    expect(&sandbox(SERVICE), "replay", &[&at_1s("edit")], 0, &["events, 1 fault;"]);
+    let swarm = "swarm: { enable_chance: 100%, faults: { actions: { note: { every: 1s } } } }";
+    let sandbox = &sandbox(&(SERVICE.replace("for: 6s", "chaos: 4s, calm: 1s") + swarm));
+    let text = expect(sandbox, "replay", &[], 0, &["randomly chosen", "action note on n0"]);
+    let count = format!("events, {} faults;", text.matches("on n0 as node").count());
+    assert!(text.contains(&count) && !text.contains("no faults"), "{text}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn only_damage_excuses_a_refusal_to_start_under_ptrace() {
     let sandbox = &sandbox(SERVICE);
     expect(sandbox, "run", &[&at_1s("flip"), "expect.sometimes=[exited]"], 0, &[]);

@@ -22,7 +22,7 @@ pub(super) fn write(
     match (&report.violation(), report.undecided()) {
         (Some(violation), _) => violated(text_trace, violation, printer, out),
         (None, None) => {
-            printer.paragraph(out, &format!("passed: {}", summary(report)), LineStyle::Good)?;
+            printer.paragraph(out, &format!("passed: {}", summary(text_trace, report)), LineStyle::Good)?;
             let reached = report.counters.reached.iter();
             let reached: Vec<String> = reached
                 .map(|(point, times)| format!("{} {}", renames.point(point), grouped(*times)))
@@ -43,7 +43,7 @@ pub(super) fn write(
         }
         (None, Some((property, why))) => {
             let property = renames.property(property);
-            let text = format!("undecided: {property}: {why} ({})", summary(report));
+            let text = format!("undecided: {property}: {why} ({})", summary(text_trace, report));
             text.lines().try_for_each(|line| printer.paragraph(out, line, LineStyle::Warning))
         }
     }
@@ -79,13 +79,17 @@ fn violated(
     printer.bold_rule(out, "")
 }
 
-fn summary(report: &RunReport) -> String {
+fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
     let lasting = durations::length(report.ended.since(Time::ZERO));
     let events = many(report.counters.events, "event");
     let operations = &report.operations;
     let answered = operations.latencies.len() as u64;
     let all = answered + operations.refused + operations.unknown;
-    let faults = match report.counters.faults.iter().sum() {
+    // An action reaches the coverage point of its own name when it has taken effect.
+    let is_action =
+        |point: &str| text_trace.environment.actions.iter().any(|it| it.effect.name() == point);
+    let actions = report.counters.reached.iter().filter(|(point, _)| is_action(point));
+    let faults = match actions.map(|(_, times)| times).chain(&report.counters.faults).sum() {
         0 => String::new(),
         faults => format!(", {}", many(faults, "fault")),
     };
