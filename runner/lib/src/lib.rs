@@ -53,13 +53,12 @@
 #![forbid(unsafe_code)]
 
 pub use sim_histories::{Specification, Value};
+pub use sim_record::measures::{coverage, estimate, histogram, measure};
+pub use sim_record::run::{history, outcome, report, signature, variation};
 /// The former name of [`run_trace`], kept for backward compatibility.
 #[doc(hidden)]
-pub use sim_record::run_trace as chronicle;
-pub use sim_record::{
-    coverage, estimate, histogram, history, measure, outcome, report, run_trace, signature,
-    variation,
-};
+pub use sim_record::trace::run_trace as chronicle;
+pub use sim_record::trace::run_trace;
 #[doc(hidden)]
 pub use sim_scenario::released::ship;
 #[cfg(not(target_family = "wasm"))]
@@ -127,28 +126,28 @@ pub mod catalogue {
     pub use sim_core::engine::RunnableSubject;
 
     #[doc(hidden)]
-    pub use sim_record::explicit_choices::{Asked, Begun, Cut, SpeltOut};
-    pub use sim_record::explicit_choices::{
-        ExplicitChoices, GeneratedOperation, InterruptedStep, StepStart,
-    };
-    pub use sim_record::recording::ReplayResult;
-    #[doc(hidden)]
-    pub use sim_record::recording::Retraced;
-    #[doc(hidden)]
     pub use sim_record::run::catalogue::Entry;
     pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
     #[doc(hidden)]
+    pub use sim_record::run::explicit_choices::{Asked, Begun, Cut, SpeltOut};
+    pub use sim_record::run::explicit_choices::{
+        ExplicitChoices, GeneratedOperation, InterruptedStep, StepStart,
+    };
+    #[doc(hidden)]
     pub use sim_record::run::prepared::{Notes, Prepared, Worker};
     pub use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+    pub use sim_record::run::recording::ReplayResult;
+    #[doc(hidden)]
+    pub use sim_record::run::recording::Retraced;
 }
 
 /// The recorded decisions and events of a saved failure.
 pub mod kept {
-    pub use sim_record::recording::{
+    pub use sim_record::run::recording::{
         CompactEventLog, EventLogEntry, RecordedDecisions, Recording, ReplayDivergence,
     };
     #[doc(hidden)]
-    pub use sim_record::recording::{Decisions, Departure, Event, Trail};
+    pub use sim_record::run::recording::{Decisions, Departure, Event, Trail};
 }
 
 /// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.
@@ -162,8 +161,8 @@ pub mod proving {
 /// Options for the text trace that `sim replay` prints.
 pub mod story {
     #[doc(hidden)]
-    pub use sim_record::text_trace_options::StoryOptions;
-    pub use sim_record::text_trace_options::{StateFilter, TextTraceOptions, WORDS};
+    pub use sim_record::trace::text_trace_options::StoryOptions;
+    pub use sim_record::trace::text_trace_options::{StateFilter, TextTraceOptions, WORDS};
 
     /// The former name of [`StateFilter`], kept for backward compatibility.
     #[doc(hidden)]
@@ -172,16 +171,16 @@ pub mod story {
 
 /// The combined results of running a scenario on many seeds.
 pub mod summary {
-    pub use sim_record::coverage::HitCounts;
+    pub use sim_record::measures::coverage::HitCounts;
     #[doc(hidden)]
-    pub use sim_record::coverage::Reached;
+    pub use sim_record::measures::coverage::Reached;
     #[expect(clippy::disallowed_types, reason = "the path is released")]
     pub use sim_record::released::SweepVerdict;
-    pub use sim_record::summary::{
+    pub use sim_record::verdict::summary::{
         Expectations, FailingSeeds, Failure, FailureGroup, SweepSummary, UndecidedSeeds,
     };
     #[doc(hidden)]
-    pub use sim_record::summary::{Failures, Summary, Undecided, Way};
+    pub use sim_record::verdict::summary::{Failures, Summary, Undecided, Way};
 }
 
 /// The names that a protocol makes available to scenarios and reports.

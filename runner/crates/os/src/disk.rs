@@ -18,8 +18,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::files::FileOperation;
 use sim_core::files::model::{Completion, FileSystemModel, Losses, MountPoint};
 use sim_core::hash::content;
-use sim_probe::{Observation, Probe};
 use sim_core::report::{Warning, WarningKind, warn};
+use sim_probe::{Observation, Probe};
 
 use self::cache::PageCache;
 pub(crate) use self::cache::{CrashModel, SyncRequest};

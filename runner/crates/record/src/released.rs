@@ -21,15 +21,15 @@ use sim_core::process::host::Caveat;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warning};
 
 pub use self::offending_operations::operations_in;
-use crate::coverage::Coverage;
-use crate::evidence::SweepEvidence;
-use crate::measure::MeasuredValue;
-use crate::outcome::OperationStats;
-use crate::report::{DetectionPoint, RunReport};
-use crate::run_trace::RunTrace;
-use crate::signature::FailureGroupKey;
-use crate::summary::SweepSummary;
+use crate::measures::coverage::Coverage;
+use crate::measures::measure::MeasuredValue;
+use crate::run::outcome::OperationStats;
+use crate::run::report::{DetectionPoint, RunReport};
+use crate::run::signature::FailureGroupKey;
+use crate::trace::run_trace::RunTrace;
 use crate::verdict::VerdictKind;
+use crate::verdict::evidence::SweepEvidence;
+use crate::verdict::summary::SweepSummary;
 
 /// The verdict, counters and measurements of a single run.
 #[derive(Clone, Debug)]

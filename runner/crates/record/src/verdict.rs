@@ -1,7 +1,12 @@
 //! What the runs of a scenario show: the result of each expectation, and the verdict that follows from them.
 
+pub mod checklist;
 mod combined;
+pub mod evidence;
+pub mod property_results;
 mod reason;
+pub mod summary;
+mod sweep_verdict;
 pub mod tally;
 
 pub use self::reason::{VerdictReason, VerdictReasonKind};
@@ -9,13 +14,13 @@ use crate::run::signals;
 
 /// The result of a command or a test, with its reasons.
 ///
-/// Only a [`Checklist`](crate::checklist::Checklist) can create a passing verdict. Other code can add to a verdict, or
+/// Only a [`Checklist`](crate::verdict::checklist::Checklist) can create a passing verdict. Other code can add to a verdict, or
 /// make it worse.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Verdict {
-    pub(crate) kind: VerdictKind,
-    pub(crate) reasons: Vec<VerdictReason>,
-    pub(crate) caveats: Vec<VerdictReason>,
+    kind: VerdictKind,
+    reasons: Vec<VerdictReason>,
+    caveats: Vec<VerdictReason>,
 }
 
 /// The kinds of [`Verdict`].
@@ -34,7 +39,7 @@ pub enum VerdictKind {
 }
 
 impl Verdict {
-    pub(crate) const fn new(kind: VerdictKind, reasons: Vec<VerdictReason>) -> Self {
+    const fn new(kind: VerdictKind, reasons: Vec<VerdictReason>) -> Self {
         Self { kind, reasons, caveats: Vec::new() }
     }
 
@@ -86,7 +91,7 @@ impl Verdict {
         self.with_caveats(warnings.iter().map(caveat).collect())
     }
 
-    pub(crate) fn with_caveats(mut self, caveats: Vec<VerdictReason>) -> Self {
+    fn with_caveats(mut self, caveats: Vec<VerdictReason>) -> Self {
         self.reasons.extend_from_slice(&caveats);
         self.caveats.extend(caveats);
         self

@@ -8,10 +8,10 @@ use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::summary::SweepSummary;
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
+use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
 
 use self::repetition::Repetition;

@@ -52,8 +52,8 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
-use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
+use sim_record::run::report::RunReport;
 
 use self::budget::ShrinkBudget;
 use self::draft::CandidateScenario;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
 use sim_text::words::listed;
 
 /// The seeds that a sweep started running but did not include in its summary.

@@ -13,7 +13,7 @@ use sim_core::{Duration, Time};
 use self::layout::{Detail, hanging};
 use crate::chain_title::chain_title;
 use crate::terminal::{BAD, DOUBTFUL};
-use sim_record::run_trace::RunTrace;
+use sim_record::trace::run_trace::RunTrace;
 use sim_search::explain::{
     CausalChain, Counterfactual, Divergence, EventSummary, Explanation, FailureRateCurve, StepText,
 };

@@ -25,9 +25,9 @@ use serde_json::Value as Json;
 use sim_histories::Model;
 
 use self::histories::HistoryExporter;
-use sim_record::recording::Recording;
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::run_trace::RunTrace;
+use sim_record::run::recording::Recording;
+use sim_record::trace::run_trace::RunTrace;
 use sim_text::outputs::FileKind;
 
 /// An export format.

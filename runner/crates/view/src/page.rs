@@ -17,7 +17,7 @@ use serde::Serialize;
 use sim_core::subject::Renames;
 
 use crate::document::HtmlDocument;
-use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 
 /// The metadata shown alongside a run.
 #[derive(Serialize)]

@@ -22,10 +22,10 @@ use std::path::{Path, PathBuf};
 use sim_core::Duration;
 
 use crate::invocation::CommandPrefix;
-use sim_record::file_parts::ScenarioIdentity;
+use sim_record::run::file_parts::ScenarioIdentity;
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::summary::SweepSummary;
 use sim_record::verdict::Verdict;
+use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::{ScenarioSource, path_under};
 use sim_search::conclusion::{Conclusion, DeterminismResult, interim_verdict};
 use sim_text::paths;

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
-use sim_record::text_trace_options::TextTraceOptions;
+use sim_record::trace::text_trace_options::TextTraceOptions;
 use sim_record::verdict::tally::describe_violations;
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};

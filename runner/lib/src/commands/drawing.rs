@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use sim_core::Time;
 
-use sim_record::run_trace::RunTrace;
+use sim_record::trace::run_trace::RunTrace;
 use sim_search::explain::Explanation;
 use sim_text::files;
 use sim_text::words::many;

@@ -14,7 +14,7 @@ use crate::commands::args::{ExplainArgs, OutputFormat};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::run_trace::TraceCaptureOptions;
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::explain::{self, ExplainOptions, Explanation};
 use sim_search::progress::Spinner;

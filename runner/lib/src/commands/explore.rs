@@ -27,7 +27,7 @@ use sim_record::run::memory::used;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::per_second;
 use sim_record::run::{panics, signals};
-use sim_record::text_trace_options::TextTraceOptions;
+use sim_record::trace::text_trace_options::TextTraceOptions;
 use sim_scenario::ScenarioSource;
 use sim_search::explore::ThreadedExecutor;
 use sim_search::progress::{Spinner, StatusLine};

@@ -7,9 +7,9 @@ use sim_core::subject::{Flaw, Renames};
 
 use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
 use crate::commands::args;
-use sim_record::report::RunReport;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::WorkerOptions;
+use sim_record::run::report::RunReport;
 use sim_record::run::saved_failure::{self, SavedFailure};
 use sim_record::run::signals;
 use sim_scenario::ScenarioSource;

@@ -17,7 +17,7 @@ use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::shards::{self, Shard, SweepParameters};
 use sim_record::run::signals;
-use sim_record::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::conclusion::{NondeterministicSeed, Sweep, SweepResult};

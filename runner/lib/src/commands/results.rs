@@ -16,14 +16,14 @@ use sim_core::Duration;
 
 use self::failures::FailureStore;
 pub(crate) use self::failures::ensure_not_archived;
-use sim_record::file_parts::{BuildInfo, StoredViolation};
-use sim_record::recording::Recording;
 use sim_record::run::file_hashes::FileHashes;
+use sim_record::run::file_parts::{BuildInfo, StoredViolation};
+use sim_record::run::recording::Recording;
 use sim_record::run::saved_failure::{self, SavedFailureFile};
 use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::summary::Failure;
 use sim_record::verdict::VerdictKind;
+use sim_record::verdict::summary::Failure;
 use sim_text::files::{ensure_folder_writable, write_atomically};
 use sim_text::inputs;
 use sim_text::outputs::{self, FileKind};

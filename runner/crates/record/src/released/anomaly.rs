@@ -245,8 +245,9 @@ mod tests {
             let report = scenario.unwrap_or_else(|errors| panic!("{errors}")).worker().report(0);
             let (_, evidence) = report.violated().unwrap_or_else(|| panic!("{flaw} passes"));
             assert_eq!(report.anomaly(), anomaly, "{flaw}: {evidence}");
-            let parsed =
-                crate::report::RunReport::from(crate::outcome::RunOutcome::from(report.clone()));
+            let parsed = crate::run::report::RunReport::from(
+                crate::run::outcome::RunOutcome::from(report.clone()),
+            );
             assert_eq!(parsed.anomaly(), anomaly, "{flaw}: {evidence}");
         }
         assert_eq!(named("lost element: c1#1 added 1"), Some("lost element"));

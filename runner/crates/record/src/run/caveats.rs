@@ -3,7 +3,7 @@
 use sim_core::check::builtin;
 use sim_core::report::{FailureKind, PropertyResult, Reason, ReasonKind, Warning};
 
-use crate::report::RunReport;
+use crate::run::report::RunReport;
 
 /// Makes a run inconclusive if one of its warnings could have caused or hidden a violation.
 pub(super) fn overrule(report: &mut RunReport) {

@@ -11,8 +11,8 @@ use sim_scenario::required_point;
 
 use super::runnable::RunnableScenario;
 use super::{panics, reply_deadline, watch};
-use crate::own_source::OwnSource;
 use crate::released::text_results;
+use crate::run::own_source::OwnSource;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
 #[cfg(feature = "test-messages")]

@@ -7,7 +7,7 @@ use sim_yaml::{Node, in_brackets, scalar};
 
 use crate::run::catalogue::Catalogue;
 use crate::run::prepared::PreparedScenario;
-use crate::run_trace::RunTrace;
+use crate::trace::run_trace::RunTrace;
 use sim_scenario::spelling::KEYS;
 use sim_scenario::{AddedScenarioEntry, ScenarioErrors, ScenarioSource};
 

@@ -12,10 +12,10 @@ use sim_probe::{Listener, Observation, Probe};
 use super::panics;
 use super::runnable::RunnableScenario;
 use super::seed_runner::SeedRunner;
-use crate::chained::chained;
-use crate::recording::Recording;
-use crate::report::RunReport;
-use crate::variation::RunVariation;
+use crate::run::chained::chained;
+use crate::run::recording::Recording;
+use crate::run::report::RunReport;
+use crate::run::variation::RunVariation;
 
 /// How to inspect a run.
 #[derive(Clone, Default)]

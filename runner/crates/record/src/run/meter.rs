@@ -2,9 +2,9 @@
 
 use sim_core::engine::{MetricMetadata, MetricValue, ProtocolMetadata, Simulator};
 
-use crate::measure::MeasuredValue;
-use crate::outcome::OperationStats;
-use crate::staleness::staleness;
+use crate::measures::measure::MeasuredValue;
+use crate::measures::staleness::staleness;
+use crate::run::outcome::OperationStats;
 use sim_scenario::vocabulary::{ANSWERED, LATENCY, MESSAGES, ROUND_TRIPS, STALENESS};
 
 /// The measurements of a finished run that are collected outside the engine.

@@ -5,21 +5,32 @@
 
 pub mod catalogue;
 mod caveats;
+pub(crate) mod chained;
 mod checks;
 pub mod editable;
+pub mod explicit_choices;
 pub(crate) mod exploration;
 pub mod file_hashes;
+pub mod file_parts;
+pub(crate) mod fingerprints;
+pub mod history;
 pub mod inspection;
 pub mod memory;
 pub(crate) mod meter;
+pub mod outcome;
+pub(crate) mod own_source;
 pub mod panics;
 pub mod prepared;
+pub mod recording;
 mod reply_deadline;
+pub mod report;
 pub(crate) mod runnable;
 pub mod saved_failure;
 pub(crate) mod seed_runner;
 pub mod shards;
 #[cfg_attr(target_family = "wasm", expect(dead_code, reason = "a browser has no signals"))]
 pub mod signals;
+pub mod signature;
 pub mod stopwatch;
+pub mod variation;
 pub mod watch;

@@ -10,19 +10,19 @@ use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::Renames;
 use sim_scenario::ConfigUsage;
 
-use crate::evidence::SweepEvidence;
-use crate::explicit_choices::ExplicitChoices;
-use crate::history::Operation;
-use crate::recording::{Recording, ReplayResult};
-use crate::report::RunReport;
+use crate::run::explicit_choices::ExplicitChoices;
+use crate::run::history::Operation;
 use crate::run::inspection::Inspection;
-use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
-use crate::state::StateHistory;
-use crate::summary::over_time::RunTimeSeries;
-use crate::summary::{Expectations, SweepSummary};
-use crate::text_trace_options::TextTraceOptions;
-use crate::variation::{RandomDecision, RunVariation};
+use crate::run::recording::{Recording, ReplayResult};
+use crate::run::report::RunReport;
+use crate::run::variation::{RandomDecision, RunVariation};
+use crate::trace::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
+use crate::trace::state::StateHistory;
+use crate::trace::text_trace_options::TextTraceOptions;
 use crate::verdict::VerdictKind;
+use crate::verdict::evidence::SweepEvidence;
+use crate::verdict::summary::over_time::RunTimeSeries;
+use crate::verdict::summary::{Expectations, SweepSummary};
 
 /// A scenario that is ready to run.
 pub trait PreparedScenario: Send + Sync {

@@ -14,9 +14,9 @@ use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
-use crate::recording::Recording;
 use crate::run::file_hashes::FileHashes;
+use crate::run::file_parts::{BuildInfo, ScenarioIdentity, StoredViolation};
+use crate::run::recording::Recording;
 use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 

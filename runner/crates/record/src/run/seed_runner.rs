@@ -14,20 +14,20 @@ use sim_core::schedule::DecisionSchedule;
 use super::caveats;
 use super::checks::{CheckedRun, PropertyChecks};
 use super::runnable::RunnableScenario;
-use crate::availability::AvailabilityMeter;
-use crate::chained::chained;
-use crate::coverage::CoverageRecorder;
-use crate::evidence::{EvidenceRule, SweepEvidence};
-use crate::outcome::OperationStats;
-use crate::recording::{DecisionLog, Recording};
-use crate::report::{DetectionPoint, RunReport};
-use crate::round_trips::RoundTripRecorder;
+use crate::measures::availability::AvailabilityMeter;
+use crate::measures::coverage::CoverageRecorder;
+use crate::measures::round_trips::RoundTripRecorder;
+use crate::run::chained::chained;
 use crate::run::meter::{QuantitySource, RunMeasurements};
+use crate::run::outcome::OperationStats;
 use crate::run::prepared::{SimulationWorker, WorkerOptions};
+use crate::run::recording::{DecisionLog, Recording};
+use crate::run::report::{DetectionPoint, RunReport};
+use crate::run::signature::{CausalStepRecorder, FailureGroupKey};
+use crate::run::variation::RunVariation;
 use crate::run::{panics, watch};
-use crate::signature::{CausalStepRecorder, FailureGroupKey};
-use crate::summary::over_time::RunTimeSeries;
-use crate::variation::RunVariation;
+use crate::verdict::evidence::{EvidenceRule, SweepEvidence};
+use crate::verdict::summary::over_time::RunTimeSeries;
 
 /// Runs a scenario with one seed at a time, reusing the same buffers for every run.
 pub(crate) struct SeedRunner<'a> {

@@ -13,9 +13,9 @@ use anyhow::{Context as _, bail};
 use serde::{Deserialize, Serialize};
 use sim_core::hash::content;
 
-use crate::file_parts::{BuildInfo, ScenarioIdentity};
-use crate::report::RunReport;
-use crate::summary::shard::{PerRunData, ShardSummary};
+use crate::run::file_parts::{BuildInfo, ScenarioIdentity};
+use crate::run::report::RunReport;
+use crate::verdict::summary::shard::{PerRunData, ShardSummary};
 use sim_scenario::seeds;
 use sim_text::files::write_atomically_with;
 use sim_text::paths::shown;

@@ -92,7 +92,7 @@ pub(crate) fn run_until(
         // A simulated service runs on a separate thread, so copy this thread's log capture settings and current seed to
         // that thread.
         let notes = dispatcher::get_default(Clone::clone);
-        let (seed, note) = (panics::seed(), crate::log_capture::writer());
+        let (seed, note) = (panics::seed(), crate::trace::log_capture::writer());
         on_own_thread(&mut || {
             let host = HostEnvironment {
                 seed,

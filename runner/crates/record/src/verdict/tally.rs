@@ -3,8 +3,10 @@
 use serde::Serialize;
 use sim_core::check::builtin;
 
-use crate::property_results::{ExpectationKind, ExpectationResult, groups, property_results};
-use crate::summary::SweepSummary;
+use crate::verdict::property_results::{
+    ExpectationKind, ExpectationResult, groups, property_results,
+};
+use crate::verdict::summary::SweepSummary;
 use sim_text::words::{grouped, listed, many};
 
 /// The word with which reports describe a violation.

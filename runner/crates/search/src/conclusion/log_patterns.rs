@@ -1,7 +1,7 @@
 //! Reports the patterns under a server's `roles` and `points` that had no effect in a sweep.
 
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
 
 /// Whether a sweep has to record coverage in order to tell which roles occurred.
 pub(super) fn need_coverage(scenario: &dyn PreparedScenario) -> bool {

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 
 use sim_record::run::prepared::WorkerOptions;
-use sim_record::summary::{Failure, SweepSummary};
+use sim_record::verdict::summary::{Failure, SweepSummary};
 
 use super::Sweep;
 use crate::determinism::{RunDivergence, parting};

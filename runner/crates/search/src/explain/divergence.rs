@@ -6,8 +6,8 @@
 
 use sim_core::world::Endpoint;
 
-use sim_record::run_trace::{Effect, Event, EventId, RunTrace};
-use sim_record::state::{StateChange, differing_leaves};
+use sim_record::trace::run_trace::{Effect, Event, EventId, RunTrace};
+use sim_record::trace::state::{StateChange, differing_leaves};
 
 use super::evidence::step_start;
 use super::recorded::RecordedRun;

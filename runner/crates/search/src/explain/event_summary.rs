@@ -4,7 +4,7 @@ use serde::Serialize;
 use sim_core::{Duration, Time};
 
 use crate::explain::StepText;
-use sim_record::run_trace::{EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
 
 /// A summary of one event, for display in an explanation.
 #[derive(Clone, Debug, Serialize)]

@@ -42,8 +42,8 @@ use super::handlers::{HandlerPositions, SourcePosition};
 use super::passing::PassingRunCoverage;
 use super::recorded::RecordedRun;
 use crate::explain::StepText;
-use sim_record::run_trace::source_locations::{self, SourceLocation};
-use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
+use sim_record::trace::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
 /// An input or effect in the failing run that was selected as evidence.
 #[derive(Clone, Debug, Serialize)]

@@ -10,8 +10,8 @@ use sim_core::{Duration, Time};
 
 use super::workers::{RerunOutcome, VariationRunner};
 use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateJump, FailureRateSample};
-use sim_record::run_trace::EventId;
-use sim_record::variation::RunVariation;
+use sim_record::run::variation::RunVariation;
+use sim_record::trace::run_trace::EventId;
 
 /// The number of reruns with fresh random choices for each point on the curve.
 const RUNS_PER_POINT: u64 = 40;

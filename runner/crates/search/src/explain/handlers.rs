@@ -10,8 +10,8 @@ use sim_core::world::Endpoint;
 
 use super::evidence::{kind_of_input, step_start};
 use super::recorded::RecordedRun;
-use sim_record::run_trace::source_locations::{self, SourceLocation};
-use sim_record::run_trace::{EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
+use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
 
 /// A position in the code under test.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]

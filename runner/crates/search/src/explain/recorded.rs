@@ -5,13 +5,13 @@ use std::ops::ControlFlow;
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::report::RunReport;
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::report::RunReport;
 use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::variation::RunVariation;
 use sim_record::run::watch::{self, RunProgress};
-use sim_record::run_trace::{EffectSourceLocations, RunTrace};
-use sim_record::state::StateHistory;
-use sim_record::variation::RunVariation;
+use sim_record::trace::run_trace::{EffectSourceLocations, RunTrace};
+use sim_record::trace::state::StateHistory;
 
 /// Records a run with the current names, since an explanation quotes its events.
 pub(super) fn trace(

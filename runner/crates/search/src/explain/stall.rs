@@ -14,8 +14,8 @@ use super::evidence::{RankedText, StepDescriber, kind_of_input};
 use super::final_stacks::final_stacks;
 use super::handlers::{HandlerPositions, SourcePosition};
 use super::recorded::RecordedRun;
-use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
-use sim_record::state::outline;
+use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, RunTrace};
+use sim_record::trace::state::outline;
 
 /// What a cluster was doing when it missed a deadline.
 #[derive(Clone, Debug, Serialize)]

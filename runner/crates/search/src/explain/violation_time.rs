@@ -3,8 +3,8 @@
 use sim_core::Time;
 
 use super::workers::{RerunOutcome, VariationRunner};
-use sim_record::run_trace::RunTrace;
-use sim_record::variation::RunVariation;
+use sim_record::run::variation::RunVariation;
+use sim_record::trace::run_trace::RunTrace;
 
 /// Returns the time at which the violation happened. For an invariant, this is the time at which it was detected. A
 /// history, however, is only checked at the end of the run, so this function uses binary search to find the first reply

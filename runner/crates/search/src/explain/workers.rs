@@ -9,7 +9,7 @@ use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::run::prepared::{PreparedScenario, SimulationWorker};
-use sim_record::variation::RunVariation;
+use sim_record::run::variation::RunVariation;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {

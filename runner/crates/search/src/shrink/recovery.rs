@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use sim_core::{Duration, Time};
 use sim_yaml::{Node, scalar};
 
-use sim_record::report::RunReport;
+use sim_record::run::report::RunReport;
 use sim_scenario::schedule_entry::as_node;
 
 use super::draft::{CandidateScenario, PAUSE, length, path};

@@ -4,7 +4,7 @@
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::report::RunReport;
+use sim_record::run::report::RunReport;
 
 use super::budget::ShrinkBudget;
 use super::draft::{CandidateScenario, YamlPath};

@@ -2,7 +2,7 @@
 
 use sim_core::{Duration, Time};
 
-use sim_record::report::RunReport;
+use sim_record::run::report::RunReport;
 use sim_text::durations::rough;
 use sim_text::words::{grouped, many};
 

@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::{Duration, Time};
 
-use sim_record::report::RunReport;
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::report::RunReport;
 
 /// The result of one search.
 #[derive(Clone, Debug)]

@@ -1,7 +1,7 @@
 //! Formats the result of checking a trace, as text or JSON.
 
 use serde_json::{Value as Json, json};
-use sim_record::checklist::{CheckStatus, Checklist};
+use sim_record::verdict::checklist::{CheckStatus, Checklist};
 use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 
 use super::{BAD, DOUBT, GOOD, headline};

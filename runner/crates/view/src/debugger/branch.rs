@@ -7,7 +7,7 @@ use sim_core::Duration;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
-use sim_record::variation::RandomDecision;
+use sim_record::run::variation::RandomDecision;
 use sim_text::outputs::{self, FileKind};
 use sim_text::{files, paths};
 

@@ -4,7 +4,7 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 
 use super::branch;
 use super::model::{DebuggerSession, Prompt, PromptKind};
-use sim_record::run_trace::EventId;
+use sim_record::trace::run_trace::EventId;
 use sim_scenario::AddedScenarioEntry;
 
 /// What the main loop should do after a key press.

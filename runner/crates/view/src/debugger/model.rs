@@ -7,8 +7,8 @@ use sim_core::Time;
 use sim_core::world::Endpoint;
 
 use sim_record::run::editable::{EditableRun, EditedScenario};
-use sim_record::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
-use sim_record::variation::{RandomDecision, RunVariation};
+use sim_record::run::variation::{RandomDecision, RunVariation};
+use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_scenario::AddedScenarioEntry;
 
 /// A debugger session.

@@ -9,7 +9,7 @@ use ratatui::widgets::{Block, Paragraph};
 use super::branch;
 use super::keys::describe;
 use super::model::{DebuggerSession, PromptKind};
-use sim_record::run_trace::{EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
 use sim_text::words::wrapped;
 
 /// The minimum terminal size, as (columns, rows).

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use super::layout::{Detail, best, hanging, listed, more, with_position};
 use super::{beside, heading, time};
-use sim_record::run_trace::RunTrace;
+use sim_record::trace::run_trace::RunTrace;
 use sim_search::explain::{Explanation, RankedText, SourcePosition, StepDetails, StepText};
 
 /// The short explanation shows at least `MIN_STEPS` steps, and further ones while all fit in `MAX_LINES` lines.

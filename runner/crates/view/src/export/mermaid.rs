@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use sim_core::world::Endpoint;
 
-use sim_record::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind, MessageId, RunTrace};
 use sim_text::words::clipped;
 
 /// The maximum number of arrows and notes.

@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 
 use super::{events, mermaid, perfetto, shiviz};
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
 use sim_scenario::ScenarioSource;
 
 fn run(scenario: &str, seed: u64) -> RunTrace {
@@ -153,7 +153,7 @@ fn slices_of_a_lane_nest_and_arrows_end_in_slices() {
         assert_eq!(flows.len(), received.count());
         assert!(flows.values().all(|ends| ends == &["s", "f"]));
         let spans = |ph: &str| events.iter().filter(|event| event["ph"] == ph).count();
-        let begun = |event: &&sim_record::run_trace::Event| {
+        let begun = |event: &&sim_record::trace::run_trace::Event| {
             matches!(event.what, EventKind::FaultBegins { .. })
         };
         assert_eq!((spans("b"), spans("e")), (spans("e"), run.events.iter().filter(begun).count()));

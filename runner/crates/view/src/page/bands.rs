@@ -6,8 +6,8 @@ use serde::Serialize;
 use sim_core::fault::{Fault, FaultKind, FaultTargets};
 use sim_core::world::Endpoint;
 
-use sim_record::run_trace::{EventId, EventKind, RunTrace};
-use sim_record::summary::over_time::is_ended_by;
+use sim_record::trace::run_trace::{EventId, EventKind, RunTrace};
+use sim_record::verdict::summary::over_time::is_ended_by;
 
 /// The period during which a fault or outage is active.
 #[derive(Serialize)]

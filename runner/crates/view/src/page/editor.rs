@@ -11,7 +11,7 @@ use crate::invocation::CommandPrefix;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::editable::{EditableRun, EditedScenario, FAULT_DURATION};
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::run_trace::TraceCaptureOptions;
+use sim_record::trace::run_trace::TraceCaptureOptions;
 use sim_scenario::{AddedScenarioEntry, ScenarioSource};
 use sim_text::words::grouped;
 

@@ -6,10 +6,10 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
-use sim_record::file_parts::BuildInfo;
 use sim_record::run::catalogue::Catalogue;
+use sim_record::run::file_parts::BuildInfo;
 use sim_record::run::prepared::PreparedScenario;
-use sim_record::run_trace::{RunTrace, TraceCaptureOptions};
+use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;
 

@@ -5,8 +5,8 @@
 use serde::Serialize;
 use sim_core::Duration;
 
-use sim_record::estimate::{DisplayUnit, Estimate};
-use sim_record::measure::QuantityKind;
+use sim_record::measures::estimate::{DisplayUnit, Estimate};
+use sim_record::measures::measure::QuantityKind;
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
@@ -143,7 +143,7 @@ pub(crate) struct FormattedEstimate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_record::measure::{MeasuredQuantity, MeasuredValue};
+    use sim_record::measures::measure::{MeasuredQuantity, MeasuredValue};
 
     #[test]
     fn precision_matches_the_error() {

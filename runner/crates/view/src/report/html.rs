@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
-use sim_record::file_parts::BuildInfo;
+use sim_record::run::file_parts::BuildInfo;
 use sim_record::verdict::Verdict;
 use sim_text::durations::spent;
 

@@ -9,7 +9,7 @@ use super::human;
 use super::json::SCHEMA;
 use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use super::suite::SuiteReport;
-use sim_record::file_parts::BuildInfo;
+use sim_record::run::file_parts::BuildInfo;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::verdict::{Verdict, VerdictReasonKind};
 

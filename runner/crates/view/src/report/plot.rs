@@ -13,7 +13,7 @@ use sim_core::Duration;
 
 use crate::report::figures::EstimateReport;
 use crate::report::grid::MatrixRow;
-use sim_record::estimate::DisplayUnit;
+use sim_record::measures::estimate::DisplayUnit;
 use sim_scenario::Matrix;
 use sim_text::durations::rough;
 

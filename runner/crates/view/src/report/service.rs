@@ -2,8 +2,8 @@
 
 use sim_core::Duration;
 
-use sim_record::outcome::AvailabilitySamples;
-use sim_record::summary::SweepSummary;
+use sim_record::run::outcome::AvailabilitySamples;
+use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 
 /// The raw totals from which a sweep's service metrics are computed. They are stored as integers so that the output is

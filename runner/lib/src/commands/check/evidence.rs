@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 use sim_histories::{Assumption, CheckReport, Model, RecordedHistory, Verdict};
-use sim_record::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
+use sim_record::verdict::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
 
 /// The value of `--evidence`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, ValueEnum)]

@@ -8,7 +8,7 @@ use sim_core::subject::FaultModel;
 use sim_core::world::{Endpoint, RequestPacing};
 
 use super::RunnableScenario;
-use crate::evidence::{EvidenceRule, MIN_SILENCE, MessageRule, RecoveryRule};
+use crate::verdict::evidence::{EvidenceRule, MIN_SILENCE, MessageRule, RecoveryRule};
 
 impl RunnableScenario {
     /// Whether the scenario can pass without any evidence.

@@ -10,8 +10,8 @@ use sim_core::id::ClientId;
 use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
 use sim_core::swarm::SwarmSettings;
 
-use crate::measure::MeasuredQuantity;
-use crate::summary::Expectations;
+use crate::measures::measure::MeasuredQuantity;
+use crate::verdict::summary::Expectations;
 use sim_scenario::ScenarioSettings;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 

@@ -14,26 +14,28 @@ use sim_core::process::host::TASK_DELAY;
 use sim_core::schedule::ScheduledDecision;
 use sim_core::subject::Renames;
 
-use crate::chained::chained;
-use crate::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
-use crate::fingerprints::FingerprintRecorder;
-use crate::history::{self, Operation};
-use crate::json_log::JsonLogRecorder;
-use crate::log_capture;
-use crate::recording::{CompactEventLog, Recording, ReplayResult};
-use crate::report::RunReport;
+use crate::run::chained::chained;
+use crate::run::explicit_choices::{ChoiceRecorder, ExplicitChoices, GeneratedOperation};
 use crate::run::exploration::exploration;
+use crate::run::fingerprints::FingerprintRecorder;
+use crate::run::history::{self, Operation};
 use crate::run::inspection::Inspection;
 use crate::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
+use crate::run::recording::{CompactEventLog, Recording, ReplayResult};
+use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
 use crate::run::seed_runner::SeedRunner;
+use crate::run::variation::{DecisionRecorder, RandomDecision, RunVariation};
 use crate::run::{panics, watch};
-use crate::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions, TraceRecorder};
-use crate::state::StateHistory;
-use crate::summary::{Expectations, SweepSummary};
-use crate::text_trace::{TextTrace, build_header};
-use crate::text_trace_options::TextTraceOptions;
-use crate::variation::{DecisionRecorder, RandomDecision, RunVariation};
+use crate::trace::json_log::JsonLogRecorder;
+use crate::trace::log_capture;
+use crate::trace::run_trace::{
+    EffectSourceLocations, RunTrace, TraceCaptureOptions, TraceRecorder,
+};
+use crate::trace::state::StateHistory;
+use crate::trace::text_trace::{TextTrace, build_header};
+use crate::trace::text_trace_options::TextTraceOptions;
+use crate::verdict::summary::{Expectations, SweepSummary};
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{ConfigUsage, schedule_entry};
 

@@ -7,7 +7,7 @@ use sim_core::{Duration, Time};
 
 use super::focus::step_start;
 use crate::explain::StepText;
-use sim_record::run_trace::{
+use sim_record::trace::run_trace::{
     DeliveryStatus, Effect, EventId, EventKind, Message, MessageId, RunTrace, StateFieldChange,
 };
 use sim_text::durations::rough;

@@ -9,8 +9,8 @@ use sim_core::check::builtin;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, PeerRelatedState, SourcePosition};
 use crate::explain::StepText;
-use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
-use sim_record::state::{Edit, StateChange};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace, source_locations};
+use sim_record::trace::state::{Edit, StateChange};
 
 /// Everything that a node or client did in one step.
 #[derive(Clone, Debug, Serialize)]

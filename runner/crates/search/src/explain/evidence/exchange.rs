@@ -11,7 +11,7 @@ use serde::Serialize;
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector};
-use sim_record::run_trace::{
+use sim_record::trace::run_trace::{
     DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace, StateFieldChange,
 };
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{EvidenceRow, EvidenceSelector};
 use crate::explain::stall::settled_at;
-use sim_record::run_trace::{EventId, EventKind};
-use sim_record::state::field_of;
+use sim_record::trace::run_trace::{EventId, EventKind};
+use sim_record::trace::state::field_of;
 
 /// The number of steps to show.
 const MAX_STEPS: usize = 3;

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use sim_record::run_trace::source_locations::SourceLocation;
-use sim_record::run_trace::{
+use sim_record::trace::run_trace::source_locations::SourceLocation;
+use sim_record::trace::run_trace::{
     Effect, EffectSourceLocations, EventId, EventKind, Operation, RunTrace,
 };
 

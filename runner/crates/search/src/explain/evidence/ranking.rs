@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, TOP_ROWS, step_start};
-use sim_record::run_trace::{Effect, EventId, EventKind};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
 /// The maximum number of inputs and effects that an explanation shows.
 const MAX_ROWS: usize = 24;

@@ -2,7 +2,7 @@
 //! the crashes before them.
 
 use super::{EvidenceRow, EvidenceSelector};
-use sim_record::run_trace::{Effect, EventKind};
+use sim_record::trace::run_trace::{Effect, EventKind};
 
 impl EvidenceSelector<'_> {
     /// Returns the restarts and lost disk writes that happened between the rows in `best`, most relevant first.
@@ -63,7 +63,7 @@ mod tests {
     use super::*;
     use crate::explain::recorded::RecordedRun;
     use sim_record::run::catalogue::Catalogue;
-    use sim_record::variation::RunVariation;
+    use sim_record::run::variation::RunVariation;
     use sim_scenario::ScenarioSource;
 
     /// Tests that lost writes are shown even if all other evidence comes from a different node. This happens in a tokio

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::step_start;
-use sim_record::run_trace::{Effect, EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 
 /// Returns a summary of each step, made up of the node's role, the kinds of its input and effects, and the state fields
 /// that changed. The map is keyed by the ID of each step's first event.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_core::world::Endpoint;
 
 use super::{EvidenceRow, EvidenceSelector, PassingRunCoverage, shapes, step_start};
-use sim_record::run_trace::{Effect, EventId, EventKind};
+use sim_record::trace::run_trace::{Effect, EventId, EventKind};
 
 /// The weight for a step whose [shape](super::shapes) has not occurred earlier in the run. A step's shape consists of
 /// the kind of its input and the kinds of its effects. A step that triggers a bug tends to do something new, unlike

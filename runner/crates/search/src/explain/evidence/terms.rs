@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_record::run_trace::{Operation, RunTrace};
+use sim_record::trace::run_trace::{Operation, RunTrace};
 
 /// Common words that are ignored when steps are matched against the violation message.
 const STOP_WORDS: [&str; 44] = [

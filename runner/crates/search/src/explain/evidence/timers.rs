@@ -9,8 +9,8 @@ use sim_core::world::Endpoint;
 use super::describer::RowDescription;
 use super::{EvidenceRow, EvidenceSelector};
 use crate::explain::StepText;
-use sim_record::run_trace::source_locations::SourceLocation;
-use sim_record::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
+use sim_record::trace::run_trace::source_locations::SourceLocation;
+use sim_record::trace::run_trace::{Effect, EffectSourceLocations, EventId, EventKind, RunTrace};
 
 /// The maximum number of timers to show.
 const MAX_TIMERS: usize = 2;

@@ -7,9 +7,9 @@ use serde::Serialize;
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
 use sim_record::run::catalogue::Catalogue;
-use sim_record::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
-use sim_record::summary::Failure;
+use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::verdict::VerdictKind;
+use sim_record::verdict::summary::Failure;
 use sim_scenario::ScenarioSource;
 
 /// Longer runs are not drawn, because their traces need too much memory.

@@ -6,7 +6,7 @@ use sim_core::counters::RunCounters;
 use super::{INDENT, labelled, paragraph};
 use crate::report::fault_counts::faults;
 use crate::terminal::DOUBTFUL;
-use sim_record::summary::SweepSummary;
+use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{grouped, many};

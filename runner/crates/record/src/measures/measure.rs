@@ -1,0 +1,40 @@
+//! The quantities that a scenario measures, and their values in a single run. A sweep combines the values of many runs
+//! into an [estimate](crate::measures::estimate).
+
+use sim_core::{Duration, Time};
+
+pub use sim_scenario::quantity::QuantityKind;
+
+/// The former name of [`QuantityKind`], kept for backward compatibility.
+#[doc(hidden)]
+pub use QuantityKind as Sort;
+
+/// A quantity that a scenario measures.
+#[derive(Clone, PartialEq, Debug)]
+pub struct MeasuredQuantity {
+    /// The name of the coverage point or quantity.
+    pub name: &'static str,
+    /// The kind of quantity.
+    pub sort: QuantityKind,
+    /// The value that theory predicts and a citation for it, if the protocol provides them.
+    pub law: Option<(f64, &'static str)>,
+}
+
+/// The former name of [`MeasuredQuantity`], kept for backward compatibility.
+#[doc(hidden)]
+pub use self::MeasuredQuantity as Measure;
+
+/// The value of a quantity that was measured in one run.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum MeasuredValue {
+    /// The time at which a coverage point was first reached, or `None` if it never was.
+    Reached(Option<Time>),
+    /// A ratio, given as its numerator and denominator.
+    Ratio(u64, u64),
+    /// A list of durations, such as the latency of each request.
+    Lengths(Vec<Duration>),
+}
+
+/// The former name of [`MeasuredValue`], kept for backward compatibility.
+#[doc(hidden)]
+pub use self::MeasuredValue as Reading;

@@ -1,0 +1,144 @@
+//! Everything that one run shows, in a form that does not depend on the protocol's types.
+
+use sim_core::counters::RunCounters;
+use sim_core::report::{Evidence, FailureKind, PropertyResult, Reason, ReasonKind, Warning};
+use sim_core::{MachineId, RequestId, Time};
+
+use crate::measures::coverage::Coverage;
+use crate::measures::measure::MeasuredValue;
+use crate::run::outcome::OperationStats;
+use crate::run::signature::FailureGroupKey;
+use crate::verdict::evidence::SweepEvidence;
+
+/// The results, counters and measurements of one run.
+#[non_exhaustive]
+#[derive(Clone, Debug)]
+pub struct RunReport {
+    /// The seed that determined the run's random choices.
+    pub seed: u64,
+    /// A hash of all events in the run, which shows whether two runs were identical.
+    pub fingerprint: u64,
+    /// The result of each property, in the order in which they were checked.
+    pub results: Vec<(&'static str, PropertyResult)>,
+    /// What the simulator skipped, replaced or could not control.
+    pub warnings: Vec<Warning>,
+    /// The name of the node at which a violation was detected, if it was detected at a node.
+    pub culprit: Option<String>,
+    /// The key that groups this failure with similar ones, if it was requested.
+    pub signature: Option<FailureGroupKey>,
+    /// The inputs that nodes handled and their role changes, if coverage was requested.
+    pub coverage: Option<Coverage>,
+    /// The time at which the run ended, either normally or with a violation.
+    pub ended: Time,
+    /// The counts of events, messages and faults.
+    pub counters: RunCounters,
+    /// The results of the clients' operations.
+    pub operations: OperationStats,
+    /// The value of each quantity that the scenario measures.
+    pub readings: Vec<MeasuredValue>,
+    /// Whether each decision in the scenario's schedule was applied.
+    pub taken: Vec<bool>,
+    pub(crate) detected: DetectionPoint,
+    /// What the requests show about whether the system worked. Replays and variations of a run leave this empty.
+    pub(crate) evidence: SweepEvidence,
+}
+
+/// Where in a run its violation, if any, was detected.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct DetectionPoint {
+    pub(crate) time: Time,
+    pub(crate) event: u64,
+    pub(crate) machine: Option<MachineId>,
+}
+
+impl RunReport {
+    /// The violated property and its evidence. Checking only continues after a violation that the scenario expects, so
+    /// the last one decides.
+    #[must_use]
+    pub fn violated(&self) -> Option<(&'static str, &Evidence)> {
+        self.results.iter().rev().find_map(|(property, result)| match result {
+            PropertyResult::Violated(evidence) => Some((*property, evidence)),
+            _ => None,
+        })
+    }
+
+    /// The requests that show the violation, if there is one.
+    pub(crate) fn offending_requests(&self) -> &[RequestId] {
+        self.violated().map_or(&[], |(_, evidence)| &evidence.requests)
+    }
+
+    /// The property that makes a run without a violation inconclusive, and the reason. A property that the run gave no
+    /// occasion to check does not, because other runs of the sweep may check it.
+    #[must_use]
+    pub fn undecided(&self) -> Option<(&'static str, &Reason)> {
+        if self.violated().is_some() {
+            return None;
+        }
+        self.results.iter().rev().find_map(|(property, result)| match result {
+            PropertyResult::NotChecked(reason)
+                if !matches!(reason.kind, ReasonKind::EndedEarly | ReasonKind::NothingToCheck) =>
+            {
+                Some((*property, reason))
+            }
+            _ => None,
+        })
+    }
+
+    /// The properties that the run gave no occasion to check, and the reasons.
+    pub(crate) fn without_occasion(&self) -> impl Iterator<Item = (&'static str, &Reason)> {
+        self.results.iter().filter_map(|(property, result)| match result {
+            PropertyResult::NotChecked(reason) if reason.kind == ReasonKind::NothingToCheck => {
+                Some((*property, reason))
+            }
+            _ => None,
+        })
+    }
+
+    /// Whether no property was violated or left undecided.
+    #[must_use]
+    pub fn has_passed(&self) -> bool {
+        self.violated().is_none() && self.undecided().is_none()
+    }
+
+    /// The properties that were checked completely, and held.
+    pub fn held(&self) -> impl Iterator<Item = &'static str> + '_ {
+        let held = self.results.iter().filter(|(_, result)| matches!(result, PropertyResult::Held));
+        held.map(|(property, _)| *property)
+    }
+
+    /// If the run's history violates a property, the name of the anomaly, such as `stale read`.
+    #[must_use]
+    pub fn anomaly(&self) -> Option<&str> {
+        match &self.violated()?.1.kind {
+            FailureKind::Anomaly(name) => Some(name),
+            FailureKind::WrongReply => Some("wrong reply"),
+            _ => None,
+        }
+    }
+}
+
+#[cfg(test)]
+impl RunReport {
+    /// The report of a run of one step, in which the properties in `held` held and one more may have another result.
+    pub(crate) fn example(
+        held: &[&'static str],
+        other: Option<(&'static str, PropertyResult)>,
+    ) -> Self {
+        Self {
+            seed: 0,
+            fingerprint: 0,
+            results: held.iter().map(|name| (*name, PropertyResult::Held)).chain(other).collect(),
+            warnings: Vec::new(),
+            culprit: None,
+            signature: None,
+            coverage: None,
+            ended: Time::MAX,
+            counters: RunCounters { steps: 1, ..RunCounters::default() },
+            operations: OperationStats::default(),
+            readings: Vec::new(),
+            taken: Vec::new(),
+            detected: DetectionPoint { time: Time::ZERO, event: 1, machine: None },
+            evidence: SweepEvidence::default(),
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Describes a run event by event: as a structured trace that the views read, and as the text that `sim replay` prints.
+
+pub(crate) mod descriptions;
+pub(crate) mod json_log;
+pub(crate) mod line;
+pub(crate) mod log_capture;
+pub(crate) mod named_environment;
+pub mod run_trace;
+pub mod state;
+pub(crate) mod text_trace;
+pub mod text_trace_options;
+pub(crate) mod trace_buffer;

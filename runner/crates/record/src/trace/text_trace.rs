@@ -1,0 +1,85 @@
+//! Renders the text trace that `sim replay` prints.
+//!
+//! The output consists of a header, a selection of events with their effects, and the verdict. It is written after the
+//! run has finished, because the selection depends on how the run ended.
+
+mod header;
+mod labels;
+pub(crate) mod layout;
+mod select;
+mod verdict;
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+use std::io;
+use std::ops::Range;
+
+use sim_core::id::{ClientId, RequestId};
+
+use crate::run::report::RunReport;
+use crate::trace::line::LineStyle;
+use crate::trace::named_environment::EnvironmentWithNames;
+use crate::trace::text_trace_options::TextTraceOptions;
+use crate::trace::trace_buffer::TraceBuffer;
+
+pub(crate) use header::{TraceHeader, build_header};
+use layout::{ColumnLayout, TracePrinter};
+
+/// Everything needed to render the text trace of a run.
+pub(crate) struct TextTrace<'a> {
+    pub(crate) trace_buffer: &'a TraceBuffer,
+    pub(crate) environment: &'a EnvironmentWithNames,
+    pub(crate) options: &'a TextTraceOptions,
+    pub(crate) opening: TraceHeader,
+    /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
+    /// output.
+    pub(crate) messages: &'static [&'static str],
+    /// The properties that the scenario expects to be violated.
+    pub(crate) expected_violations: &'a [&'static str],
+    /// The IDs of the scripted clients, whose operations are included in summaries.
+    pub(crate) scripted: Range<u32>,
+    /// The requests that show the violation, if there is one.
+    pub(crate) offending: BTreeSet<RequestId>,
+}
+
+impl TextTrace<'_> {
+    /// Writes the header, the selected events and the verdict.
+    pub(crate) fn render(&self, report: &RunReport, out: &mut dyn io::Write) -> io::Result<()> {
+        let printer = TracePrinter { color: self.options.color, width: self.options.width.max(40) };
+        let violation = report.violation();
+        if violation.is_none() && self.options.around_violation.is_some() {
+            printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
+            return verdict::write(self, report, &printer, out);
+        }
+        let mut opening = self.opening.render(self.trace_buffer, violation.is_some());
+        if let Some(first) = self.first_added_client() {
+            let added = format!(
+                "clients from {first} on were added because requests found the others busy"
+            );
+            opening.insert(1, added);
+        }
+        for line in opening {
+            printer.paragraph(out, &line, LineStyle::Plain)?;
+        }
+        let columns = ColumnLayout::of(&self.trace_buffer.blocks, self.environment, printer.width);
+        printer.legend(out, &columns)?;
+        if self.trace_buffer.forgotten > 0 {
+            let gone = format!(
+                "(the first {} lines were dropped: select a time range with --from and --until)",
+                self.trace_buffer.forgotten
+            );
+            printer.paragraph(out, &gone, LineStyle::Dim)?;
+        }
+        select::selection(self, violation.as_ref()).write(self, &printer, &columns, out)?;
+        verdict::write(self, report, &printer, out)
+    }
+
+    /// Returns the ID of the first client that was added during the run, if any. A fixed-rate workload adds clients
+    /// when all of the configured clients are busy.
+    fn first_added_client(&self) -> Option<ClientId> {
+        let known = self.environment.world.clients.count.max(self.scripted.end);
+        (known > 0 && self.trace_buffer.clients > known).then_some(ClientId(known))
+    }
+}

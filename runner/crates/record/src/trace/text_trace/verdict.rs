@@ -1,0 +1,105 @@
+//! Writes the verdict at the end of a text trace.
+
+use std::io;
+
+use sim_core::Time;
+use sim_core::check::Violation;
+
+use super::TextTrace;
+use super::layout::TracePrinter;
+use crate::run::report::RunReport;
+use crate::trace::line::LineStyle;
+use sim_text::durations;
+use sim_text::words::{grouped, many};
+
+pub(super) fn write(
+    text_trace: &TextTrace<'_>,
+    report: &RunReport,
+    printer: &TracePrinter,
+    out: &mut dyn io::Write,
+) -> io::Result<()> {
+    let renames = text_trace.environment.renames;
+    match (&report.violation(), report.undecided()) {
+        (Some(violation), _) => violated(text_trace, violation, printer, out),
+        (None, None) => {
+            printer.paragraph(
+                out,
+                &format!("passed: {}", summary(text_trace, report)),
+                LineStyle::Good,
+            )?;
+            let reached = report.counters.reached.iter();
+            let reached: Vec<String> = reached
+                .map(|(point, times)| format!("{} {}", renames.point(point), grouped(*times)))
+                .collect();
+            if !reached.is_empty() {
+                printer.paragraph(
+                    out,
+                    &format!("coverage points reached: {}", reached.join(", ")),
+                    LineStyle::Plain,
+                )?;
+            }
+            if text_trace.options.is_default() {
+                let more =
+                    "(this is a summary: --all shows every event, and --help lists the filters)";
+                printer.paragraph(out, more, LineStyle::Dim)?;
+            }
+            Ok(())
+        }
+        (None, Some((property, why))) => {
+            let property = renames.property(property);
+            let text = format!("undecided: {property}: {why} ({})", summary(text_trace, report));
+            text.lines().try_for_each(|line| printer.paragraph(out, line, LineStyle::Warning))
+        }
+    }
+}
+
+/// Writes a violation, framed by two horizontal lines.
+fn violated(
+    text_trace: &TextTrace<'_>,
+    violation: &Violation,
+    printer: &TracePrinter,
+    out: &mut dyn io::Write,
+) -> io::Result<()> {
+    let is_lesson = text_trace.expected_violations.contains(&violation.property);
+    let wanted = if is_lesson { " (the scenario expects this)" } else { "" };
+    let property = text_trace.environment.renames.property(violation.property);
+    printer.bold_rule(out, &format!("VIOLATED: {property}{wanted}"))?;
+    let Violation { time, event, .. } = violation;
+    let place = match violation.seat {
+        Some(seat) => {
+            let who = text_trace.environment.seat(seat);
+            format!("Detected on node {who} at {time} (event {event} of the run).")
+        }
+        None if *time == text_trace.environment.world.end => {
+            "Detected at the end of the run.".into()
+        }
+        None => format!("Detected at {time} (event {event} of the run)."),
+    };
+    printer.paragraph(out, &place, LineStyle::Plain)?;
+    writeln!(out)?;
+    for line in violation.message.trim_end().lines() {
+        printer.paragraph(out, &line.replace(char::is_control, " "), LineStyle::Plain)?;
+    }
+    printer.bold_rule(out, "")
+}
+
+fn summary(text_trace: &TextTrace<'_>, report: &RunReport) -> String {
+    let lasting = durations::length(report.ended.since(Time::ZERO));
+    let events = many(report.counters.events, "event");
+    let operations = &report.operations;
+    let answered = operations.latencies.len() as u64;
+    let all = answered + operations.refused + operations.unknown;
+    // An action reaches the coverage point of its own name when it has taken effect.
+    let is_action =
+        |point: &str| text_trace.environment.actions.iter().any(|it| it.effect.name() == point);
+    let actions = report.counters.reached.iter().filter(|(point, _)| is_action(point));
+    let faults = match actions.map(|(_, times)| times).chain(&report.counters.faults).sum() {
+        0 => String::new(),
+        faults => format!(", {}", many(faults, "fault")),
+    };
+    let clients = match all {
+        0 => String::new(),
+        all => format!("; {} of {} answered", grouped(answered), many(all, "operation")),
+    };
+    format!("{lasting}, {events}{faults}{clients}")
+}

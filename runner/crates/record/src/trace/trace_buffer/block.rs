@@ -1,0 +1,47 @@
+//! The group of lines that describes one event in a text trace.
+
+use std::collections::BTreeSet;
+
+use sim_core::Time;
+use sim_core::world::Endpoint;
+
+use crate::trace::line::{LineKind, TraceLine};
+use crate::trace::state::StateTransition;
+
+/// The lines for one event and its effects.
+pub(crate) struct EventLines {
+    pub(crate) time: Time,
+    /// The number of the engine event that produced this block.
+    pub(crate) event: u64,
+    /// The node or client at which the event occurs, or `None` if the event is a fault.
+    pub(crate) actor: Option<Endpoint>,
+    /// The node's role before the event. Empty if the protocol does not name that role.
+    pub(crate) role: &'static str,
+    /// The nodes and clients that act, send or receive in this block.
+    pub(crate) involved: BTreeSet<Endpoint>,
+    /// A line for the input that caused the event, followed by a line for each effect.
+    pub(crate) lines: Vec<TraceLine>,
+    /// The state before and after the step, if states are shown for this node.
+    pub(crate) state: Option<StateTransition>,
+}
+
+impl EventLines {
+    /// The approximate memory used by a node's state and its changes, expressed as a number of trace lines.
+    pub(super) const STATE_LINES: usize = 8;
+
+    /// Returns the block's approximate memory use, expressed as a number of trace lines.
+    pub(super) const fn size(&self) -> usize {
+        let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
+        self.lines.len() + state
+    }
+
+    /// Whether the block reports lost disk writes.
+    pub(crate) fn loses_writes(&self) -> bool {
+        self.lines.iter().any(|line| line.sort == LineKind::Fault && line.op == "disk")
+    }
+
+    /// Whether this is a global event, which is shown as a full-width banner.
+    pub(crate) const fn is_banner(&self) -> bool {
+        self.actor.is_none()
+    }
+}
