@@ -273,6 +273,12 @@ fn a_trace_counts_actions_as_faults_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_wipe_of_only_empty_files_counts_as_injected_under_ptrace() {
+    expect(&sandbox(UPGRADE_AND_WIPE), "run", &[], 0, &["PASSED"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn only_damage_excuses_a_refusal_to_start_under_ptrace() {
     let sandbox = &sandbox(SERVICE);
     expect(sandbox, "run", &[&at_1s("flip"), "expect.sometimes=[exited]"], 0, &[]);
