@@ -1,33 +1,43 @@
-//! Tests that failures saved in version 3 of the file format can still be replayed, even though some defaults have
-//! changed since then. The files in `tests/schema_3` were written by the last build that used version 3, and cannot be
-//! regenerated.
+//! Tests that failures saved in earlier versions of the file format can still be replayed, even though some defaults
+//! have changed since then. The files in `tests/schema_N` were written by the last build that used version N, and cannot
+//! be regenerated.
 
 use std::fs;
 use std::path::Path;
 
 use super::sandbox::{CommandOutput, Sandbox};
 
-/// Replays a saved failure after changing its format version to `schema`.
-fn replay(name: &str, schema: u32) -> CommandOutput {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/schema_3").join(name);
+/// Replays a saved failure after changing its format version from `written` to `schema`.
+fn replay(name: &str, written: u32, schema: u32) -> CommandOutput {
+    let file =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/schema_{written}")).join(name);
     let saved = fs::read_to_string(file).expect("the saved failure exists");
     let sandbox = Sandbox::new();
-    sandbox.write(name, &saved.replace("\"schema\": 3", &format!("\"schema\": {schema}")));
+    let key = |schema| format!("\"schema\": {schema}");
+    sandbox.write(name, &saved.replace(&key(written), &key(schema)));
     sandbox.sim(&["replay", name])
 }
 
 #[test]
 fn echo_still_sends_numbers() {
-    let old = replay("echoes_the_last.json", 3).assert_code(1).words();
+    let old = replay("echoes_the_last.json", 3, 3).assert_code(1).words();
     assert!(old.contains("in reply to 1000001"), "{old}");
-    let new = replay("echoes_the_last.json", 4).words();
+    let new = replay("echoes_the_last.json", 3, 4).words();
     assert!(new.contains("in reply to \"Please echo 1000001\""), "{new}");
 }
 
 #[test]
 fn a_read_of_a_missing_key_is_still_refused() {
-    let old = replay("reads_its_own_copy.json", 3).assert_code(1).words();
+    let old = replay("reads_its_own_copy.json", 3, 3).assert_code(1).words();
     assert!(old.contains("VIOLATED: linearizable"), "{old}");
-    let new = replay("reads_its_own_copy.json", 4).assert_code(3).words();
+    let new = replay("reads_its_own_copy.json", 3, 4).assert_code(3).words();
+    assert!(new.contains("NOT THE SAME RUN"), "{new}");
+}
+
+#[test]
+fn a_client_still_retries_at_the_same_nodes() {
+    let old = replay("skips_a_node.json", 4, 4).assert_code(1).words();
+    assert!(old.contains("VIOLATED: leader_completeness"), "{old}");
+    let new = replay("skips_a_node.json", 4, 5).assert_code(3).words();
     assert!(new.contains("NOT THE SAME RUN"), "{new}");
 }

@@ -107,6 +107,9 @@ pub struct RunPlan {
     /// Whether the seed orders the inputs that are waiting at the end of a pause. See
     /// [`resume_in_seeded_order`](crate::Simulation::resume_in_seeded_order).
     pub seeded_resume: bool,
+    /// Whether retrying clients also try the nodes that redirects keep them from. Failures that earlier releases saved
+    /// only replay without this.
+    pub tries_every_node: bool,
     /// Whether the seed also decides the order of hash maps. See [`Simulator::hash_seed`](super::Simulator::hash_seed).
     pub seeds_hash_maps: bool,
     /// A limit on the number of nodes that crashes may take down.
@@ -214,6 +217,7 @@ impl RunPlan {
             decider: None,
             reseeds: Vec::new(),
             seeded_resume: false,
+            tries_every_node: true,
             seeds_hash_maps: false,
             crash_limit: None,
         }

@@ -358,7 +358,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
 
     fn begin(&mut self, mut plan: RunPlan) {
         self.hash_seed = plan.seeds_hash_maps.then_some(plan.seed);
-        let seeded_resume = plan.seeded_resume;
+        let (seeded_resume, tries_every_node) = (plan.seeded_resume, plan.tries_every_node);
         let crash_limit = plan.crash_limit.take();
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
@@ -372,6 +372,7 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             empty => empty.insert(Simulation::with_plan(setup, faults)),
         };
         simulation.limit(traffic);
+        simulation.set_tries_every_node(tries_every_node);
         if let Some(limit) = crash_limit {
             simulation.limit_crashes(limit);
         }

@@ -138,7 +138,7 @@ impl Client<LockServiceNode> for LockClient {
         let was_backing_off = std::mem::take(&mut running.backing_off);
         if was_backing_off {
             // If the operation has timed out, the next one starts at this target.
-            self.target = self.round.next_target(self.target, managers.clone());
+            self.target = self.round.next_target(cx, self.target, managers.clone());
         }
         if cx.now() >= running.deadline {
             let is_refused = running.unanswered == 0 && running.write_result.is_none();
@@ -147,7 +147,7 @@ impl Client<LockServiceNode> for LockClient {
         }
         if !was_backing_off {
             self.select_manager(cx.setup().nodes, self.target.0 + 1);
-            self.target = self.round.next_target(self.target, managers);
+            self.target = self.round.next_target(cx, self.target, managers);
         }
         self.send_request(cx);
     }

@@ -164,6 +164,8 @@ pub struct CompiledScenario {
     pub unvaried: Vec<String>,
     /// Whether the seed orders the inputs that are waiting at the end of a pause.
     pub seeded_resume: bool,
+    /// Whether retrying clients also try the nodes that redirects keep them from.
+    pub tries_every_node: bool,
     /// The limit on the number of nodes that crashes may take down.
     pub crash_limit: Option<CrashLimit>,
     /// The faults and actions that the scenario lists, in chronological order.
@@ -547,9 +549,9 @@ where
             || clock_jumps.is_some()
             || compiled.seeded_resume && !compiled.outline.world.seeded_ties);
     let has_limits = compiled.crash_limit.is_some() || *traffic != TrafficLimits::default();
-    if has_extra_faults || has_limits || has_extra_checks || waits {
+    if has_extra_faults || has_limits || has_extra_checks || waits || !compiled.tries_every_node {
         let what = "a `Scenario` does not support link or node capacity limits, `answered_within`, \
-             `measured`, `queue`, `resume`, `down`, or random kills and jumps";
+             `measured`, `queue`, `resume`, `down`, `try_every_node`, or random kills and jumps";
         return Err(
             source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
         );

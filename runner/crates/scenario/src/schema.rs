@@ -44,6 +44,7 @@ pub(super) struct ScenarioDocument {
     pub(super) measure: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) ties: OptionalField<String>,
     pub(super) resume: OptionalField<String>,
+    pub(super) try_every_node: OptionalField<bool>,
     pub(super) limits: OptionalField<LimitsSpec>,
     pub(super) expect: OptionalField<ExpectationsSpec>,
     /// Parsed separately by `Matrix`, which turns each combination of settings into an ordinary scenario.

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use super::{Client, ClientContext};
+use crate::contract::protocol::Protocol;
 use crate::values::id::{NodeId, NodeSet};
 
 /// Tracks which nodes a client has tried while it gets no reply.
@@ -40,7 +42,15 @@ impl RetryRound {
     }
 
     /// Returns the target of the next retry, which is `preferred` unless one of `nodes` has been left out for too long.
-    pub fn next_target(&mut self, preferred: NodeId, nodes: Range<u32>) -> NodeId {
+    pub fn next_target<P: Protocol, C: Client<P>>(
+        &mut self,
+        cx: &ClientContext<P, C>,
+        preferred: NodeId,
+        nodes: Range<u32>,
+    ) -> NodeId {
+        if !cx.tries_every_node {
+            return preferred;
+        }
         if self.retries as usize >= nodes.len() {
             let mut in_turn = (preferred.0..nodes.end).chain(nodes.start..preferred.0).map(NodeId);
             if let Some(left_out) = in_turn.find(|node| !self.tried.contains(*node)) {

@@ -71,6 +71,8 @@ pub(super) struct RunState {
     pub(super) armed: ArmedTraps,
     /// Whether the seed orders the inputs that are waiting at the end of a pause.
     pub(super) seeded_resume: bool,
+    /// Whether retrying clients also try the nodes that redirects keep them from.
+    pub(super) tries_every_node: bool,
     pub(super) crash_limit: Option<Box<CrashLimit>>,
     pub(super) supervisors: SupervisorSlots,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
@@ -144,6 +146,7 @@ impl RunState {
             adversaries: 0,
             armed: ArmedTraps::default(),
             seeded_resume: false,
+            tries_every_node: true,
             crash_limit: None,
             supervisors: SupervisorSlots::default(),
             observed: false,

@@ -21,7 +21,7 @@ use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 
 /// The version of the file format.
-pub const SCHEMA: u32 = 4;
+pub const SCHEMA: u32 = 5;
 
 /// The on-disk format of a saved failure.
 #[derive(Serialize, Deserialize)]
@@ -114,12 +114,12 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 image: FileHashes::default(),
             })
         }
-        Some(Some(schema @ 2..=4)) => {
+        Some(Some(schema @ 2..=5)) => {
             let file: SavedFailureFile = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
                 migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
             };
-            let plan = source(&file.plan).resuming_in_arrival_order().with_unlimited_actions();
+            let plan = source(&file.plan).resuming_in_arrival_order();
             Ok(SavedFailure {
                 source: source(&file.text),
                 seed: file.violation.seed()?,
@@ -153,7 +153,11 @@ fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
             .with_operation_renamed("maelstrom", "echo", "echo_number")
             .with_operation_renamed("maelstrom", "read", "read_existing");
     }
-    source.with_explicit_removals()
+    if schema < 5 {
+        source =
+            source.with_explicit_removals().with_unlimited_actions().without_trying_every_node();
+    }
+    source
 }
 
 #[cfg(test)]
@@ -175,10 +179,12 @@ mod tests {
             .replace("read: 2", "read_existing: 2")
             .replace("read 0", "read_existing 0")
             .replace("echo", "echo_number");
-        assert_eq!(migrated(old, 3), new);
-        assert_eq!(migrated(old, 4), old);
+        let with_old_retries = |text: &str| format!("{text}try_every_node: false\n");
+        assert_eq!(migrated(old, 3), with_old_retries(&new));
+        assert_eq!(migrated(old, 4), with_old_retries(old));
+        assert_eq!(migrated(old, 5), old);
         let other = old.replace("maelstrom", "raft");
-        assert_eq!(migrated(&other, 3), other);
+        assert_eq!(migrated(&other, 3), with_old_retries(&other));
         let unmixed = migrated("protocol: maelstrom\nclients: { count: 1, rate: 5/s }\n", 3);
         assert!(unmixed.contains("mix: { echo_number: 1 }"), "{unmixed}");
     }
@@ -188,11 +194,11 @@ mod tests {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
-        let newer = "it has schema 99, but this build reads only 1 to 4: use a newer build";
+        let newer = "it has schema 99, but this build reads only 1 to 5: use a newer build";
         assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
         let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
         assert!(summary.contains("failures/"), "{summary}");
-        for schema in [1, 2, 3, 4] {
+        for schema in [1, 2, 3, 4, 5] {
             let missing = refused(&format!(r#"{{ "schema": {schema} }}"#));
             assert!(missing.contains("missing field"), "{missing}");
         }

@@ -176,7 +176,9 @@ fn apply_edits(
 fn settings(draft: &CandidateScenario) -> Vec<YamlPath> {
     let key = |key: &str| PathSegment::Key(key.into());
     let mut found: Vec<YamlPath> =
-        ["ties", "resume", "limits", "groups", "clock"].map(|name| vec![key(name)]).into();
+        ["ties", "resume", "try_every_node", "limits", "groups", "clock"]
+            .map(|name| vec![key(name)])
+            .into();
     found.retain(|path| draft.at(path).is_some());
     // List a setting's nested keys before the setting itself.
     let mut add = |path: YamlPath, value: &Node| {
