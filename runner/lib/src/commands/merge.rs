@@ -82,8 +82,8 @@ pub(super) fn merge(
         let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
         why.extend(describe_violations(&sweep, &summary, &invocation));
         let code = VerdictKind::Inconclusive.exit_code();
-        let kind = VerdictReasonKind::ShardsMissing;
-        reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), code))?;
+        let (kind, found) = (VerdictReasonKind::ShardsMissing, summary.violation_reason());
+        reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), found, code))?;
         return reports.finish();
     }
     let first = match args.any_build || sweep.program == shards::program() {

@@ -144,7 +144,7 @@ impl<'a> NamedFiles<'a> {
     fn write_no_result(&self, file: &Path, format: ReportFormat, why: &str) {
         let inputs: Vec<String> = self.inputs.iter().map(|input| paths::shown(input)).collect();
         let report =
-            no_result::report(&inputs.join(" "), VerdictReasonKind::Error, why, EXIT_ERROR);
+            no_result::report(&inputs.join(" "), VerdictReasonKind::Error, why, None, EXIT_ERROR);
         let written = reports::write_file(file, format, &no_result::text(report, format));
         // Even on a full disk, the old report can be removed. The command reports its own write errors.
         if written.is_err() && format != ReportFormat::Markdown && outputs::has_contents(file) {

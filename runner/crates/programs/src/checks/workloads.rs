@@ -334,7 +334,7 @@ pub(super) fn run(
             ReasonKind::CheckerBudget,
             "the search for a valid order of operations took too long",
         ),
-        Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Undecided, why),
+        Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Precondition, why),
     }
 }
 
@@ -443,7 +443,7 @@ mod tests {
                 (&reply(r#"["r ]",0,[7]]"#), "violated: the replies do not fit"),
                 (
                     &format!("1 0 1 txn {mixed} => {mixed}"),
-                    "unknown: the history does not fit the workload: c1#1: ",
+                    "unknown: the history does not fit the workload: c2#1: ",
                 ),
             ],
         );
@@ -471,7 +471,7 @@ mod tests {
                 (r#"1 0 1 echo "a b" => "a b"; 1 2 3 echo 7 => 7"#, "holds"),
                 (
                     r#"1 0 1 echo "a" => "line 1""#,
-                    r#"violated: wrong echo: c1#1 returned "line 1""#,
+                    r#"violated: wrong echo: c2#1 returned "line 1""#,
                 ),
                 (r#"1 0 1 echo "7" => 7"#, "violated: wrong echo"),
                 (r#"1 0 1 echo "a" => {"echo":"a"}"#, "violated: wrong echo"),
@@ -533,7 +533,11 @@ mod tests {
         let lines = r#"1 0 1 send 0 7 => 0; 1 2 3 send 0 7 => 1; 1 2000 2001 drain 1 => {"0":[[0,7],[1,7]]}"#;
         assert_all(
             |history| logs_keep_order(history, NO_FAULTS),
-            &[(lines, "unknown: c1#2 repeats a value of c1#1")],
+            &[(lines, "unknown: c2#2 repeats a value of c2#1")],
+        );
+        let result = logs_keep_order(&history(lines), NO_FAULTS);
+        assert!(
+            matches!(result, PropertyResult::NotChecked(it) if it.kind == ReasonKind::Precondition)
         );
     }
 

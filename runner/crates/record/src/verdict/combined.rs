@@ -3,7 +3,7 @@
 use sim_text::words::{grouped, many};
 
 use super::VerdictKind::{Failed, Inconclusive, Interrupted, Passed, Unmet};
-use super::VerdictReasonKind::Combined;
+use super::VerdictReasonKind::{self, Combined};
 use super::{Verdict, VerdictKind, VerdictReason};
 
 const WORST_FIRST: [VerdictKind; 5] = [Interrupted, Failed, Unmet, Inconclusive, Passed];
@@ -25,7 +25,8 @@ impl Verdict {
         let total = many(total as u64, noun);
         let mut kinds = WORST_FIRST.into_iter().filter(|kind| count(*kind) > 0);
         let kind = kinds.next().unwrap_or(Inconclusive);
-        let mut reasons = vec![Combined.with_text(match kind {
+        let first = if kind == Interrupted { VerdictReasonKind::Interrupted } else { Combined };
+        let mut reasons = vec![first.with_text(match kind {
             Passed if caveats.is_empty() => format!("all expectations met in {total}"),
             Passed => format!("no failure in {total}"),
             Interrupted => format!("during the {} of {total}", ordinal(verdicts.len())),

@@ -11,14 +11,21 @@ use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use super::suite::SuiteReport;
 use sim_record::run::file_parts::BuildInfo;
 use sim_record::run::stopwatch::Stopwatch;
-use sim_record::verdict::{Verdict, VerdictReasonKind};
+use sim_record::verdict::{Verdict, VerdictReason, VerdictReasonKind};
 
 /// Builds an inconclusive report about the input at `path`. The first line of `why` is the reason in the verdict, and
-/// any further lines are details.
-pub fn report(path: &str, kind: VerdictReasonKind, why: &str, exit_code: u8) -> ScenarioReport {
+/// any further lines are details. `found` is what the part of the sweep that did run has shown.
+pub fn report(
+    path: &str,
+    kind: VerdictReasonKind,
+    why: &str,
+    found: Option<VerdictReason>,
+    exit_code: u8,
+) -> ScenarioReport {
     let why = strip_str(why).to_string();
     let (reason, details) = why.split_once('\n').unwrap_or((&why, ""));
-    let verdict = Verdict::inconclusive(vec![kind.with_text(reason)]);
+    let verdict =
+        Verdict::inconclusive([kind.with_text(reason)].into_iter().chain(found).collect());
     let lines = details.lines().map(String::from).chain(human::verdict(&verdict));
     let text: String = lines.map(|line| line + "\n").collect();
     let json = json!({
