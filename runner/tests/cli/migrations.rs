@@ -41,3 +41,12 @@ fn a_client_still_retries_at_the_same_nodes() {
     let new = replay("skips_a_node.json", 4, 5).assert_code(3).words();
     assert!(new.contains("NOT THE SAME RUN"), "{new}");
 }
+
+#[test]
+fn a_shard_with_such_a_retry_merges_and_saves_its_failure() {
+    let (folder, sandbox) =
+        (concat!(env!("CARGO_MANIFEST_DIR"), "/tests/schema_4"), Sandbox::new());
+    let merged = sandbox.sim(&["merge", folder]).assert_code(1);
+    assert_eq!(merged.last_line(), "FAILED: leader_completeness was violated in 1 of 1 run");
+    sandbox.sim(&["replay", "results/s/failures/leader_completeness-23.json"]).assert_code(1);
+}

@@ -64,15 +64,9 @@ pub(super) fn merge(
 ) -> anyhow::Result<u8> {
     let ends = signals::exit_on_signal(String::from("the merge"));
     let reports = ReportWriter::new(&args.formats, false, color, 1).verbose(args.verbose);
-    let (sweep, files) = collect(args)?;
+    let (sweep, source, files) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
     results::ensure_writable(&args.out, &sweep.scenario.name)?;
-    let source = ScenarioSource {
-        path: PathBuf::from(&sweep.scenario.path),
-        name: sweep.scenario.name.clone(),
-        text: sweep.text.clone(),
-        overrides: sweep.scenario.overrides.clone(),
-    };
     let scenario = catalogue.prepare(&source)?;
     let scenario = scenario.as_ref();
     let MergedShards { mut summary, first, elapsed, jobs } =
@@ -86,7 +80,8 @@ pub(super) fn merge(
         reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), found, code))?;
         return reports.finish();
     }
-    let first = match args.any_build || sweep.program == shards::program() {
+    let is_own_build = sweep.program == shards::program();
+    let first = match is_own_build || args.any_build {
         true => first,
         false => first.map(|stored| own_first_fingerprint(scenario, &mut summary, stored)),
     };
@@ -98,16 +93,20 @@ pub(super) fn merge(
         notes: WorkerOptions { signatures: true, coverage: sweep.coverage },
         stop: &AtomicBool::new(false),
     };
-    let conclusion =
-        Sweep::new(scenario, settings).conclude(SweepResult::of_shards(summary, first), |_, _| {});
+    let mut merged = Sweep::new(scenario, settings);
+    merged.saved_failures = sweep.max_failures;
+    let conclusion = merged.conclude(SweepResult::of_shards(summary, first), |_, _| {});
     let report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
-    check_failures(scenario, &report, sweep.max_failures)?;
+    // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
+    if !is_own_build || conclusion.difference().is_none() {
+        check_failures(scenario, &report, sweep.max_failures)?;
+    }
     drop(ends);
     let results = results::write(&args.out, &report, sweep.max_failures, args.prune)?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(report.summary);
     let options = reports.options(catalogue, report.summary);
-    reports.add(ScenarioReport::of_sweep(report, &session, &source.text, seeds, options)?)?;
+    reports.add(ScenarioReport::of_sweep(report, &session, &sweep.text, seeds, options)?)?;
     reports.finish()
 }
 
@@ -129,17 +128,19 @@ fn own_first_fingerprint(
 }
 
 /// Finds the shard files and checks that they all belong to the same sweep.
-fn collect(args: &MergeArgs) -> anyhow::Result<(SweepParameters, BTreeMap<u64, PathBuf>)> {
-    let mut sweep: Option<(SweepParameters, PathBuf)> = None;
+fn collect(
+    args: &MergeArgs,
+) -> anyhow::Result<(SweepParameters, ScenarioSource, BTreeMap<u64, PathBuf>)> {
+    let mut sweep: Option<(SweepParameters, ScenarioSource, PathBuf)> = None;
     let mut files = BTreeMap::new();
     for folder in &args.folders {
         let found = shards::find(folder);
         for path in found.with_context(|| format!("cannot read {}", folder.display()))? {
             let (header, _) = shards::open(&path)?;
-            let (sweep, first) = sweep.get_or_insert_with(|| {
+            let (sweep, _, first) = sweep.get_or_insert_with(|| {
                 // From here on, any error would leave the result of an earlier merge in place.
                 results::withdraw_pass(&args.out, &header.sweep.scenario.name);
-                (header.sweep.clone(), path.clone())
+                (header.sweep.clone(), header.source(), path.clone())
             });
             if let Some(why) = sweep.difference(&header.sweep, args.any_build) {
                 let (one, other) = (first.display(), path.display());
@@ -151,10 +152,10 @@ fn collect(args: &MergeArgs) -> anyhow::Result<(SweepParameters, BTreeMap<u64, P
             }
         }
     }
-    let Some((sweep, _)) = sweep else {
+    let Some((sweep, source, _)) = sweep else {
         bail!("these folders contain no shards; create one with: sim run SCENARIO --shard 1/100");
     };
-    Ok((sweep, files))
+    Ok((sweep, source, files))
 }
 
 /// Compares two result files for the same shard, and returns an error if their runs differ.

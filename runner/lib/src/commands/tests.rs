@@ -27,6 +27,8 @@ struct Greeter {
 struct Config {
     /// `leaky` takes the number from outside the run. The setting has this name because `sim learn` fills it in.
     program: Option<String>,
+    #[serde(default)]
+    panics: bool,
 }
 
 impl Protocol for Greeter {
@@ -50,7 +52,9 @@ impl Protocol for Greeter {
 
     fn on_timer(&mut self, _: &mut Context<Self>, (): ()) {}
 
-    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: u64) {}
+    fn on_message(&mut self, _: &mut Context<Self>, _: NodeId, _: u64) {
+        assert!(!self.config.panics, "a deliberate bug");
+    }
 }
 
 /// A scenario of [`Greeter`] in a temporary folder.
@@ -117,5 +121,17 @@ fn no_driver_passes_a_nondeterministic_protocol() {
         let source = ScenarioSource::read(&scenario).unwrap();
         let message = learn::grade(&catalogue, source, program.as_ref()).err();
         assert_eq!(message.as_ref().map(mentions_difference), expected);
+    }
+}
+
+#[test]
+fn a_violation_that_cannot_be_replayed_is_inconclusive_in_a_sweep_and_in_a_merge() {
+    let (sweep, shards) = (Case::new("leaky", ""), Case::new("leaky", ""));
+    assert_eq!(sweep.run(&["--set=config.panics=true"]), 3);
+    assert_eq!(shards.run(&["--set=config.panics=true", "--shard=1/1"]), 0);
+    assert_eq!(shards.sim(&["merge", shards.folder.path().to_str().unwrap()]), 3);
+    for case in [sweep, shards] {
+        let reasons = &case.json("summary.json")["reasons"];
+        assert_eq!([&reasons[0]["kind"], &reasons[1]["kind"]], ["nondeterministic", "violation"]);
     }
 }

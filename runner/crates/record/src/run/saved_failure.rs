@@ -143,7 +143,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
 
 /// Migrates a scenario that was saved in an earlier version of the file format, so that it behaves as it did then. This
 /// restores old defaults, and replaces operations whose behaviour has changed with their legacy equivalents.
-fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
+pub(super) fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSource {
     if schema < 3 {
         source = source.queued().resuming_in_arrival_order();
     }

@@ -16,13 +16,14 @@ use sim_core::hash::content;
 use crate::run::file_parts::{BuildInfo, ScenarioIdentity};
 use crate::run::report::RunReport;
 use crate::verdict::summary::shard::{PerRunData, ShardSummary};
+use sim_scenario::ScenarioSource;
 use sim_scenario::seeds;
 use sim_text::files::write_atomically_with;
 use sim_text::paths::shown;
 use sim_text::words::hex;
 
-/// The version of the file format. Schema 1 had no checksum.
-const SCHEMA: u32 = 2;
+/// The version of the file format. Schema 1 had no checksum, and schema 2 ran its scenario with other defaults.
+const SCHEMA: u32 = 3;
 
 /// The size in bytes of each binary value in the file, including the trailing checksum.
 const WORD: u64 = size_of::<u64>() as u64;
@@ -173,6 +174,21 @@ pub struct ShardHeader {
     pub sums: ShardSummary,
 }
 
+impl ShardHeader {
+    /// Returns the scenario, migrated so that its seeds give the runs that they gave in the shard.
+    pub fn source(&self) -> ScenarioSource {
+        let SweepParameters { scenario, text, .. } = &self.sweep;
+        let source = ScenarioSource {
+            path: PathBuf::from(&scenario.path),
+            name: scenario.name.clone(),
+            text: text.clone(),
+            overrides: scenario.overrides.clone(),
+        };
+        // The last builds that wrote shards of schema 2 wrote saved failures of schema 4.
+        if self.schema < 3 { super::saved_failure::migrated(source, 4) } else { source }
+    }
+}
+
 /// Writes a shard file. Per-run data is spooled to a temporary file to keep memory use constant.
 pub struct ShardWriter {
     path: PathBuf,
@@ -309,7 +325,7 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader
         _ if !is_intact => {
             bail!("it has changed since it was written: copy it again, or run this shard again")
         }
-        Ok(SCHEMA) => WORD,
+        Ok(2..=SCHEMA) => WORD,
         Ok(schema) => bail!("it has schema {schema}, but this build reads only 1 to {SCHEMA}"),
         Err(error) => return Err(error.into()),
     };
