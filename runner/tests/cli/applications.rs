@@ -235,6 +235,26 @@ fn an_action_is_skipped_while_another_server_is_down_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_listed_fault_or_action_without_effect_is_in_the_verdict_under_ptrace() {
+    let sandbox = &sandbox(ONE_DOWN);
+    expect(sandbox, "run", &[], 0, &["skipped a listed fault, first the crash at 2s"]);
+
+    let other = "config.actions.note={ run: sleep 0 }";
+    let skipped = |end| {
+        format!(
+            "script=[{{ at: 1s, through: n0, do: note }}, {{ at: 6500ms, through: n1, do: bounce{end} }}]"
+        )
+    };
+    let crash = "faults=[{ crash: n2, at: 6s, until: 7s }]";
+    expect(sandbox, "run", &[other, crash, &skipped("")], 3, &["`bounce` took effect in no run"]);
+    expect(sandbox, "run", &[other, crash, &skipped(", expect: not_ok")], 0, &[]);
+
+    let wipe = "faults=[{ disk_wipe: n0, at: 2s }]";
+    expect(sandbox, "run", &[wipe], 3, &["restarted it after `disk_wipe`"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_saved_failure_keeps_the_limit_with_which_it_ran_under_ptrace() {
     let failure = "results/a/failures/assertions-0.json";
     let limited = &sandbox(&ONE_DOWN.replace("[n1 start 3]", "[n1 start 3, n2 start 3]"));

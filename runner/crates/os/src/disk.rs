@@ -182,6 +182,12 @@ impl Disk {
         access(notes.downcast_mut().expect("a machine has one supervisor"))
     }
 
+    /// Whether a fault has wiped the disk while the machine was running. The machine then still sees its old files.
+    #[must_use]
+    pub fn is_wiped(&self) -> bool {
+        self.mount_point.is_some() && !self.state().is_attached
+    }
+
     /// Whether a fault has corrupted a sector.
     #[must_use]
     pub fn has_rotted(&self) -> bool {

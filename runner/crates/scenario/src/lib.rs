@@ -51,6 +51,7 @@ mod warnings;
 
 mod yaml;
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Range;
 
@@ -170,6 +171,8 @@ pub struct CompiledScenario {
     pub crash_limit: Option<CrashLimit>,
     /// The faults and actions that the scenario lists, in chronological order.
     pub(crate) written_faults: FaultPlan,
+    /// The scripted actions that must succeed in some run, because the script expects no other result.
+    pub required_actions: BTreeSet<&'static str>,
     pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,

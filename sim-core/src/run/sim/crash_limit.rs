@@ -5,10 +5,11 @@
 use super::{RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
-use crate::environment::fault::{FaultEffect, FaultKind, PlannedFault, released};
+use crate::environment::fault::{FaultEffect, FaultKind, FaultOrigin, PlannedFault, released};
 use crate::environment::swarm::AffectedNodeLimit;
 use crate::run::node::Node;
 use crate::values::id::MachineId;
+use crate::values::report::{Warning, warn};
 
 /// A limit on the number of nodes that are down or still recovering. A crash or kill that would exceed it is skipped.
 ///
@@ -87,7 +88,14 @@ impl RunState {
     /// Restricts a fault to the targets that fit in `allowance`, and skips it if none does.
     fn narrow_fault(&mut self, index: usize, allowance: Allowance) {
         let fault = &mut self.faults[index];
-        fault.take_if(|fault| !allowance.narrow(&mut fault.effect));
+        let skipped = fault.take_if(|fault| !allowance.narrow(&mut fault.effect));
+        if let Some(PlannedFault { origin: FaultOrigin::Written, at, effect, .. }) = skipped {
+            let text = format!(
+                "`down.at_most` skipped a listed fault, first the {} at {at:?}",
+                effect.name()
+            );
+            warn(Warning::new("down.at_most", text));
+        }
         let shown = fault.as_ref().and_then(PlannedFault::to_released);
         self.world.faults[index].kind = shown.map_or(released::SKIPPED, |fault| fault.kind);
     }

@@ -73,6 +73,8 @@ pub(crate) struct VerdictContext {
     pub(crate) warnings: Vec<String>,
     /// The kind of each fault that is scheduled for a fixed time.
     pub(crate) scheduled: Vec<FaultCategory>,
+    /// The scripted actions that must succeed in some run.
+    pub(crate) required_actions: Vec<&'static str>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
     pub(crate) may_end_early: bool,
     /// Whether only some seeds check liveness.

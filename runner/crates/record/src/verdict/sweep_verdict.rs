@@ -333,6 +333,15 @@ impl SweepSummary {
                 ))
             }));
         }
+        if !self.conditions.is_schedule_optional {
+            let actions = self.conditions.required_actions.iter();
+            reasons.extend(actions.filter(|name| !self.reached.contains_key(*name)).map(|name| {
+                NotApplied.with_text(format!(
+                    "the scripted action `{name}` took effect in no run; if that is intended, give \
+                     it `expect: not_ok`"
+                ))
+            }));
+        }
         if self.judges_sometimes() && !self.conditions.is_schedule_optional {
             reasons.extend(self.untriggered_traps());
         }

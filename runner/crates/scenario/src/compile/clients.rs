@@ -1,5 +1,7 @@
 //! Compiles the `clients` and `script` sections.
 
+use std::collections::BTreeSet;
+
 use std::ops::Range;
 
 use sim_core::client::{ExpectedOutcome, ScriptedTask};
@@ -299,6 +301,8 @@ pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
 pub(super) type ClientScripts = Vec<Vec<ScriptedClientRequest<TaskId>>>;
 
 /// Reads the requests of the script, and their expected results. Also adds those that are actions to `plan`.
+///
+/// Also returns the actions that must succeed in some run, which are those without an expected result.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
@@ -306,8 +310,8 @@ pub(super) fn script(
     end: Time,
     terms: &mut dyn ValueStore,
     plan: &mut FaultPlan,
-) -> (Script, ClientScripts) {
-    let (mut script, mut asks) = (Vec::new(), Vec::new());
+) -> (Script, ClientScripts, BTreeSet<&'static str>) {
+    let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
     }
@@ -327,6 +331,7 @@ pub(super) fn script(
             };
             let effect = FaultEffect::Action { name, machine };
             plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
+            required_actions.extend(expect.is_none().then_some(name));
         }
         match sender {
             RequestSender::AtNode(through) => {
@@ -346,7 +351,7 @@ pub(super) fn script(
             }
         }
     }
-    (script, asks)
+    (script, asks, required_actions)
 }
 
 /// Returns the operator's action that a script line names, if any.

@@ -337,7 +337,7 @@ impl Host {
 
     fn start_server(&mut self) -> Result<(), ConfigError> {
         self.server_log = LogExcerpt::quoting(QUOTED_LINES);
-        self.actions.has_stopped_server = false;
+        self.end_outage();
         let upgrade = self.supervisor().upgrade;
         match self.spawn(|plan| plan.server_after(upgrade))? {
             Some(job) if self.plan.ready.is_some() => self.phase = ServerPhase::Starting(job),

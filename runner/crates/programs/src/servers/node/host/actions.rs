@@ -142,6 +142,18 @@ impl Host {
         self.actions.shutdown.take().map_or(Ok(()), |shutdown| self.work(now, shutdown.run))
     }
 
+    /// Records that the server is about to start.
+    pub(super) fn end_outage(&mut self) {
+        let was_stopped = std::mem::take(&mut self.actions.has_stopped_server);
+        if was_stopped && self.guest.machine().fs().disk().is_wiped() {
+            let text = "an action restarted it after `disk_wipe`, and it would still find its files; \
+                        wipe the disk during a `crash` or `kill`, or delete the files in the action";
+            let mut warning = Warning::new("disk_wipe", text);
+            warning.can_hide_violation = true;
+            warn(warning);
+        }
+    }
+
     fn work(&mut self, now: Time, mut run: ActionRun) -> Result<(), ConfigError> {
         let plan = self.plan.clone();
         match &plan.actions[run.name].work {
