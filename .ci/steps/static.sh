@@ -73,6 +73,7 @@ step_workflows() {
     else
         skip "the CI scripts: shellcheck is not installed"
     fi
+    lint_python .ci/affected.py .ci/api/*.py
     if has_tool actionlint; then
         show actionlint .github/workflows/*.yml
     else
