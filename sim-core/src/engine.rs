@@ -31,7 +31,7 @@ pub use self::plan::{
 #[doc(hidden)]
 pub use self::plan::{Load, OnTask, Plan};
 #[doc(hidden)]
-pub use self::simulator::Operation;
+pub use self::simulator::{Continuation, NodeView, Operation, ProbeRequest};
 pub use self::simulator::{MetricValue, OperationView, Simulator};
 #[doc(hidden)]
 pub use self::tracer::TracedNodes;
@@ -41,6 +41,8 @@ pub use crate::observe::tracer::TraceCodec;
 #[doc(hidden)]
 pub use crate::observe::tracer::Tracer;
 pub use crate::run::sim::CrashLimit;
+#[doc(hidden)]
+pub use crate::run::sim::{Activity, EndingStep};
 
 use std::marker::PhantomData;
 

@@ -1,9 +1,12 @@
 //! A type-erased simulation that reuses its buffers from one run to the next.
 
+mod continuation;
+
 use std::cell::RefCell;
 use std::fmt::Debug;
 use std::rc::Rc;
 
+pub use self::continuation::{Continuation, NodeView, ProbeRequest};
 use super::drawn::RequestGeneratorArgs;
 use super::missing_methods::MissingMethods;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
@@ -22,7 +25,7 @@ use crate::subject::{
 };
 use crate::values::id::{MachineId, RequestId};
 use crate::values::report::PropertyResult;
-use crate::values::rng::KeyedRng;
+use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
 
 /// A type-erased [`Simulation`] of one protocol. It can execute many runs, one after another, and reuses its buffers
@@ -65,6 +68,12 @@ pub trait Simulator {
         let _ = events;
         self.run();
         false
+    }
+
+    /// Returns the interface for continuing a finished run, if the simulator has one.
+    #[doc(hidden)]
+    fn continuation(&mut self) -> Option<&mut dyn Continuation> {
+        None
     }
 
     /// Returns the environment of the run.
@@ -182,6 +191,8 @@ pub struct OperationView<'a> {
     pub kind: Option<usize>,
     /// The error reply that ended the operation, if the client reported one.
     pub error: Option<&'a ErrorReply>,
+    /// Whether the result [reports a failure](Subject::is_failure).
+    pub reports_failure: bool,
 }
 
 impl OperationView<'_> {
@@ -190,6 +201,13 @@ impl OperationView<'_> {
     #[inline]
     pub const fn is_answered(&self) -> bool {
         matches!(self.outcome, Outcome::Ok(_)) || matches!(self.error, Some(ErrorReply::Declined))
+    }
+
+    /// Whether the operation shows that the system works: it was answered, and the answer does not report a failure.
+    #[must_use]
+    #[inline]
+    pub const fn is_success(&self) -> bool {
+        self.is_answered() && !self.reports_failure
     }
 }
 
@@ -213,11 +231,18 @@ pub enum MetricValue {
     Lengths(Vec<Duration>),
 }
 
+/// What is needed to generate a task again.
+#[derive(Clone, Copy)]
+struct DrawnTask {
+    kind: usize,
+    random: RngKey,
+}
+
 /// The implementation of [`Simulator`] for the protocol `S`.
 pub(super) struct TypedSimulator<'a, S: Subject> {
     terms: &'a TypedValueStore<S>,
-    /// The kind of each task that was randomly generated in the current run.
-    kinds: Rc<RefCell<Vec<usize>>>,
+    /// Each task that was randomly generated in the current run.
+    drawn: Rc<RefCell<Vec<DrawnTask>>>,
     simulation: Option<Simulation<S::Protocol, S::Client>>,
     checkers: Vec<(&'static str, HistoryCheckerOf<S>)>,
     hash_seed: Option<u64>,
@@ -227,7 +252,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
     pub(super) fn new(terms: &'a TypedValueStore<S>) -> Self {
         Self {
             terms,
-            kinds: Rc::default(),
+            drawn: Rc::default(),
             simulation: None,
             checkers: Vec::new(),
             hash_seed: None,
@@ -288,10 +313,10 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         let names = declared.all_operations(S::OPERATIONS.names);
         let mix = OperationWeights::new(&world.clients.mix);
         let limits = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
-        let kinds = Rc::clone(&self.kinds);
+        let tasks = Rc::clone(&self.drawn);
         Some(Rc::new(move |id, draw| {
-            let (kind, position) = (mix.draw(draw), kinds.borrow().len());
-            kinds.borrow_mut().push(kind);
+            let (kind, position) = (mix.draw(draw), tasks.borrow().len());
+            tasks.borrow_mut().push(DrawnTask { kind, random: draw.key() });
             let slot = RequestSlot { operation: names[kind], id, position, limits };
             let task = extension.draw(&slot, &declared, draw);
             if let Some(on_draw) = &on_draw {
@@ -308,7 +333,7 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
         on_draw: Option<ScriptLineCallback>,
         world: &EnvironmentSettings,
     ) -> Option<Rc<Workload<TaskOf<S>>>> {
-        self.kinds.borrow_mut().clear();
+        self.drawn.borrow_mut().clear();
         let next: Rc<Workload<TaskOf<S>>> = match load {
             TaskSource::Listed(tasks) => {
                 let task = |task: &TaskId| self.terms.task_of(*task).clone();
@@ -323,10 +348,10 @@ impl<'a, S: Subject> TypedSimulator<'a, S> {
             TaskSource::Drawn => {
                 let mix = OperationWeights::new(&world.clients.mix);
                 let scope = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };
-                let kinds = Rc::clone(&self.kinds);
+                let tasks = Rc::clone(&self.drawn);
                 Rc::new(move |id, draw| {
                     let kind = mix.draw(draw);
-                    kinds.borrow_mut().push(kind);
+                    tasks.borrow_mut().push(DrawnTask { kind, random: draw.key() });
                     let drawn = RequestGeneratorArgs::new(kind, scope, id, draw);
                     let task = (S::OPERATIONS.draw)(kind, scope, id, draw);
                     if let Some(on_draw) = &on_draw {
@@ -457,19 +482,13 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
     }
 
     fn operations(&self, show: &mut dyn FnMut(&OperationView<'_>)) {
-        let (log, kinds) = (self.simulation().request_log(), self.kinds.borrow());
-        for (place, operation) in self.simulation().history().operations().iter().enumerate() {
-            show(&OperationView {
-                id: operation.id,
-                asked: &operation.asked,
-                arrived: self.simulation().arrived(place),
-                invoked: operation.invoked,
-                ended: operation.ended,
-                outcome: operation.outcome.untyped(),
-                kind: log.tasks[place].and_then(|task| kinds.get(task as usize).copied()),
-                error: log.errors.get(place).and_then(Option::as_ref),
-            });
+        for index in 0..self.operation_count() {
+            show(&self.operation(index));
         }
+    }
+
+    fn continuation(&mut self) -> Option<&mut dyn Continuation> {
+        Some(self)
     }
 
     fn data_flow(&self, place: usize) -> DataFlow {

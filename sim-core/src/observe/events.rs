@@ -21,9 +21,9 @@ use crate::values::chance::DelayDistribution;
 use crate::values::fate::DeliveryOutcome;
 use crate::values::id::{ClientId, Endpoint, MachineId, NodeId, RequestId};
 
-pub use crate::observe::trace::NonDeliveryReason;
 #[doc(hidden)]
 pub use crate::observe::trace::Undelivered;
+pub use crate::observe::trace::{EndingPhase, NonDeliveryReason};
 pub use observer::Observer;
 pub use untyped::ObserverAdapter;
 #[doc(hidden)]
@@ -176,6 +176,11 @@ pub enum Event<'a> {
     Violated {
         /// The name of the violated property, and an explanation of the violation.
         violation: &'a Violation,
+    },
+    /// A phase of the run's ending begins.
+    Ending {
+        /// The phase.
+        phase: EndingPhase,
     },
 }
 

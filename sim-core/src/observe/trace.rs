@@ -137,6 +137,33 @@ pub trait TraceObserver<P: Protocol, C: Client<P>> {
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         let _ = (number, time, fingerprint);
     }
+
+    /// Called when a phase of the run's ending begins.
+    #[doc(hidden)]
+    fn ending(&mut self, time: Time, phase: EndingPhase) {
+        let _ = (time, phase);
+    }
+}
+
+/// A phase of the *ending*, in which a run continues after its scheduled end to show that the system still works.
+///
+/// ```
+/// use sim_core::events::{EndingPhase, Event};
+///
+/// let is_repair = |event: &Event<'_>| matches!(event, Event::Ending { phase: EndingPhase::Repairs });
+/// assert!(!is_repair(&Event::Ending { phase: EndingPhase::Begins }));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EndingPhase {
+    /// The workload, message loss and mere slowness stop. Crashes, pauses and cut links stay.
+    Begins,
+    /// Acknowledged writes are read back.
+    ReadBack,
+    /// Nodes and kinds of requests are tried under a light load.
+    Probes,
+    /// The remaining faults end.
+    Repairs,
 }
 
 /// The former name of [`TraceObserver`], kept for backward compatibility.
@@ -155,6 +182,10 @@ impl<P: Protocol, C: Client<P>, T: TraceObserver<P, C>> TraceObserver<P, C> for 
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.borrow_mut().event_over(number, time, fingerprint);
+    }
+
+    fn ending(&mut self, time: Time, phase: EndingPhase) {
+        self.borrow_mut().ending(time, phase);
     }
 }
 

@@ -1,5 +1,6 @@
 //! The conditions under which a protocol keeps its guarantees: see [`FaultModel`].
 
+use super::RequiredNodes;
 use crate::values::time::Duration;
 
 /// The conditions under which a protocol keeps its guarantees. A scenario with `swarm: all` injects
@@ -27,6 +28,11 @@ pub struct FaultModel {
     pub sizes: &'static [u32],
     /// The nodes that may fail permanently. Set by [`survives`](Self::survives).
     pub deaths: PermanentCrashTolerance,
+    /// The nodes that are enough to serve requests. Set by [`needs`](Self::needs).
+    pub required: Option<RequiredNodes>,
+    /// Whether `deaths` was set, rather than left at its default.
+    #[doc(hidden)]
+    pub declares_deaths: bool,
     /// Config values that replace the defaults during testing. Set by [`configured`](Self::configured).
     pub config: &'static [(&'static str, &'static str)],
     /// Config keys with alternative values to test. Set by [`varies`](Self::varies).
@@ -138,6 +144,8 @@ impl FaultModel {
         ]),
         sizes: &[],
         deaths: PermanentCrashTolerance::None,
+        required: None,
+        declares_deaths: false,
         config: &[],
         settings: &[],
         unanswered: &[],
@@ -182,7 +190,15 @@ impl FaultModel {
     /// Sets which nodes may stay down forever. By default, all nodes must recover.
     #[must_use]
     pub const fn survives(self, deaths: PermanentCrashTolerance) -> Self {
-        Self { deaths, ..self }
+        Self { deaths, declares_deaths: true, ..self }
+    }
+
+    /// Declares which nodes are enough to serve every request. If a run ends with these nodes up and connected, the system
+    /// must answer without the others. By default, this follows from [`survives`](Self::survives). Unlike that method, it
+    /// does not change the faults of a swarm.
+    #[must_use]
+    pub const fn needs(self, nodes: RequiredNodes) -> Self {
+        Self { required: Some(nodes), ..self }
     }
 
     /// Overrides config defaults that are unsuitable for testing. Each entry is a key and a value in scenario syntax.

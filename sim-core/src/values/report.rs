@@ -156,12 +156,17 @@ pub enum FailureKind {
     Livelock,
     /// The checker only gave a text.
     Unclassified,
+    /// The system no longer worked at the end of the run.
+    Stuck,
 }
 
 impl FailureKind {
     /// Identifies the [anomaly](Self::Anomaly) in which a read misses an earlier write.
     #[doc(hidden)]
     pub const STALE_READ: &'static str = "stale read";
+    /// Identifies the [anomaly](Self::Anomaly) in which no node returns an acknowledged write any longer.
+    #[doc(hidden)]
+    pub const LOST_WRITE: &'static str = "lost write";
 }
 
 /// Why a property was not checked.
@@ -226,6 +231,10 @@ pub enum ReasonKind {
     NothingToCheck,
     /// The checker could not decide for another reason, or only gave a text.
     Undecided,
+    /// The system no longer worked at the end of the run, but the scenario does not make that a violation.
+    Stuck,
+    /// An acknowledged write was lost, but the scenario does not make that a violation.
+    DataLoss,
 }
 
 impl ReasonKind {

@@ -187,6 +187,7 @@ impl From<RunOutcome> for RunReport {
             results,
             detected,
             evidence: SweepEvidence::default(),
+            ending: crate::run::ending::EndingReport::default(),
             warnings: Vec::new(),
             seed: outcome.seed,
             fingerprint: outcome.fingerprint,

@@ -21,6 +21,7 @@ mod counterexample;
 mod de;
 mod declared;
 mod empty_keys;
+pub mod ending;
 mod error;
 mod explicit;
 mod fault_spec;
@@ -151,6 +152,8 @@ pub struct CompiledScenario {
     pub is_schedule_optional: bool,
     /// Whether a sweep can pass even if its requests do not show that the system worked.
     pub is_evidence_optional: bool,
+    /// The settings for the ending of each run.
+    pub ending: ending::EndingSettings,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.

@@ -92,6 +92,15 @@ impl TrafficQueues {
         self.limits.bandwidth.is_some()
     }
 
+    pub(super) const fn stop_resets(&mut self) {
+        self.limits.resets = None;
+    }
+
+    pub(super) fn backlog_ends(&self) -> Time {
+        let links = self.links.values().map(|link| link.free);
+        links.chain(self.free.iter().copied()).max().unwrap_or(Time::ZERO)
+    }
+
     /// Whether nodes need time to process a message.
     pub(super) fn processes(&self) -> bool {
         self.limits.processing != DelayDistribution::NONE

@@ -6,7 +6,7 @@
 use std::fmt::Debug;
 use std::panic::Location;
 
-use super::{Effect, Event, Input, Message, Observer, ProcessView};
+use super::{Effect, EndingPhase, Event, Input, Message, Observer, ProcessView};
 use crate::contract::client::{Client, NodeResponse};
 use crate::contract::context;
 use crate::contract::protocol::Protocol;
@@ -136,6 +136,10 @@ impl<P: Protocol, C: Client<P>, F: Observer> TraceObserver<P, C> for ObserverAda
 
     fn event_over(&mut self, number: u64, time: Time, fingerprint: u64) {
         self.0.event_over(number, time, fingerprint);
+    }
+
+    fn ending(&mut self, time: Time, phase: EndingPhase) {
+        self.0.happened(time, &Event::Ending { phase });
     }
 }
 

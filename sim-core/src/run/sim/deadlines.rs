@@ -95,6 +95,13 @@ impl Deadlines {
         self.open_goals();
     }
 
+    /// Removes all deadlines.
+    pub(super) fn stop(&mut self) {
+        self.goals.clear();
+        self.reply_within = None;
+        self.open_goals();
+    }
+
     /// Restarts all deadlines from `now`. Called when a fault that was not scheduled in advance begins or ends.
     pub(super) fn fault_changed(&mut self, now: Time) {
         if now <= self.last_fault {

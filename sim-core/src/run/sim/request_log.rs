@@ -12,6 +12,8 @@ pub(crate) struct RequestLog {
     generated: u32,
     /// For each operation, the index of its task among those of the workload, or `None` if it came from the script.
     pub(crate) tasks: Vec<Option<u32>>,
+    /// The index of each scripted operation, with its line of the script.
+    pub(super) lines: Vec<(usize, u32)>,
     /// The error reply to each operation. This list ends at the last operation that has one.
     pub(crate) errors: Vec<Option<ErrorReply>>,
 }
@@ -23,6 +25,12 @@ impl RequestLog {
         self.generated - 1
     }
 
+    /// Returns the line of the script that an operation came from, if any.
+    pub(super) fn line_of(&self, operation: usize) -> Option<usize> {
+        let index = self.lines.binary_search_by_key(&operation, |entry| entry.0).ok()?;
+        Some(self.lines[index].1 as usize)
+    }
+
     #[cold]
     pub(super) fn set_error(&mut self, operation: usize, error: ErrorReply) {
         self.errors.resize(self.errors.len().max(operation + 1), None);
@@ -32,6 +40,7 @@ impl RequestLog {
     pub(super) fn clear(&mut self) {
         self.generated = 0;
         self.tasks.clear();
+        self.lines.clear();
         self.errors.clear();
     }
 }

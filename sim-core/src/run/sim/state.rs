@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::mem::{swap, take};
 
 use super::CrashLimit;
+use super::continuation::EndingState;
 use super::deadlines::Deadlines;
 use super::request_log::RequestLog;
 use super::swap::ReplySwapper;
@@ -43,6 +44,7 @@ pub(super) struct RunState {
     /// The history index and arrival time of each operation that had to wait before it was invoked.
     pub(super) late: Vec<(usize, Time)>,
     pub(super) requests: RequestLog,
+    pub(super) ending: EndingState,
     pub(super) begins_when_free: bool,
     pub(super) deadlines: Deadlines,
     /// The last time at which a fault actually began or ended. Deadlines count from the last time at which one could.
@@ -132,6 +134,7 @@ impl RunState {
             positions: LinkCounters::new(),
             late: Vec::new(),
             requests: RequestLog::default(),
+            ending: EndingState::new(world.nodes),
             begins_when_free: false,
             deadlines: Deadlines::new(&world, reply_within),
             last_fault: Time::ZERO,

@@ -8,6 +8,7 @@ mod caveats;
 pub(crate) mod chained;
 mod checks;
 pub mod editable;
+pub mod ending;
 pub mod explicit_choices;
 pub(crate) mod exploration;
 pub mod file_hashes;

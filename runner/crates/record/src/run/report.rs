@@ -6,6 +6,7 @@ use sim_core::{MachineId, RequestId, Time};
 
 use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
+use crate::run::ending::EndingReport;
 use crate::run::outcome::OperationStats;
 use crate::run::signature::FailureGroupKey;
 use crate::verdict::evidence::SweepEvidence;
@@ -38,6 +39,9 @@ pub struct RunReport {
     pub readings: Vec<MeasuredValue>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
+    /// What happened after the scheduled end. The fingerprint, counters and measurements do not include that.
+    #[doc(hidden)]
+    pub ending: EndingReport,
     pub(crate) detected: DetectionPoint,
     /// What the requests show about whether the system worked. Replays and variations of a run leave this empty.
     pub(crate) evidence: SweepEvidence,
@@ -137,6 +141,7 @@ impl RunReport {
             operations: OperationStats::default(),
             readings: Vec::new(),
             taken: Vec::new(),
+            ending: EndingReport::default(),
             detected: DetectionPoint { time: Time::ZERO, event: 1, machine: None },
             evidence: SweepEvidence::default(),
         }

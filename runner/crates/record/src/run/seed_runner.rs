@@ -218,6 +218,7 @@ impl<'a> SeedRunner<'a> {
             warnings,
             detected,
             evidence: SweepEvidence::default(),
+            ending: crate::run::ending::EndingReport::default(),
             culprit: None,
             signature: None,
             coverage: None,

@@ -38,6 +38,9 @@ impl TriggeredFaultState {
 impl RunState {
     /// Recomputes the summary of which traps can currently fire. This must only be called between steps.
     pub(in crate::run::sim) fn arm_traps(&mut self) {
+        if self.ending.has_begun {
+            return;
+        }
         let mut mid_step = std::mem::take(&mut self.armed.mid_step);
         mid_step.clear();
         let mut armed = ArmedTraps { mid_step, expires: Time::MAX, ..ArmedTraps::default() };

@@ -1,0 +1,5 @@
+//! The ending of a run.
+
+mod report;
+
+pub use self::report::{EndingRemark, EndingReport};

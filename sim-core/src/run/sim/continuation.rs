@@ -1,0 +1,179 @@
+//! Lets a run continue after its scheduled end. The caller decides what happens there, one [`EndingStep`] at a time.
+
+use std::collections::VecDeque;
+
+use super::traps::ArmedTraps;
+use super::{Event, RunState, Simulation};
+use crate::contract::client::Client;
+use crate::contract::protocol::Protocol;
+use crate::environment::fault::{Fault, FaultKind, FaultOrigin, PlannedFault};
+use crate::environment::network::{EndpointIndex, Link};
+use crate::observe::trace::EndingPhase;
+use crate::run::node::Node;
+use crate::values::id::{ClientId, NodeId, RequestId};
+use crate::values::time::Time;
+
+/// Something that the ending of a run does. Each step is an event, so observers see it and its panics are caught.
+///
+/// ```
+/// use sim_core::{engine::EndingStep, events::EndingPhase, fault::FaultKind};
+///
+/// let repair = [EndingStep::Phase(EndingPhase::Repairs), EndingStep::Inject(FaultKind::Heal)];
+/// assert_ne!(repair[0], repair[1]);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum EndingStep {
+    /// Announces a phase. [`EndingPhase::Begins`] must be the first step. It stops the workload, the script, message loss
+    /// and the deadlines of liveness properties, and keeps further faults from beginning.
+    Phase(EndingPhase),
+    /// Applies a fault, such as a restart.
+    Inject(FaultKind),
+    /// Ends the fault with this index.
+    EndFault(u32),
+    /// Starts the task that a client has been given.
+    StartTask(ClientId),
+    /// Loses the next reply to a client.
+    LoseReply(ClientId),
+}
+
+/// What the engine records about clients and nodes for the ending.
+///
+/// ```
+/// let activity = sim_core::engine::Activity::default();
+/// assert!(activity.requests.is_empty() && !activity.has_lost_reply);
+/// ```
+#[non_exhaustive]
+#[derive(Default, Debug)]
+pub struct Activity {
+    /// For each node, when it last responded to a client that was waiting.
+    pub last_response: Vec<Option<Time>>,
+    /// For each node, when it last sent a message to another node during the ending.
+    pub last_message: Vec<Option<Time>>,
+    /// The sender and the receiver of each request of the ending.
+    pub requests: Vec<(ClientId, NodeId)>,
+    /// The indexes of the operations that completed during the ending.
+    pub completed: Vec<usize>,
+    /// Whether a client timed out although a node had replied to it.
+    pub has_lost_reply: bool,
+    /// Whether a request was replied to more than once.
+    pub has_repeated_reply: bool,
+}
+
+/// The state of a run's ending.
+#[derive(Default)]
+pub(super) struct EndingState {
+    pub(super) has_begun: bool,
+    pub(super) activity: Activity,
+    pub(super) loses_reply_to: Option<ClientId>,
+    /// The steps that have an event in the queue, oldest first.
+    steps: VecDeque<EndingStep>,
+}
+
+impl EndingState {
+    pub(super) fn new(nodes: u32) -> Self {
+        let mut state = Self::default();
+        state.activity.last_response.resize(nodes as usize, None);
+        state
+    }
+}
+
+impl<P: Protocol, C: Client<P>> Simulation<P, C> {
+    pub(crate) fn queue_ending_step(&mut self, step: EndingStep) {
+        self.state.ending.steps.push_back(step);
+        self.queue.push_first(self.state.now, Event::Ending);
+    }
+
+    pub(crate) const fn set_end(&mut self, end: Time) {
+        self.state.world.end = end;
+    }
+
+    pub(crate) const fn activity(&self) -> &Activity {
+        &self.state.ending.activity
+    }
+
+    pub(crate) fn node(&self, node: NodeId) -> &Node<P> {
+        &self.nodes[node.index()]
+    }
+
+    pub(crate) fn delivers(&self, from: NodeId, to: NodeId) -> bool {
+        self.state.network.delivers(Link { from: EndpointIndex(from.0), to: EndpointIndex(to.0) })
+    }
+
+    pub(crate) fn backlog_ends(&self) -> Time {
+        self.state.network.backlog_ends()
+    }
+
+    #[cold]
+    pub(super) fn take_ending_step(&mut self) {
+        match self.state.ending.steps.pop_front().expect("each event has its step") {
+            EndingStep::Phase(phase) => self.begin_phase(phase),
+            EndingStep::Inject(kind) => {
+                let fault = self.state.add_fault(kind);
+                self.begin_fault(fault);
+            }
+            EndingStep::EndFault(fault) => {
+                self.end_fault(fault);
+                self.state.faults[fault as usize] = None;
+                self.state.last_fault = self.state.now;
+            }
+            EndingStep::StartTask(client) => self.start_queued_tasks(client),
+            EndingStep::LoseReply(client) => self.state.ending.loses_reply_to = Some(client),
+        }
+    }
+
+    fn begin_phase(&mut self, phase: EndingPhase) {
+        if let Some(trace) = &mut self.trace {
+            trace.ending(self.state.now, phase);
+        }
+        if phase == EndingPhase::Begins {
+            self.state.begin_ending();
+            (self.workload, self.scheduler) = (None, None);
+            self.stop_clients();
+            for node in &mut self.nodes {
+                node.pending_crash = None;
+            }
+            self.update_hooks();
+        }
+    }
+}
+
+impl RunState {
+    fn begin_ending(&mut self) {
+        self.ending.has_begun = true;
+        self.ending.activity.last_message.resize(self.world.nodes as usize, None);
+        self.world.until.clear();
+        self.deadlines.stop();
+        self.network.stop_losses();
+        self.swap = self.swap.take().filter(|swap| swap.done().is_some());
+        self.armed = ArmedTraps::default();
+        self.armed.expires = Time::MAX;
+        for fault in &mut self.faults {
+            fault.take_if(|fault| fault.at > self.now);
+        }
+    }
+
+    /// Adds a fault that begins now, and returns its index.
+    fn add_fault(&mut self, kind: FaultKind) -> u32 {
+        let index = u32::try_from(self.faults.len()).expect("a run has fewer than 2³² faults");
+        let fault = Fault { at: self.now, until: None, kind };
+        self.faults.push(Some(PlannedFault::from_released(fault.clone(), FaultOrigin::Triggered)));
+        self.world.faults.push(fault);
+        self.last_fault = self.now;
+        index
+    }
+
+    /// During the ending, returns control to the caller once the current instant is over.
+    #[inline]
+    pub(super) const fn pause_ending(&mut self) {
+        if self.ending.has_begun {
+            self.world.end = self.now;
+        }
+    }
+
+    /// Records a reply that a node sends. `last` is the previous request of the same client that got one.
+    #[inline]
+    pub(super) fn record_reply(&mut self, id: RequestId, last: &mut Option<RequestId>) {
+        self.ending.activity.has_repeated_reply |= last.replace(id) == Some(id);
+    }
+}
