@@ -286,8 +286,8 @@ pub trait Subject: 'static {
         let _ = (process, highlights);
     }
 
-    /// Returns what an operation wrote and read. A sweep that checks histories is inconclusive if no write took effect,
-    /// or if no read returned written data. By default, this is derived from [`OperationTable::reading`].
+    /// Returns what an operation wrote and read. This stands in for the counts of a checker that does not report what it
+    /// [verified](crate::check::HistoryChecker::verified). By default, this is derived from [`OperationTable::reading`].
     #[must_use]
     fn data_flow(
         id: RequestId,

@@ -5,7 +5,7 @@ use std::fmt;
 
 use sim_core::check::consistency::CommitStatus;
 use sim_core::check::workload::CounterChecker;
-use sim_core::check::{HistoryChecker, HistoryVerdict};
+use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, FailureKind, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -140,6 +140,25 @@ impl HistoryChecker<Request, Reply> for CounterReadChecker {
             let requests = finding.among.iter().map(|&place| checked[place as usize].id);
             Evidence::new(FailureKind::WrongReply, text).with_requests(requests).into()
         })
+    }
+
+    fn verified(&self, history: &History<Request, Reply>) -> Option<Verified> {
+        let (mut verified, mut largest_amount, mut largest_sum) = (Verified::NOTHING, 1, 0);
+        for operation in history.operations() {
+            match operation.asked {
+                Request::Add(amount) => {
+                    verified.count_write(matches!(operation.outcome, Outcome::Ok(_)));
+                    largest_amount = amount.max(largest_amount);
+                }
+                Request::Read => verified.reads += 1,
+            }
+            if let Outcome::Ok(Reply::Value(sum)) = operation.outcome {
+                largest_sum = sum.max(largest_sum);
+            }
+        }
+        // A sum does not say which additions it includes, but it takes at least this many.
+        verified.observed_writes = largest_sum.div_ceil(largest_amount);
+        Some(verified)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Debug;
 
-use sim_core::check::{HistoryChecker, HistoryVerdict};
+use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 
@@ -34,6 +34,10 @@ impl<O: Debug, R: Debug> HistoryChecker<O, R> for ReplyKindChecker<O, R> {
             }
         }
         self.check.evaluate(history)
+    }
+
+    fn verified(&self, history: &History<O, R>) -> Option<Verified> {
+        self.check.verified(history)
     }
 }
 

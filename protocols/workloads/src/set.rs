@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use sim_core::check::{HistoryChecker, HistoryVerdict};
+use sim_core::check::{HistoryChecker, HistoryVerdict, Verified};
 use sim_core::history::{History, Operation, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{OperationTable, Property, Subject};
@@ -145,6 +145,22 @@ impl HistoryChecker<Request, Reply> for SetReadChecker {
             Some(Evidence::wrong_reply(read.id, text).with_requests([add.id]))
         });
         violation.map_or(PropertyResult::Held, PropertyResult::Violated)
+    }
+
+    fn verified(&self, history: &History<Request, Reply>) -> Option<Verified> {
+        let mut verified = Verified::NOTHING;
+        for operation in history.operations() {
+            match operation.asked {
+                Request::Add(_) => {
+                    verified.count_write(matches!(operation.outcome, Outcome::Ok(_)))
+                }
+                Request::Read => verified.reads += 1,
+            }
+            if let Outcome::Ok(Reply::Elements(found)) = &operation.outcome {
+                verified.observed_writes = verified.observed_writes.max(found.len() as u64);
+            }
+        }
+        Some(verified)
     }
 }
 

@@ -34,6 +34,7 @@ mod anomaly;
 mod bits;
 mod counterexample;
 mod memo;
+mod observed;
 mod partition;
 mod plan;
 mod problem;
@@ -61,7 +62,7 @@ pub use self::register::RegisterAccess;
 use self::register::{Decision, Limits, RegisterHistory};
 use self::search::{ContinueCallback, DeadEnd, STALL_LIMIT, Search, SearchOutcome};
 use self::trial::{SearchBuffers, SubhistoryChecker};
-use crate::check::{CheckLimits, HistoryChecker, HistoryVerdict};
+use crate::check::{CheckLimits, HistoryChecker, HistoryVerdict, Verified};
 use crate::observe::history::{History, Operation};
 use crate::values::report::{PropertyResult, ReasonKind};
 
@@ -178,6 +179,8 @@ pub struct Checker<M: Model> {
     trials: SearchBuffers<M::State>,
     /// The indexes in `partition` of the keys that have no verdict yet.
     open: Vec<usize>,
+    /// What the last evaluation verified.
+    verified: Verified,
 }
 
 /// The result of one attempt to linearize a key.
@@ -213,6 +216,7 @@ impl<M: Model> Checker<M> {
             search: Search::default(),
             trials: SearchBuffers::default(),
             open: Vec::new(),
+            verified: Verified::NOTHING,
         }
     }
 
@@ -489,11 +493,19 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
     ) -> PropertyResult {
         let (own, budget) = (self.budget, limits.configurations.unwrap_or(self.budget));
         self.budget = budget;
-        let verdict = self.check_while(history, limits.should_continue);
+        let operations = history.operations();
+        let mut verified = observed::attempts::<M>(operations);
+        let verdict = self.check_keys(operations, limits.should_continue, &mut |order| {
+            observed::count::<M>(operations, order, &mut verified);
+        });
+        self.verified = verified;
         self.budget = own;
         match verdict {
             Verdict::Linearizable => PropertyResult::Held,
-            Verdict::Violated(counterexample) => counterexample.evidence().into(),
+            Verdict::Violated(mut counterexample) => {
+                counterexample.add_source::<M>(operations);
+                counterexample.evidence().into()
+            }
             Verdict::Unknown { explored } => PropertyResult::not_checked(
                 ReasonKind::CheckerBudget,
                 format!(
@@ -502,6 +514,10 @@ impl<M: Model> HistoryChecker<M::Operation, M::Result> for Checker<M> {
                 ),
             ),
         }
+    }
+
+    fn verified(&self, _: &History<M::Operation, M::Result>) -> Option<Verified> {
+        Some(self.verified)
     }
 }
 

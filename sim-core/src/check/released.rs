@@ -32,7 +32,7 @@ pub mod isolation {
     #[doc(hidden)]
     pub use crate::check::consistency::ReadingOf;
     use crate::check::consistency::{self, ListAppendChecker, RequiredOrder};
-    use crate::check::{HistoryChecker, HistoryVerdict};
+    use crate::check::{HistoryChecker, HistoryVerdict, Verified};
     use crate::observe::history::History;
     use crate::values::report::PropertyResult;
 
@@ -90,6 +90,10 @@ pub mod isolation {
 
         fn evaluate(&mut self, history: &History<O, R>) -> PropertyResult {
             self.0.evaluate(history)
+        }
+
+        fn verified(&self, history: &History<O, R>) -> Option<Verified> {
+            self.0.verified(history)
         }
     }
 }

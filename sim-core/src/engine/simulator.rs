@@ -11,7 +11,7 @@ use super::drawn::RequestGeneratorArgs;
 use super::missing_methods::MissingMethods;
 use super::plan::{RunPlan, ScriptLineCallback, TaskCallback, TaskId, TaskSource};
 use super::value_store::TypedValueStore;
-use crate::check::{CheckLimits, HistoryVerdict, Violation, builtin};
+use crate::check::{CheckLimits, HistoryVerdict, Verified, Violation, builtin};
 use crate::contract::client::ErrorReply;
 use crate::contract::protocol::Protocol;
 use crate::environment::world::EnvironmentSettings;
@@ -149,6 +149,12 @@ pub trait Simulator {
     fn evaluate_within(&mut self, property: &str, limits: CheckLimits<'_>) -> PropertyResult {
         let _ = limits;
         self.evaluate(property)
+    }
+    /// Returns what the checker of `property` verified, after it has accepted the history. See
+    /// [`HistoryChecker::verified`](crate::check::HistoryChecker::verified).
+    fn verified(&self, property: &str) -> Option<Verified> {
+        let _ = property;
+        None
     }
     /// Returns this run's value for the protocol-defined quantity called `name`.
     fn quantity(&self, name: &str) -> Option<MetricValue>;
@@ -527,6 +533,11 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let judgement = judge.evaluate_within(self.simulation().history(), limits);
         self.checkers.push((name, judge));
         judgement
+    }
+
+    fn verified(&self, property: &str) -> Option<Verified> {
+        let (_, checker) = self.checkers.iter().find(|(name, _)| *name == property)?;
+        checker.verified(self.simulation().history())
     }
 
     fn quantity(&self, name: &str) -> Option<MetricValue> {

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use super::counterexample::Counterexample;
 use super::{Access, CommitStatus, ConsistencyModel, RequiredOrder, TransactionHistory, Verdict};
-use crate::check::{HistoryChecker, HistoryVerdict};
+use crate::check::{HistoryChecker, HistoryVerdict, Verified};
 use crate::observe::history::{self, GenericOperation, History, Operation, Outcome, Value};
 use crate::values::id::RequestId;
 use crate::values::report::{PropertyResult, ReasonKind};
@@ -66,6 +66,8 @@ pub struct ListAppendChecker<O, R> {
     level: ConsistencyModel,
     required_order: RequiredOrder,
     reading: OperationConverter<O, R>,
+    /// What the last evaluation verified.
+    verified: Verified,
 }
 
 /// The former name of [`ListAppendChecker`], kept for backward compatibility.
@@ -80,7 +82,7 @@ impl<O, R> ListAppendChecker<O, R> {
         required_order: RequiredOrder,
         reading: OperationConverter<O, R>,
     ) -> Self {
-        Self { level, required_order, reading }
+        Self { level, required_order, reading, verified: Verified::NOTHING }
     }
 }
 
@@ -98,7 +100,10 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
         let record = |operation| TransactionRecord::of(operation, self.reading);
         let mut lists = ListInterner::default();
         match lists.judge(&mut operations.iter().map(record), self.level, self.required_order) {
-            Verdict::Holds => PropertyResult::Held,
+            Verdict::Holds => {
+                self.verified = lists.verified;
+                PropertyResult::Held
+            }
             Verdict::Violated(found) => {
                 let in_cycle = found.cycle.iter().flat_map(|edge| [edge.from, edge.to]);
                 let mut records = BTreeMap::new();
@@ -119,6 +124,10 @@ impl<O: fmt::Debug, R: fmt::Debug> HistoryChecker<O, R> for ListAppendChecker<O,
             ),
             Verdict::Unknown(why) => PropertyResult::not_checked(ReasonKind::Precondition, why),
         }
+    }
+
+    fn verified(&self, _: &History<O, R>) -> Option<Verified> {
+        Some(self.verified)
     }
 }
 
@@ -154,7 +163,10 @@ impl TransactionRecord {
 
 /// Assigns numeric IDs to the lists in a history and to their values. The lists are keyed by name.
 #[derive(Default)]
-pub(super) struct ListInterner(BTreeMap<Value, InternedList>);
+pub(super) struct ListInterner {
+    lists: BTreeMap<Value, InternedList>,
+    verified: Verified,
+}
 
 /// The numeric IDs assigned to one list and to its values.
 #[derive(Default)]
@@ -166,6 +178,8 @@ struct InternedList {
     /// read usually starts with the same values.
     latest: Vec<Value>,
     numbers: Vec<u32>,
+    /// The most values of other transactions that one read returned.
+    observed: usize,
 }
 
 impl ListInterner {
@@ -211,6 +225,7 @@ impl ListInterner {
         {
             match access {
                 history::Access::Append { object, value } => {
+                    self.verified.count_write(record.fate == CommitStatus::Committed);
                     let list = self.list(object);
                     numbered.push((list.number, Some(list.append(value)?), Vec::new()));
                 }
@@ -219,9 +234,16 @@ impl ListInterner {
                 {
                     let values = values(found).ok_or("read a value that is not a list")?;
                     let list = self.list(object);
+                    let own = numbered.iter().filter(|(number, appended, _)| {
+                        *number == list.number && appended.is_some()
+                    });
+                    let new = values.len().saturating_sub(own.count() + list.observed);
+                    list.observed += new;
                     numbered.push((list.number, None, list.read(values)));
+                    self.verified.observed_writes += new as u64;
+                    self.verified.reads += 1;
                 }
-                history::Access::Read { .. } => {}
+                history::Access::Read { .. } => self.verified.reads += 1,
                 history::Access::Write { .. } => {
                     return Err(
                         "writes to a register, and reads cannot reveal the order of such writes",
@@ -239,21 +261,21 @@ impl ListInterner {
     }
 
     fn list(&mut self, name: &Value) -> &mut InternedList {
-        let number = self.0.len() as u32;
-        self.0
+        let number = self.lists.len() as u32;
+        self.lists
             .entry(name.clone())
             .or_insert_with(|| InternedList { number, ..InternedList::default() })
     }
 
     /// Looks up a list's name by ID.
     pub(super) fn name(&self, object: Option<u32>) -> &Value {
-        let found = self.0.iter().find(|(_, list)| Some(list.number) == object);
+        let found = self.lists.iter().find(|(_, list)| Some(list.number) == object);
         found.map_or(&Value::Nil, |(name, _)| name)
     }
 
     /// Looks up a value in a list by ID.
     pub(super) fn value(&self, list: &Value, value: Option<u32>) -> &Value {
-        let found = self.0[list].values.iter().find(|(_, (number, _))| Some(*number) == value);
+        let found = self.lists[list].values.iter().find(|(_, (number, _))| Some(*number) == value);
         found.map_or(&Value::Nil, |(value, _)| value)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::Model;
+use super::{Model, RegisterAccess};
 use crate::check::rows::{COLUMNS, ColumnWidths, OperationRow, fit};
 use crate::observe::history::{HistoryTimestamp, Operation, Outcome};
 use crate::values::id::RequestId;
@@ -204,6 +204,32 @@ fn entry<O: fmt::Debug, R: fmt::Debug>(operation: &Operation<O, R>) -> Formatted
 }
 
 impl Counterexample {
+    /// Adds the write whose value a stale read returned. A minimal window omits it, because a window may start in any
+    /// earlier state, but a reader needs it to see that the value was overwritten.
+    pub(super) fn add_source<M: Model>(
+        &mut self,
+        operations: &[Operation<M::Operation, M::Result>],
+    ) {
+        let access = |operation: &Operation<M::Operation, M::Result>| {
+            M::register_access(&operation.asked, operation.outcome.result())
+        };
+        let (earlier, rest) =
+            operations.split_at(operations.partition_point(|it| it.invoked < self.stuck.invoked));
+        // A read that conflicts with no other operation has no possible source.
+        let Some(read) = rest.first().filter(|_| self.window.len() > 1) else { return };
+        let Some(RegisterAccess::Read(value)) = access(read) else { return };
+        let source = earlier.iter().rfind(|write| {
+            write.outcome != Outcome::Refused
+                && M::key(&write.asked) == M::key(&read.asked)
+                && matches!(access(write), Some(RegisterAccess::Write(new) | RegisterAccess::Swap { new, .. }) if new == value)
+        });
+        if let Some(source) = source
+            && let Err(place) = self.window.binary_search_by_key(&source.invoked, |it| it.invoked)
+        {
+            self.window.insert(place, entry(source));
+        }
+    }
+
     /// The operations of the window that are displayed.
     pub(super) fn shown(&self) -> &[FormattedOperation] {
         &self.window[self.window.len().saturating_sub(SHOWN)..]

@@ -5,7 +5,8 @@ use super::{Access, GenericOperation, Value};
 /// What one operation wrote and read.
 ///
 /// A history in which nothing was written, or in which no read returned written data, satisfies every consistency
-/// model. The runner uses this type to detect such histories.
+/// model. The runner uses this type to detect such histories if a checker does not report what it
+/// [verified](crate::check::HistoryChecker::verified).
 ///
 /// ```
 /// use sim_core::history::DataFlow;
@@ -23,7 +24,7 @@ pub struct DataFlow {
     pub wrote_data: bool,
     /// Whether the operation tried to read.
     pub is_read: bool,
-    /// Whether a read returned something other than the initial state.
+    /// Whether a read returned data that another operation wrote.
     pub found_data: bool,
 }
 
@@ -51,10 +52,16 @@ impl DataFlow {
         match (&operation.accesses, operation.function) {
             // A compare-and-set whose condition is not met does not return what it read.
             (_, "cas") if !write.wrote_data => write,
-            (Some(accesses), _) => accesses.iter().fold(Self::OTHER, |flow, access| match access {
-                Access::Read { found, .. } => flow | read(found),
-                Access::Write { .. } | Access::Append { .. } => flow | write,
-            }),
+            (Some(accesses), _) => accesses.iter().enumerate().fold(
+                Self::OTHER,
+                |flow, (index, access)| match access {
+                    Access::Read { object, found } => {
+                        let is_observed = |found| is_from_others(object, found, &accesses[..index]);
+                        flow | Self::read(found.as_ref().is_some_and(is_observed))
+                    }
+                    Access::Write { .. } | Access::Append { .. } => flow | write,
+                },
+            ),
             (None, "write" | "cas") => write,
             (None, "read") => read(&operation.found),
             (None, _) if operation.found.as_ref().is_some_and(is_data) => Self::read(true),
@@ -82,5 +89,37 @@ fn is_data(value: &Value) -> bool {
         Value::Nil | Value::Number(0) => false,
         Value::List(values) => !values.is_empty(),
         Value::Number(_) | Value::Name(_) => true,
+    }
+}
+
+/// Whether a read found data that the `earlier` accesses of its own transaction do not account for.
+fn is_from_others(read: &Value, found: &Value, earlier: &[Access]) -> bool {
+    let mut appended = 0;
+    for access in earlier {
+        match access {
+            Access::Write { object, .. } if object == read => return false,
+            Access::Append { object, .. } if object == read => appended += 1,
+            _ => {}
+        }
+    }
+    match found {
+        Value::List(values) => values.len() > appended,
+        other => is_data(other),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_transaction_does_not_observe_itself() {
+        let [x, y, value] = [1, 2, 7].map(Value::Number);
+        let write = [Access::Write { object: x.clone(), value: value.clone() }];
+        assert!(!is_from_others(&x, &value, &write));
+        assert!(is_from_others(&y, &value, &write));
+        let append = [Access::Append { object: x.clone(), value: value.clone() }];
+        assert!(!is_from_others(&x, &Value::List(vec![value.clone()]), &append));
+        assert!(is_from_others(&x, &Value::List(vec![Value::Number(6), value]), &append));
     }
 }
