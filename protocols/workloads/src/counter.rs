@@ -15,6 +15,7 @@ use sim_protocol_parts::client::ReadWriteRequest;
 use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
 use crate::history::{ReadFreshness, ReplyKindChecker, answered_at, describe_operation};
+pub use crate::read_back::{counter_accesses as data_accesses, read_counter as read_request};
 
 /// A request to the counter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -9,6 +9,8 @@ use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::{Command as Request, Key, OPERATIONS, Output as Reply};
 use sim_protocol_parts::kv::{Kv, linearizability};
 use sim_protocol_parts::machine::StateMachine as _;
+#[doc(inline)]
+pub use sim_protocol_parts::read_back::get as read_request;
 
 use crate::WorkloadSubject;
 pub use crate::convergence::converges;

@@ -9,7 +9,9 @@
 //! - `OPERATIONS` parses the requests in a `script`, and generates random requests.
 //! - A state machine type, such as `StateMachine`, is a sequential implementation of the data type. A protocol
 //!   can use it as its replicated state machine.
-//! - Each function returns a property that a protocol can claim to guarantee, such as [`register::linearizable`].
+//! - `read_request` lets the ending of a run read the data back, together with `data_accesses` for a counter or a set.
+//!   `#[derive(Subject)]` uses them.
+//! - Each other function returns a property that a protocol can claim to guarantee, such as [`register::linearizable`].
 //!
 //! ```
 //! use sim_workloads::prelude::*;
@@ -55,6 +57,7 @@ pub mod transactions;
 mod convergence;
 mod history;
 mod numbers;
+mod read_back;
 #[cfg(test)]
 mod testing;
 
@@ -98,7 +101,7 @@ pub mod prelude {
     pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
     pub use sim_core::subject::{
         Described, FaultClass, FaultModel, Flaws, Named, PermanentCrashTolerance, Points, Property,
-        Roles, Subject,
+        Readiness, RequiredNodes, Roles, Subject,
     };
     pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 

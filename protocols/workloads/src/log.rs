@@ -18,6 +18,7 @@ use crate::WorkloadSubject;
 pub use crate::convergence::converges;
 use crate::history::ReplyKindChecker;
 use crate::numbers;
+pub use crate::read_back::read_log as read_request;
 
 /// A request to the log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -11,6 +11,7 @@ use sim_protocol_parts::kv::{self, Command, Key, Output, linearizability, parse_
 
 use crate::WorkloadSubject;
 pub use crate::convergence::converges;
+pub use crate::read_back::read_register as read_request;
 
 /// A request to the register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -15,6 +15,7 @@ use crate::WorkloadSubject;
 use crate::convergence::{AcknowledgedUpdates, Convergence, Replica};
 use crate::history::{ReadFreshness, ReplyKindChecker, answered_at, describe_operation};
 use crate::numbers;
+pub use crate::read_back::{read_set as read_request, set_accesses as data_accesses};
 
 /// A request to the set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

@@ -14,6 +14,8 @@ use sim_core::check::HistoryChecker;
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
 use sim_core::subject::Property;
 pub use sim_protocol_parts::kv::Key;
+#[doc(inline)]
+pub use sim_protocol_parts::read_back::transaction as read_request;
 use sim_protocol_parts::transactions::consistent;
 pub use sim_protocol_parts::transactions::{
     List, OPERATIONS, ReadResults as Reply, Transaction as Request,

@@ -11,7 +11,7 @@ pub use sim_core::id::{ClientId, NodeSet};
 pub use sim_core::protocol::{MessageKindId, Never, RecoveredRecords, SyncOutcome, Tag};
 pub use sim_core::subject::{
     Described, FaultClass, FaultModel, Flaws, Named, OperationTable, PermanentCrashTolerance,
-    Points, Property, Roles, Subject,
+    Points, Property, Readiness, RequiredNodes, Roles, Subject,
 };
 pub use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 pub use sim_workloads::{Replica, StickyClient};

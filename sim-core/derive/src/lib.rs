@@ -8,6 +8,7 @@
 
 mod attributes;
 mod described;
+mod ending;
 mod flaws;
 mod named;
 mod subject;
@@ -97,6 +98,9 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `flaws` | An enum that derives `Flaws`. | none |
 /// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
 /// | `fault_model_for` | A function that returns the `FaultModel` of a configured `&Cluster`. | returns `fault_model` |
+/// | `is_failure` | A function that returns whether a `&Reply` reports a failure. | none does |
+/// | `readiness` | A function that returns the `Readiness` of a node. | always ready |
+/// | `data_accesses`, `read_request` | Functions for these methods of `Subject`, with which a run reads its data back. | the workload's |
 /// | `protocol` | The type that implements `Protocol`, such as `Process<Self>` for an async node. | `Self` |
 /// | `client` | A type that implements `Client`. | `SingleReplyClient<Self>` |
 /// | `explore` | No value. Enables `sim explore`; the type must derive `Clone`, `PartialEq`, `Eq` and `Hash`. | off |

@@ -9,10 +9,12 @@ use syn::parse::{Parse, ParseStream};
 use syn::{DeriveInput, Error, Ident, LitStr, Path, Result, Token, Type, bracketed};
 
 use crate::attributes::{first_paragraph, of_name, snake_case};
+use crate::ending::EndingMethod;
 
 const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `always`, `eventually`, \
     `invariants`, `liveness`, `properties`, `messages`, `timers`, `roles`, `points`, `sites`, \
-    `flaws`, `fault_model`, `fault_model_for`, `protocol`, `client` or `explore`";
+    `flaws`, `fault_model`, `fault_model_for`, `is_failure`, `readiness`, `data_accesses`, \
+    `read_request`, `protocol`, `client` or `explore`";
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
@@ -120,12 +122,15 @@ impl Options {
                 const EXPLORE: ::core::option::Option<#subject::ExploreOf<Self>> =
                     ::core::option::Option::Some(#explore::Exploration::of);
             }),
-            _ => return Err(key.error(format!("unknown key `{word}`; expected {KEYS}"))),
+            _ => match EndingMethod::all().iter().find(|method| method.name == word) {
+                Some(method) => self.constants.push(method.calling(&expression(key.value()?)?)),
+                None => return Err(key.error(format!("unknown key `{word}`; expected {KEYS}"))),
+            },
         }
         Ok(())
     }
 
-    /// Adds the operations and properties of the workload.
+    /// Adds the operations and properties of the workload, and the methods that read its data back.
     fn resolve_workload(&mut self) -> Result<()> {
         let Some(workload) = &self.workload else {
             let message = "`guarantees` needs a workload, such as `workload = register`";
@@ -144,6 +149,9 @@ impl Options {
             return Err(Error::new_spanned(workload, message));
         }
         self.constants.push(operations(&quote!(#workload::OPERATIONS)));
+        for method in EndingMethod::all().iter().filter(|it| !self.seen.contains(it.name)) {
+            self.constants.extend(method.of_workload(workload));
+        }
         self.properties.splice(..0, self.guarantees.iter().map(|it| quote!(#workload::#it())));
         Ok(())
     }

@@ -17,6 +17,8 @@ pub mod peers;
 #[doc(hidden)]
 pub mod prelude;
 pub mod queues;
+#[doc(hidden)]
+pub mod read_back;
 mod released;
 pub mod replica;
 pub mod replies;

@@ -34,10 +34,10 @@ pub use sim_core::protocol::{Kind, Recovered};
 pub use sim_core::rng::Draw;
 pub use sim_core::rng::KeyedRng;
 pub use sim_core::subject::{
-    self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, Described, ExploreOf,
-    FaultClass, FaultModel, Flaws, MeasurementFn, MessageForgery, MetricDefinition, Named,
-    OperationTable, OperationsOf, PermanentCrashTolerance, Property, RunOf, Subject,
-    TheoreticalValue,
+    self, ArgumentLimits, CheckerFactory, ConfigDiagnostics, CoveragePoint, DataAccess, DataEffect,
+    Described, ExploreOf, FaultClass, FaultModel, Flaws, MeasurementFn, MessageForgery,
+    MetricDefinition, Named, OperationTable, OperationsOf, PermanentCrashTolerance, Property,
+    Readiness, RequiredNodes, RunOf, Subject, TheoreticalValue,
 };
 #[doc(hidden)]
 pub use sim_core::subject::{Check, Forgery, Gauge, Law, Operations, Point, Quantity, Scope};
