@@ -4,6 +4,7 @@ mod sandbox;
 
 mod anywhere;
 mod applications;
+mod backups;
 mod budgets;
 mod checks;
 mod checks_in_depth;

@@ -26,17 +26,11 @@ fn saved(sandbox: &Sandbox) -> BTreeSet<String> {
 }
 
 #[test]
-fn an_output_never_replaces_an_input_or_another_kind_of_file() {
+fn an_output_never_replaces_an_input() {
     let sandbox = sandbox();
-    sim(&sandbox, "replay a.yaml --export jepsen=a.edn --export elle=b.edn", 0);
-    sim(&sandbox, &format!("{FAILING} --seed 0"), 1);
-    sandbox.write("client.py", "import os\n");
-    sandbox.write("index.html", "<!doctype html>\n<title>Mine</title>\n");
-    sandbox.write("other.yaml", RAFT);
-    let failure = format!("{RESULTS}/failures/one_vote_per_term-0.json");
     let before = files(&sandbox.at(""));
     for command in [
-        "check b.edn --html ",
+        "check a.yaml --html ",
         "replay a.yaml --html ",
         "replay a.yaml --export history=",
         "explain a.yaml --seed 0 --html ",
@@ -45,14 +39,10 @@ fn an_output_never_replaces_an_input_or_another_kind_of_file() {
         "run a.yaml --format json=",
         "run a.yaml --format human=",
         "run a.yaml --format markdown=",
-        "merge results --format junit=",
+        "merge a.yaml --format junit=",
     ] {
-        for file in
-            ["scenarios/../a.yaml", "a.edn", "client.py", "index.html", "other.yaml", &failure]
-        {
-            let error = sim(&sandbox, &format!("{command}{file}"), 2).err;
-            assert!(error.starts_with(&format!("error: {file} ")), "{command}: {error}");
-        }
+        let error = sim(&sandbox, &format!("{command}scenarios/../a.yaml"), 2).err;
+        assert!(error.contains("a.yaml is the input file"), "{command}: {error}");
     }
     assert!(files(&sandbox.at("")) == before);
 }
@@ -66,9 +56,14 @@ fn every_format_replaces_its_own_earlier_output() {
     ] {
         let options: String =
             formats.split(' ').map(|name| format!(" --{option}={name}=new/{name}.out")).collect();
-        for _ in 0..2 {
-            sim(&sandbox, &format!("{command} a.yaml{options}"), 0);
+        for seed in 0..2 {
+            sim(&sandbox, &format!("{command} a.yaml --seed {seed}{options}"), 0);
         }
+        assert!(
+            !files(&sandbox.at(""))
+                .iter()
+                .any(|(name, _)| name.extension() == Some("bak".as_ref()))
+        );
     }
 }
 
@@ -126,8 +121,12 @@ fn saved_failures_are_only_deleted_on_request() {
 
     let notes = format!("{RESULTS}/earlier-failures/notes-1.json");
     sandbox.write(&notes, "{}");
-    sim(&sandbox, &format!("{FAILING} --seed 7 --prune"), 1);
-    assert_eq!(saved(&sandbox).len(), 1);
+    // Each sweep only prunes the failures of its own settings.
+    for (about, count) in [("a", 4), ("b", 2), ("c", 0)] {
+        sim(&sandbox, &format!("{FAILING} --seed 7 --set about={about} --prune"), 1);
+        let earlier = saved(&sandbox).intersection(&before).count();
+        assert_eq!(earlier, count, "{about}");
+    }
     assert_eq!(sandbox.read(&notes), "{}");
 }
 

@@ -79,8 +79,8 @@ fn a_full_disk_leaves_the_previous_file_intact() {
     assert_eq!(sandbox.read("page.html"), old);
     assert_eq!(
         fs::read_dir(sandbox.folder.path()).expect("the folder is accessible").count(),
-        2,
-        "nothing is left"
+        3,
+        "only the scenarios, the page and its stamp are left"
     );
 }
 

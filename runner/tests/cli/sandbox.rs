@@ -36,6 +36,9 @@ expect:
   sometimes: [leader_elected]
 ";
 
+/// The hidden folder in which `sim` records the files that it wrote.
+pub(super) const STAMPS: &str = ".sim-stamps";
+
 /// The path of the `sim` binary.
 pub(super) const SIM: &str = env!("CARGO_BIN_EXE_sim");
 
@@ -195,11 +198,14 @@ impl CommandOutput {
     }
 }
 
-/// Returns the relative path and contents of every file in a folder and its subfolders.
+/// Returns the relative path and contents of every file in a folder and its subfolders, except for stamps.
 pub(super) fn files(folder: &Path) -> Vec<(PathBuf, String)> {
     fn collect(root: &Path, folder: &Path, found: &mut Vec<(PathBuf, String)>) {
         for entry in fs::read_dir(folder).expect("the folder is accessible") {
             let path = entry.expect("the folder can be listed").path();
+            if path.ends_with(STAMPS) {
+                continue;
+            }
             if path.is_dir() {
                 collect(root, &path, found);
             } else {

@@ -163,7 +163,7 @@ fn other_decisions_of_a_saved_run_become_a_schedule() {
     let failures = sandbox.at("results/halves/failures");
     let file = std::fs::read_dir(failures)
         .expect("the sweep saved failures")
-        .next()
+        .find(|entry| entry.as_ref().is_ok_and(|entry| entry.path().is_file()))
         .expect("a failure was saved");
     let file = file.expect("the folder can be listed").path();
     // Change the seed in the saved failure, so that every newly drawn random value differs from the recorded value.

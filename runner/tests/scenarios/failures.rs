@@ -123,7 +123,7 @@ fn bless() {
             let has = |lane: &&str| !value["recording"]["decisions"][*lane].is_null();
             value["property"] == property && needs.iter().all(has)
         };
-        let mut kept: Vec<PathBuf> = kept.filter(is_wanted).collect();
+        let mut kept: Vec<PathBuf> = kept.filter(|file| file.is_file()).filter(is_wanted).collect();
         kept.sort_by_key(|file| {
             let events = read(file)["violation"]["event"].as_u64().expect("the value is a number");
             // Prefer the shortest run that has at least 100 events. That is long enough to give a replay a chance to

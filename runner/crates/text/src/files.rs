@@ -1,5 +1,5 @@
 //! Atomic file writes. The contents go to a temporary file that is then renamed, so the destination is either complete
-//! or unchanged, even if the process is killed.
+//! or unchanged, even if the process is killed. Commands write through [`outputs`](crate::outputs).
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -41,16 +41,12 @@ fn check_writable(folder: &Path, hint: &str) -> anyhow::Result<()> {
     try_it().with_context(|| format!("{}: cannot create a file in {}", wrong(), there.display()))
 }
 
-/// Writes `text` to a file atomically.
-pub fn write_atomically(path: &Path, text: &str) -> anyhow::Result<()> {
-    write_atomically_with(path, |file| file.write_all(text.as_bytes()))
-        .with_context(|| format!("cannot write {}", path.display()))
-}
-
-/// Writes a file atomically, with the contents that `write` produces.
-pub fn write_atomically_with(
+/// Writes a temporary file with the contents that `write` produces, and calls `place` to rename it to its destination.
+/// A device is written directly.
+pub(crate) fn write_atomically(
     path: &Path,
     write: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    place: impl FnOnce(NamedTempFile, &Path) -> io::Result<()>,
 ) -> io::Result<()> {
     if is_device(path) {
         let mut file = BufWriter::new(File::options().append(true).open(path)?);
@@ -58,28 +54,42 @@ pub fn write_atomically_with(
         return file.flush();
     }
     // If the path is a symbolic link, replace its target rather than the link.
-    let path = fs::canonicalize(path).unwrap_or_else(|_| path.into());
+    let path = link_target(path);
     let folder = paths::folder_of(&path);
     fs::create_dir_all(folder)?;
     remove_abandoned(folder)?;
     let mut file = temporary(folder)?;
     let unfinished = file.path().to_owned();
     being_written(|files| files.insert(unfinished.clone()));
-    let place = || {
+    let fill = || {
         let mut buffer = BufWriter::new(&mut file);
         write(&mut buffer)?;
         buffer.flush()
     };
-    let written = place().and_then(|()| file.persist(&path).map_err(|error| error.error));
+    let written = fill().and_then(|()| place(file, &path));
     being_written(|files| files.remove(&unfinished));
-    written.map(drop)
+    written
+}
+
+/// Follows symbolic links to the file that `path` names, which need not exist.
+pub(crate) fn link_target(path: &Path) -> PathBuf {
+    link_chain(path).last().unwrap_or_else(|| path.into())
+}
+
+fn link_chain(path: &Path) -> impl Iterator<Item = PathBuf> {
+    /// Links can form a cycle. Linux follows this many.
+    const MAX_LINKS: usize = 40;
+    std::iter::successors(Some(path.to_owned()), |link| {
+        Some(link.parent()?.join(fs::read_link(link).ok()?))
+    })
+    .take(MAX_LINKS + 1)
 }
 
 /// Whether the path is a special file, such as `/dev/stdout` or a pipe.
 pub(crate) fn is_device(path: &Path) -> bool {
     // If the shell has redirected a stream, its name leads to a regular file, which must not be replaced.
     let streams = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc/self/fd"];
-    streams.iter().any(|stream| path.starts_with(stream))
+    link_chain(path).any(|path| streams.iter().any(|stream| path.starts_with(stream)))
         || fs::metadata(path).is_ok_and(|there| !there.is_file() && !there.is_dir())
 }
 
@@ -163,12 +173,20 @@ pub fn remove_unfinished() {
 mod tests {
     use super::*;
 
+    fn write_text(path: &Path, text: &str) -> io::Result<()> {
+        write_atomically(
+            path,
+            |file| file.write_all(text.as_bytes()),
+            |file, path| Ok(file.persist(path).map(drop)?),
+        )
+    }
+
     #[test]
     fn writes_replace_files_and_create_folders() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("a/b/c.json");
-        write_atomically(&path, "a longer one\n").unwrap();
-        write_atomically(&path, "short\n").unwrap();
+        write_text(&path, "a longer one\n").unwrap();
+        write_text(&path, "short\n").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "short\n");
         let files = fs::read_dir(path.parent().unwrap()).unwrap().count();
         assert_eq!(files, 1, "nothing is left beside it");
@@ -180,7 +198,7 @@ mod tests {
         let abandoned = folder.path().join(".sim-Abc123.tmp");
         fs::write(&abandoned, "{ \"schema\": 1, \"bui").unwrap();
         let in_use = temporary(folder.path()).unwrap();
-        write_atomically(&folder.path().join("a.json"), "{}\n").unwrap();
+        write_text(&folder.path().join("a.json"), "{}\n").unwrap();
         assert!(!abandoned.exists() && in_use.path().exists());
     }
 
@@ -191,10 +209,10 @@ mod tests {
         let [file, link] = ["file", "link"].map(|name| folder.path().join(name));
         fs::write(&file, "old").unwrap();
         std::os::unix::fs::symlink(&file, &link).unwrap();
-        write_atomically(&link, "new").unwrap();
+        write_text(&link, "new").unwrap();
         assert!(link.is_symlink());
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
-        write_atomically(Path::new("/dev/null"), "nothing").unwrap();
+        write_text(Path::new("/dev/null"), "nothing").unwrap();
         assert!(is_device(Path::new("/dev/null")));
     }
 }

@@ -36,13 +36,18 @@ pub fn collect<T>(run: impl FnOnce() -> T) -> (T, BTreeSet<PathBuf>) {
 /// # Errors
 /// Fails if the path is not a readable regular file.
 pub fn hash(path: &Path) -> io::Result<String> {
-    const CHUNK: u64 = 1 << 20;
     // Only hash regular files, because reading a pipe or device might never finish.
     if !path.metadata()?.is_file() {
         return Err(io::Error::other("it is not a regular file"));
     }
-    let (file, mut chunk, mut hash) = (File::open(path)?, Vec::new(), 0);
-    while (&file).take(CHUNK).read_to_end(&mut chunk)? > 0 {
+    hash_from(&File::open(path)?)
+}
+
+/// Like [`hash`], for the rest of an open file.
+pub(crate) fn hash_from(file: &File) -> io::Result<String> {
+    const CHUNK: u64 = 1 << 20;
+    let (mut chunk, mut hash) = (Vec::new(), 0);
+    while file.take(CHUNK).read_to_end(&mut chunk)? > 0 {
         hash = content(&(hash, &chunk));
         chunk.clear();
     }

@@ -13,6 +13,7 @@ pub mod intern;
 pub mod names;
 pub mod outputs;
 pub mod paths;
+pub mod stamps;
 pub mod suggest;
 pub mod table;
 pub mod words;

@@ -1,134 +1,194 @@
-//! Decides whether a command may write to a path.
+//! Writes, moves and removes output files without losing any data.
 //!
-//! A slip such as `sim check --html *.edn` names a valuable file as the output. An existing file is therefore only
-//! replaced if it is not an input, and already has the format that is about to be written.
+//! A file is only replaced or removed if [its stamp](crate::stamps) proves that `sim` wrote it, with the same origin,
+//! and that it has not changed since. Any other file is first renamed to a numbered backup.
+//!
+//! An *origin* is a text that is equal for outputs that supersede each other, such as two HTML pages. It keeps a slip
+//! such as `sim check --html *.edn` from destroying a history that `sim` exported.
 
-use std::fs::File;
-use std::io::{self, Read as _};
-use std::path::Path;
+use std::fmt;
+use std::fs::{self, File};
+use std::io::{self, BufRead as _, BufReader, ErrorKind, Seek as _, Write};
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use tempfile::NamedTempFile;
 
-use crate::{files, paths};
+use crate::stamps::{self, StampFolder};
+use crate::{files, inputs, paths};
 
-/// The format of an output file.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum FileKind {
-    /// An HTML report or timeline.
-    Html,
-    /// A JUnit report.
-    Junit,
-    /// The JSON report of a sweep or a matrix.
-    JsonReport,
-    /// A report as it is printed in a terminal.
-    TextReport,
-    /// A Markdown document, which other tools may also append to.
-    Markdown,
-    /// A failing run that a sweep saved.
-    SavedFailure,
-    /// A scenario from `sim shrink` or `sim explore`, whose header comment has the command that replays it.
-    ShrunkScenario,
-    /// Any scenario.
-    Scenario,
-    /// A history in EDN.
-    Edn,
-    /// A history or event log with one JSON object per line.
-    JsonLines,
-    /// A Mermaid sequence diagram.
-    Mermaid,
-    /// A trace in Chrome's JSON format.
-    ChromeTrace,
-    /// A log with vector clocks for ShiViz.
-    Shiviz,
+/// The origin of all HTML reports and timelines.
+pub const HTML: &str = "html";
+
+/// Writes `text` atomically, and reports any backup on standard error.
+pub fn write(path: &Path, origin: &str, text: &str) -> anyhow::Result<()> {
+    write_with(path, origin, |file| file.write_all(text.as_bytes()))
+        .with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// How many bytes of a file are read to recognise its format.
-const HEAD_SIZE: u64 = 1 << 18;
-
-/// The start of a line that all our HTML files contain, including those of earlier releases. It tells them apart from a
-/// user's own pages.
-const OFFLINE_POLICY: &str = "<meta http-equiv=\"Content-Security-Policy\" \
-    content=\"default-src 'none'; style-src 'unsafe-inline'";
-
-impl FileKind {
-    /// Returns whether the file at `path` has this format, judging by its beginning.
-    pub fn matches(self, path: &Path) -> io::Result<bool> {
-        let mut head = Vec::new();
-        File::open(path)?.take(HEAD_SIZE).read_to_end(&mut head)?;
-        let head = String::from_utf8_lossy(&head);
-        let head = head.trim_start_matches('\u{feff}').trim_start();
-        let has_line = |start: &str| head.lines().any(|line| line.starts_with(start));
-        let has_key = |key: &str| head.starts_with('{') && has_line(&format!("  \"{key}\":"));
-        let has_format = match self {
-            Self::Html => head.starts_with("<!doctype html>") && has_line(OFFLINE_POLICY),
-            Self::Junit => head.starts_with('<') && head.contains("<testsuite"),
-            Self::JsonReport => has_key("schema") && (has_key("verdict") || has_key("cells")),
-            Self::SavedFailure => has_key("schema") && has_key("violation"),
-            Self::TextReport => {
-                let verdicts = ["PASSED", "FAILED", "UNMET", "INCONCLUSIVE", "INTERRUPTED"];
-                !head.starts_with(['<', '#']) && verdicts.into_iter().any(has_line)
-            }
-            // Any text is valid Markdown, so the name has to decide. GitHub's job summary has no extension.
-            Self::Markdown => match path.extension().and_then(|extension| extension.to_str()) {
-                Some("md" | "markdown") => true,
-                None | Some("txt") => !head.starts_with('{') && !head.starts_with("#!"),
-                Some(_) => has_line("<details><summary>"),
-            },
-            Self::Scenario => has_line("protocol:") && !has_line("```"),
-            Self::ShrunkScenario => {
-                // A user's own program writes its name in place of `sim`.
-                let has_header = head.starts_with("# ")
-                    && (has_line("# Shrunk ") || has_line("# Found by an exhaustive search "));
-                (has_line("#   sim replay ") || has_header) && !has_line("```")
-            }
-            Self::Edn => head.trim_start_matches(['[', ' ', '\n']).starts_with("{:"),
-            Self::JsonLines => head.starts_with("{\""),
-            Self::Mermaid => head.starts_with("sequenceDiagram"),
-            Self::ChromeTrace => head.starts_with('{') && head.contains("\"traceEvents\""),
-            Self::Shiviz => head.starts_with("(?<host>"),
+/// Like [`write()`], with the contents that `contents` produces.
+pub fn write_with(
+    path: &Path,
+    origin: &str,
+    contents: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+) -> io::Result<()> {
+    files::write_atomically(path, contents, |new, path| {
+        let stamp = stamps::stamp(&inputs::hash_from(rewound(&new)?)?, origin);
+        // An output must not fail just because its stamp cannot be stored.
+        let Ok(folder) = StampFolder::lock(paths::folder_of(path)) else {
+            return replace(new, path, None, Backup::print);
         };
-        Ok(has_format && !head.contains('\0'))
-    }
-
-    const fn description(self) -> &'static str {
-        match self {
-            Self::Html => "a page that sim wrote",
-            Self::Junit => "a JUnit report",
-            Self::JsonReport => "a JSON report",
-            Self::TextReport => "a text report",
-            Self::Markdown => "a Markdown file",
-            Self::SavedFailure => "a saved failure",
-            Self::Scenario => "a scenario",
-            Self::ShrunkScenario => "a shrunk scenario",
-            Self::Edn => "an EDN history",
-            Self::JsonLines => "a JSON Lines file",
-            Self::Mermaid => "a Mermaid diagram",
-            Self::ChromeTrace => "a Chrome trace",
-            Self::Shiviz => "a ShiViz log",
-        }
-    }
+        // Keep both stamps during the replacement, in case the process is killed.
+        folder.set(path, Some(&(stamps::stamps_of(path).unwrap_or_default() + &stamp)));
+        replace(new, path, Some(origin), Backup::print)?;
+        folder.set(path, Some(&stamp));
+        Ok(())
+    })
 }
 
-/// Checks that a file of this kind can be written at `path` without destroying anything but an earlier output.
-pub fn check(path: &Path, kind: FileKind, inputs: &[&Path]) -> anyhow::Result<()> {
-    files::ensure_file_writable(path)?;
+/// Writes a file that belongs to the user from now on, such as a starter. It gets no stamp.
+pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
+    create_reporting(path, text, Backup::print)
+}
+
+/// Like [`create`], but leaves it to `report` to tell the user about a backup.
+pub fn create_reporting(
+    path: &Path,
+    text: &str,
+    report: impl FnOnce(Backup),
+) -> anyhow::Result<()> {
+    let contents = |file: &mut dyn Write| file.write_all(text.as_bytes());
+    files::write_atomically(path, contents, |new, path| replace(new, path, None, report))
+        .with_context(|| format!("cannot write {}", path.display()))
+}
+
+fn replace(
+    new: NamedTempFile,
+    path: &Path,
+    origin: Option<&str>,
+    report: impl FnOnce(Backup),
+) -> io::Result<()> {
+    let is_own = origin.is_some_and(|origin| stamps::is_unchanged(path, origin));
+    if !is_own && has_contents(path) && !is_copy_of(path, rewound(&new)?) {
+        report(Backup::make(path)?);
+    }
+    new.persist(path)?;
+    Ok(())
+}
+
+/// Returns the handle of a temporary file for reading. Windows does not let a locked file be read through another one.
+fn rewound(file: &NamedTempFile) -> io::Result<&File> {
+    file.as_file().rewind().map(|()| file.as_file())
+}
+
+/// Removes an outdated output, if it exists. Any other file at that path is renamed to a backup.
+pub fn remove(path: &Path, origin: &str) -> anyhow::Result<()> {
     if !has_contents(path) {
         return Ok(());
     }
-    let shown = paths::shown(path);
-    if inputs.iter().any(|input| is_same_file(input, path)) {
-        bail!("{shown} is the input file: choose a different output file");
+    let path = files::link_target(path);
+    let folder = StampFolder::lock(paths::folder_of(&path));
+    let removed = match stamps::is_unchanged(&path, origin) {
+        true => fs::remove_file(&path),
+        false => Backup::make(&path).map(Backup::print),
+    };
+    // Another process may have removed it first.
+    if path.exists() {
+        removed.with_context(|| format!("cannot remove {}", path.display()))?;
     }
-    if !kind.matches(path).with_context(|| format!("cannot read {shown} before replacing it"))? {
-        let kind = kind.description();
-        bail!("{shown} exists and is not {kind}: name another output, or delete it");
+    if let Ok(folder) = folder {
+        folder.set(&path, None);
+    }
+    Ok(())
+}
+
+/// Moves a file together with its stamp. A different file at `to` is renamed to a backup.
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    if has_contents(to) && !have_same_contents(from, to) {
+        Backup::make(to)?.print();
+    }
+    let stamp = stamps::stamps_of(from);
+    fs::rename(from, to)?;
+    for (file, stamp) in [(from, None), (to, stamp.as_deref())] {
+        if let Ok(folder) = StampFolder::lock(paths::folder_of(file)) {
+            folder.set(file, stamp);
+        }
+    }
+    Ok(())
+}
+
+/// A file that was renamed to make room for an output.
+pub struct Backup {
+    from: PathBuf,
+    to: PathBuf,
+}
+
+impl Backup {
+    /// Renames a file to `NAME.N.bak`. The new extension keeps it from being run as a scenario or merged as a shard.
+    fn make(file: &Path) -> io::Result<Self> {
+        let mut number = 0_u64;
+        loop {
+            number += 1;
+            let to = paths::with_suffix(file, &format!(".{number}.bak"));
+            // Creating the file reserves its name, even where locks do not work.
+            match File::create_new(&to).map(drop) {
+                Ok(()) => fs::rename(file, &to).inspect_err(|_| drop(fs::remove_file(&to)))?,
+                Err(error) if error.kind() != ErrorKind::AlreadyExists => return Err(error),
+                Err(_) if !to.is_symlink() && have_same_contents(file, &to) => {
+                    fs::remove_file(file)?
+                }
+                Err(_) => continue,
+            }
+            return Ok(Self { from: file.into(), to });
+        }
+    }
+
+    fn print(self) {
+        let _ = writeln!(io::stderr(), "note: {self}");
+    }
+}
+
+impl fmt::Display for Backup {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let [from, to] = [&self.from, &self.to].map(|path| paths::visible(&paths::shown(path)));
+        write!(f, "the existing {from} was renamed to {to}")
+    }
+}
+
+/// Returns whether two regular files are readable and have the same bytes.
+pub fn have_same_contents(one: &Path, other: &Path) -> bool {
+    other.is_file() && File::open(other).is_ok_and(|other| is_copy_of(one, &other))
+}
+
+fn is_copy_of(one: &Path, other: &File) -> bool {
+    let compare = || -> io::Result<bool> {
+        let mut one = BufReader::new(File::open(one)?);
+        let mut other = BufReader::new(other);
+        loop {
+            let (left, right) = (one.fill_buf()?, other.fill_buf()?);
+            let length = left.len().min(right.len());
+            if length == 0 || left[..length] != right[..length] {
+                return Ok(left == right);
+            }
+            one.consume(length);
+            other.consume(length);
+        }
+    };
+    one.is_file() && compare().unwrap_or(false)
+}
+
+/// Checks that a file can be written at `path`, and that it is not one of the command's inputs.
+pub fn check(path: &Path, inputs: &[&Path]) -> anyhow::Result<()> {
+    files::ensure_file_writable(path)?;
+    if has_contents(path) && inputs.iter().any(|input| is_same_file(input, path)) {
+        bail!("{} is the input file: choose a different output file", paths::shown(path));
     }
     Ok(())
 }
 
 /// Returns whether writing to `path` would replace any data.
 pub fn has_contents(path: &Path) -> bool {
-    !files::is_device(path) && path.metadata().is_ok_and(|file| file.len() > 0)
+    !files::is_device(path) && path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0)
 }
 
 /// Returns whether two paths lead to the same file, which need not exist yet.

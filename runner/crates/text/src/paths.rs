@@ -19,13 +19,23 @@ fn anywhere_from(here: &Path, path: &Path) -> String {
     let relative = match there.strip_prefix(&here) {
         Ok(below) => below.into(),
         Err(_) if path.is_absolute() => path.file_name().map_or_else(|| path.into(), PathBuf::from),
-        Err(_) => {
-            let both = here.iter().zip(&there).take_while(|(one, other)| one == other).count();
-            let up = here.iter().skip(both).map(|_| "..".as_ref());
-            up.chain(there.iter().skip(both)).collect()
-        }
+        Err(_) => relative(&here, &there),
     };
     shown(&relative)
+}
+
+/// Returns the path that leads from `folder` to `target`. Both must be absolute and free of `..`.
+pub fn relative(folder: &Path, target: &Path) -> PathBuf {
+    let both = folder.iter().zip(target).take_while(|(one, other)| one == other).count();
+    let up = folder.iter().skip(both).map(|_| "..".as_ref());
+    up.chain(target.iter().skip(both)).collect()
+}
+
+/// Appends text to the last component of a path, after any extension.
+pub fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
+    let mut path = path.as_os_str().to_owned();
+    path.push(suffix);
+    path.into()
 }
 
 /// The folder that contains a file, or `.` for a bare file name.

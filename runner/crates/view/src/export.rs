@@ -28,7 +28,6 @@ use self::histories::HistoryExporter;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::recording::Recording;
 use sim_record::trace::run_trace::RunTrace;
-use sim_text::outputs::FileKind;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -66,15 +65,9 @@ impl ExportFormat {
         value.map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 
-    /// The kind of file that this format produces.
-    pub const fn file_kind(self) -> FileKind {
-        match self {
-            Self::Jepsen | Self::Elle => FileKind::Edn,
-            Self::History | Self::Events | Self::Trace => FileKind::JsonLines,
-            Self::Mermaid => FileKind::Mermaid,
-            Self::Perfetto => FileKind::ChromeTrace,
-            Self::Shiviz => FileKind::Shiviz,
-        }
+    /// The [origin](sim_text::outputs) of files in this format.
+    pub fn origin(self) -> String {
+        format!("{} export", self.name())
     }
 
     /// Whether the format needs the full event trace rather than just the history.

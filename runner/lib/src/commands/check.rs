@@ -23,7 +23,7 @@ use sim_record::run::signals;
 use sim_record::verdict::VerdictReasonKind;
 use sim_record::verdict::checklist::{CheckStatus, Checklist};
 use sim_scenario::{ScenarioDiagnostic, ScenarioErrors};
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_view::check_report;
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -79,10 +79,12 @@ fn finish(
 ) -> Result<RenderedVerdict, CheckError> {
     let judged = decided.with_weaker_models(args);
     if let Some(page) = &args.html {
-        files::write_atomically(page, &check_report::page::page(&judged)).map_err(|error| {
-            let (what, help) = (error.to_string(), "pass a different path to --html".into());
-            CheckError::new(path, HistoryError::Whole { what, help })
-        })?;
+        outputs::write(page, outputs::HTML, &check_report::page::page(&judged)).map_err(
+            |error| {
+                let (what, help) = (error.to_string(), "pass a different path to --html".into());
+                CheckError::new(path, HistoryError::Whole { what, help })
+            },
+        )?;
     }
     let status = match &judged.verdict {
         Verdict::Holds => CheckStatus::Held,

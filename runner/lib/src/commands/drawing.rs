@@ -7,7 +7,7 @@ use sim_core::Time;
 
 use sim_record::trace::run_trace::RunTrace;
 use sim_search::explain::Explanation;
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::words::many;
 use sim_view::page;
 use sim_view::page::origin::RunOrigin;
@@ -23,7 +23,7 @@ pub(super) fn draw(
     let run = highlighted.as_ref().unwrap_or(run);
     let about = origin.about(run);
     let explanation = explanation.map(|explanation| explanation as &dyn erased_serde::Serialize);
-    files::write_atomically_with(file, |file| page::write(run, &about, explanation, file))
+    outputs::write_with(file, outputs::HTML, |file| page::write(run, &about, explanation, file))
         .with_context(|| format!("cannot write {}", file.display()))?;
     // A whole run has the same count as in its page and its text trace, which includes events that are not drawn.
     let is_whole = origin.excerpt.from == Time::ZERO && origin.excerpt.until >= run.outcome.ended;

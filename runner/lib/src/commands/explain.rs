@@ -21,8 +21,7 @@ use sim_search::progress::Spinner;
 use sim_search::shrink::{
     ReferenceImplementation, ReferenceRunResult, SharedBestResult, ShrinkOptions, StopReason,
 };
-use sim_text::outputs::{self, FileKind};
-use sim_text::paths;
+use sim_text::{outputs, paths};
 use sim_view::explanation;
 use sim_view::invocation::CommandPrefix;
 use sim_view::page::origin::{self, RunOrigin};
@@ -169,8 +168,9 @@ fn shrink_first(
         return Ok(None);
     }
     let path = file_of(run, args.scenario.path());
-    outputs::check(&path, FileKind::ShrunkScenario, &[&run.source.path])
-        .and_then(|()| shrink::write(run, &shrunk, &path, false))
+    let origin = shrink::file_origin(&run.source, run.property);
+    outputs::check(&path, &[&run.source.path])
+        .and_then(|()| shrink::write(run, &shrunk, &path, &origin, false))
         .context("cannot save the shrunk run; use --no-shrink to explain the original one")?;
     Ok(Some((shrink::check(catalogue, run, &shrunk, &path)?, path)))
 }

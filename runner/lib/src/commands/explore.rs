@@ -6,7 +6,7 @@ mod settings;
 use std::io::Write as _;
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 
 use anyhow::{anyhow, bail};
@@ -35,9 +35,8 @@ use sim_search::shrink::{
     self, FailureOrigin, ReferenceImplementation, ScenarioHeader, SharedBestResult, ShrinkOptions,
 };
 use sim_text::durations::spent;
-use sim_text::outputs::{self, FileKind};
 use sim_text::words::{WIDTH, grouped, many, wrapped};
-use sim_text::{files, paths};
+use sim_text::{outputs, paths};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, columns};
 
@@ -199,7 +198,7 @@ impl CounterexampleWriter<'_> {
         let Counterexample { property, message, .. } = self.counterexample;
         let text = scenario.retell(&self.source.text, self.counterexample);
         let path = self.place();
-        outputs::check(&path, FileKind::ShrunkScenario, &[&self.source.path])?;
+        outputs::check(&path, &[&self.source.path])?;
         let retold = self.catalogue.prepare(&ScenarioSource::new(path.clone(), text.clone()))?;
         let outcome = retold.worker().report(0);
         if let Some((_, reason)) = outcome.undecided() {
@@ -246,7 +245,13 @@ impl CounterexampleWriter<'_> {
         };
         let is_lesson = self.args.lesson || scenario.expectations().violated.contains(property);
         let text = tidied.text(&opening.about(), is_lesson);
-        files::write_atomically(&path, &format!("{}{text}", opening.comment(&tidied)))?;
+        let origin = super::shrink::file_origin(self.source, property);
+        results::write_scenario(
+            self.source,
+            &path,
+            &origin,
+            &format!("{}{text}", opening.comment(&tidied)),
+        )?;
         let written = self.catalogue.prepare(&ScenarioSource::read(&path)?)?;
         let width = columns().unwrap_or(WIDTH);
         let options = TextTraceOptions {
@@ -264,7 +269,7 @@ impl CounterexampleWriter<'_> {
     /// Returns the path of the file to save the counterexample in.
     fn place(&self) -> PathBuf {
         let name = format!("{}-explored.yaml", self.counterexample.property);
-        let usual = || results::failures_folder(Path::new("results"), &self.source.name).join(name);
+        let usual = || results::default_failures_folder(self.source).join(name);
         self.args.out.clone().unwrap_or_else(usual)
     }
 }

@@ -10,7 +10,7 @@ use sim_core::Duration;
 use super::planned::PlannedScenario;
 use super::run::{ScenarioJob, plan, stopped_by_budget};
 use crate::commands::args::RunArgs;
-use crate::commands::results::{self, SaveThrottle};
+use crate::commands::results::{self, ResultsFolder, SaveThrottle};
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::verdict::VerdictKind;
@@ -75,8 +75,9 @@ pub(super) fn run(
         .enumerate()
         .map(|(place, cell)| grid::folder(name, place, &cell.labels));
     let folders: Vec<String> = folders.collect();
-    results::clear_previous_matrix(&args.out, name, &folders, args.prune)?;
-    results::withdraw_pass(&args.out, name);
+    let out = ResultsFolder::new(&args.out, source);
+    results::clear_previous_matrix(&out, source, &folders, args.prune)?;
+    results::withdraw_pass(&out);
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
         let sweep = plan(args, scenario, stop);
@@ -90,7 +91,8 @@ pub(super) fn run(
                 name: folder,
                 ..SweepReport::new(&path, source, scenario, conclusion)
             };
-            let results = results::write(&args.out, &report, args.max_failures, args.prune)?;
+            let results =
+                results::write(&out.cell(folder), &report, args.max_failures, args.prune)?;
             report.verdict.add_reasons(unfinished.stopped().as_deref().map(stopped_by_budget));
             let word = report.verdict.kind();
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
@@ -136,7 +138,7 @@ pub(super) fn run(
         let result = sweep.run(budget, SummaryDetail::Totals, |summary, event| {
             if matches!(event, SweepEvent::Counted(_)) && throttle.is_due() {
                 let report = SweepReport::interim(&path, source, scenario, summary);
-                results::write_interim(&args.out, &SweepReport { name: folder, ..report });
+                results::write_interim(&out.cell(folder), &SweepReport { name: folder, ..report });
             }
             show_progress(summary, event);
             ControlFlow::Continue(())
@@ -229,7 +231,7 @@ impl<'a> MatrixResults<'a> {
         for measure in grid::measures(rows) {
             files.extend(plot::drawings(matrix, rows, measure)?);
         }
-        Ok((results::write_matrix_files(&args.out, &source.name, &files)?, json))
+        Ok((results::write_matrix_files(&ResultsFolder::new(&args.out, source), &files)?, json))
     }
 
     /// Writes the result tables to disk, and returns the combined report for all cells.

@@ -12,7 +12,7 @@ use sim_core::Duration;
 
 use super::args::{FormatArg, FormatArgParser};
 use super::reports::ReportWriter;
-use crate::commands::results;
+use crate::commands::results::{self, ResultsFolder};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::shards::{self, Shard, SweepParameters};
@@ -39,7 +39,8 @@ pub(crate) struct MergeArgs {
     #[arg(long, value_name = "DIR", default_value = "results")]
     out: PathBuf,
 
-    /// Delete the failures that earlier sweeps saved, instead of keeping them in earlier-failures/
+    /// Delete the failures that earlier sweeps of this scenario saved with the same settings, instead of keeping them
+    /// in earlier-failures/
     #[arg(long)]
     prune: bool,
 
@@ -66,7 +67,9 @@ pub(super) fn merge(
     let reports = ReportWriter::new(&args.formats, false, color, 1).verbose(args.verbose);
     let (sweep, source, files) = collect(args)?;
     let invocation = CommandPrefix::of_this_process();
-    results::ensure_writable(&args.out, &sweep.scenario.name)?;
+    let shard = files.values().next().expect("the sweep was read from a shard");
+    let folder = ResultsFolder::of_shard(&args.out, &source, shard);
+    results::ensure_writable(&folder)?;
     let scenario = catalogue.prepare(&source)?;
     let scenario = scenario.as_ref();
     let MergedShards { mut summary, first, elapsed, jobs } =
@@ -102,7 +105,7 @@ pub(super) fn merge(
         check_failures(scenario, &report, sweep.max_failures)?;
     }
     drop(ends);
-    let results = results::write(&args.out, &report, sweep.max_failures, args.prune)?;
+    let results = results::write(&folder, &report, sweep.max_failures, args.prune)?;
     let session = ExecutionDetails { elapsed, jobs, invocation: &invocation, results };
     let seeds = human::seeds_of(report.summary);
     let options = reports.options(catalogue, report.summary);
@@ -139,12 +142,19 @@ fn collect(
             let (header, _) = shards::open(&path)?;
             let (sweep, _, first) = sweep.get_or_insert_with(|| {
                 // From here on, any error would leave the result of an earlier merge in place.
-                results::withdraw_pass(&args.out, &header.sweep.scenario.name);
+                results::withdraw_pass(&ResultsFolder::of_shard(
+                    &args.out,
+                    &header.source(),
+                    &path,
+                ));
                 (header.sweep.clone(), header.source(), path.clone())
             });
             if let Some(why) = sweep.difference(&header.sweep, args.any_build) {
                 let (one, other) = (first.display(), path.display());
-                bail!("{one} and {other} are shards of different sweeps; {why}");
+                bail!(
+                    "{one} and {other} are shards of different sweeps; {why}\n\
+                     help: name only the folders or shard files of one sweep"
+                );
             }
             match files.entry(header.shard) {
                 Entry::Vacant(none) => drop(none.insert(path)),

@@ -14,7 +14,7 @@ use anyhow::{Context as _, bail};
 use self::source::DependencySource;
 use crate::assets::{Assets, File};
 use crate::commands::args::{NewArgs, Workload};
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -40,7 +40,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
             "Cargo.toml" => source.fill_in(&text.replacen(EXAMPLE, &name, 1)),
             _ => text,
         };
-        files::write_atomically(&folder.join(path), &text)?;
+        outputs::create(&folder.join(path), &text)?;
     }
     let mut out = BufferedStdout::new(color);
     writeln!(out, "Created {name} with a protocol, scenarios and tests.")?;

@@ -2,7 +2,6 @@
 //! be mistaken for the result of this one.
 
 use std::ffi::OsString;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::bail;
@@ -10,9 +9,7 @@ use anyhow::bail;
 use super::args::{Command, FormatArg};
 use super::{EXIT_ERROR, reports};
 use sim_record::verdict::VerdictReasonKind;
-use sim_text::outputs::{self, FileKind};
-use sim_text::paths;
-use sim_view::export::ExportFormat;
+use sim_text::{outputs, paths};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::no_result;
 
@@ -27,8 +24,12 @@ pub(crate) fn invalidate_reports(arguments: &[OsString], error: &str) {
     let formats: Vec<FormatArg<ReportFormat>> =
         values.filter_map(|value| value.parse().ok()).collect();
     let files = NamedFiles::default().reporting(&formats);
-    for (file, format) in files.writable_reports().filter(|(file, _)| outputs::has_contents(file)) {
-        files.write_no_result(file, format, error);
+    // It is unknown which of the arguments are inputs, so any of them could be.
+    let inputs: Vec<&Path> = arguments.iter().map(Path::new).collect();
+    for &(file, format) in &files.reports {
+        if outputs::has_contents(file) && outputs::check(file, &inputs).is_ok() {
+            files.write_no_result(file, format, error);
+        }
     }
 }
 
@@ -36,7 +37,7 @@ pub(crate) fn invalidate_reports(arguments: &[OsString], error: &str) {
 #[derive(Default)]
 pub(super) struct NamedFiles<'a> {
     inputs: Vec<&'a Path>,
-    outputs: Vec<(&'a Path, FileKind)>,
+    outputs: Vec<&'a Path>,
     /// The outputs that state a verdict.
     reports: Vec<(&'a Path, ReportFormat)>,
     /// The number of formats that go to standard output.
@@ -51,18 +52,20 @@ impl<'a> NamedFiles<'a> {
             Command::Merge(args) => Self::reading(all(&args.folders)).reporting(&args.formats),
             Command::Check(args) => Self {
                 reports: args.html.iter().map(|file| (&**file, ReportFormat::Html)).collect(),
-                ..Self::reading(all(&args.files)).writing(args.html.as_deref(), FileKind::Html)
+                ..Self::reading(all(&args.files)).writing(args.html.as_deref())
             },
             Command::Replay(args) => Self::reading([args.scenario.path()])
-                .writing(args.html.as_deref(), FileKind::Html)
-                .writing_formats(&args.exports, ExportFormat::file_kind),
+                .writing(args.html.as_deref())
+                .writing_formats(&args.exports),
             Command::Explain(args) => {
-                Self::reading([args.scenario.path()]).writing(args.html.as_deref(), FileKind::Html)
+                Self::reading([args.scenario.path()]).writing(args.html.as_deref())
             }
-            Command::Shrink(args) => Self::reading([args.scenario.path()])
-                .writing(args.out.as_deref(), FileKind::ShrunkScenario),
-            Command::Explore(args) => Self::reading([args.scenario.path()])
-                .writing(args.out.as_deref(), FileKind::ShrunkScenario),
+            Command::Shrink(args) => {
+                Self::reading([args.scenario.path()]).writing(args.out.as_deref())
+            }
+            Command::Explore(args) => {
+                Self::reading([args.scenario.path()]).writing(args.out.as_deref())
+            }
             // These commands choose the names of their files themselves, if they write any.
             Command::Play(_)
             | Command::Zoo(_)
@@ -80,19 +83,15 @@ impl<'a> NamedFiles<'a> {
         Self { inputs: inputs.into_iter().collect(), ..Self::default() }
     }
 
-    fn writing(mut self, file: Option<&'a Path>, kind: FileKind) -> Self {
-        self.outputs.extend(file.map(|file| (file, kind)));
+    fn writing(mut self, file: Option<&'a Path>) -> Self {
+        self.outputs.extend(file);
         self
     }
 
-    fn writing_formats<F: Copy>(
-        mut self,
-        formats: &'a [FormatArg<F>],
-        kind: fn(F) -> FileKind,
-    ) -> Self {
-        for FormatArg { format, file } in formats {
+    fn writing_formats<F>(mut self, formats: &'a [FormatArg<F>]) -> Self {
+        for FormatArg { file, .. } in formats {
             match file {
-                Some(file) => self.outputs.push((file, kind(*format))),
+                Some(file) => self.outputs.push(file),
                 None => self.printed += 1,
             }
         }
@@ -102,7 +101,7 @@ impl<'a> NamedFiles<'a> {
     fn reporting(mut self, formats: &'a [FormatArg<ReportFormat>]) -> Self {
         self.reports
             .extend(formats.iter().filter_map(|arg| Some((arg.file.as_deref()?, arg.format))));
-        self.writing_formats(formats, ReportFormat::file_kind)
+        self.writing_formats(formats)
     }
 
     /// Runs `command` if all of its outputs are safe to write. If it fails, its report files contain the error.
@@ -124,21 +123,20 @@ impl<'a> NamedFiles<'a> {
         if self.printed > 1 {
             bail!("only one format can go to standard output: write FORMAT=FILE for the others");
         }
-        for (place, &(file, kind)) in self.outputs.iter().enumerate() {
+        for (place, file) in self.outputs.iter().enumerate() {
             let is_taken =
-                self.outputs[..place].iter().any(|(other, _)| outputs::is_same_file(other, file));
+                self.outputs[..place].iter().any(|other| outputs::is_same_file(other, file));
             if is_taken {
                 bail!("two formats would be written to the same file, {}", paths::shown(file));
             }
-            outputs::check(file, kind, &self.inputs)?;
+            outputs::check(file, &self.inputs)?;
         }
         Ok(())
     }
 
     fn writable_reports(&self) -> impl Iterator<Item = (&Path, ReportFormat)> {
         let reports = self.reports.iter().copied();
-        reports
-            .filter(|(file, format)| outputs::check(file, format.file_kind(), &self.inputs).is_ok())
+        reports.filter(|(file, _)| outputs::check(file, &self.inputs).is_ok())
     }
 
     fn write_no_result(&self, file: &Path, format: ReportFormat, why: &str) {
@@ -147,8 +145,8 @@ impl<'a> NamedFiles<'a> {
             no_result::report(&inputs.join(" "), VerdictReasonKind::Error, why, None, EXIT_ERROR);
         let written = reports::write_file(file, format, &no_result::text(report, format));
         // Even on a full disk, the old report can be removed. The command reports its own write errors.
-        if written.is_err() && format != ReportFormat::Markdown && outputs::has_contents(file) {
-            let _ = fs::remove_file(file);
+        if written.is_err() && format != ReportFormat::Markdown {
+            let _ = outputs::remove(file, format.origin());
         }
     }
 }

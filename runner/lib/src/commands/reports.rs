@@ -14,8 +14,7 @@ use sim_record::run::stopwatch::Stopwatch;
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_search::sweep::SummaryDetail;
-use sim_text::files::write_atomically;
-use sim_text::paths;
+use sim_text::{outputs, paths};
 use sim_view::report::format::ReportFormat;
 use sim_view::report::scenario_report::{ReportOptions, ScenarioReport};
 use sim_view::report::suite::SuiteReport;
@@ -177,7 +176,7 @@ impl<'a> ReportWriter<'a> {
 /// Writes a report file. Markdown is appended, because all commands in a CI step share one job summary.
 pub(super) fn write_file(file: &Path, format: ReportFormat, text: &str) -> anyhow::Result<()> {
     if format != ReportFormat::Markdown {
-        return write_atomically(file, text);
+        return outputs::write(file, format.origin(), text);
     }
     fs::create_dir_all(paths::folder_of(file))
         .and_then(|()| fs::File::options().append(true).create(true).open(file))

@@ -5,17 +5,19 @@
 //! file is still accurate if the process is killed.
 
 mod failures;
+mod folder;
 
 use std::fs;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
-use anyhow::Context as _;
 use serde::Serialize;
 use serde_json::Value;
 use sim_core::Duration;
 
 use self::failures::FailureStore;
 pub(crate) use self::failures::ensure_not_archived;
+pub(crate) use self::folder::ResultsFolder;
+use self::folder::sanitise_name;
 use sim_record::run::file_hashes::FileHashes;
 use sim_record::run::file_parts::{BuildInfo, StoredViolation};
 use sim_record::run::recording::Recording;
@@ -24,42 +26,59 @@ use sim_record::run::signals;
 use sim_record::run::stopwatch::Stopwatch;
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::Failure;
-use sim_text::files::{ensure_folder_writable, write_atomically};
-use sim_text::inputs;
-use sim_text::outputs::{self, FileKind};
+use sim_scenario::ScenarioSource;
+use sim_text::files::ensure_folder_writable;
+use sim_text::{inputs, outputs, stamps};
+use sim_view::report::format::ReportFormat;
 use sim_view::report::json::JsonSweepReport;
 use sim_view::report::{SavedResults, SweepReport, grid, plot};
 
 /// Checks in advance that the results folder is writable.
-pub(crate) fn ensure_writable(out: &Path, name: &str) -> anyhow::Result<()> {
-    let folder = folder_of(out, name);
-    ensure_folder_writable(&folder)?;
-    let mut reports =
-        [SUMMARY, MATRIX].into_iter().map(|name| folder.join(name)).filter(|file| file.is_file());
-    reports.try_for_each(|file| outputs::check(&file, FileKind::JsonReport, &[]))
+pub(crate) fn ensure_writable(folder: &ResultsFolder) -> anyhow::Result<()> {
+    ensure_folder_writable(&folder.find())
 }
 
 /// Removes an earlier summary that says that the scenario passed, because the current command has no result to replace
 /// it with. Other summaries stay, since they list failing seeds.
-pub(crate) fn withdraw_pass(out: &Path, name: &str) {
-    for file in [SUMMARY, MATRIX].map(|file| folder_of(out, name).join(file)) {
+pub(crate) fn withdraw_pass(folder: &ResultsFolder) {
+    let folder = folder.find();
+    for file in [SUMMARY, MATRIX].map(|file| folder.join(file)) {
         if read_report(&file).is_some_and(|report| report["verdict"] == VerdictKind::Passed.name())
         {
             // The caller is about to report a more important problem.
-            let _ = fs::remove_file(file);
+            let _ = outputs::remove(&file, ORIGIN);
         }
     }
 }
 
 fn read_report(file: &Path) -> Option<Value> {
-    let is_report = file.is_file() && FileKind::JsonReport.matches(file).ok()?;
-    is_report.then(|| serde_json::from_slice(&fs::read(file).ok()?).ok())?
+    file.is_file().then(|| serde_json::from_slice(&fs::read(file).ok()?).ok())?
 }
 
-/// Returns the folder in which a scenario's failing runs are saved.
-pub(crate) fn failures_folder(out: &Path, name: &str) -> PathBuf {
-    folder_of(out, name).join(SavedResults::FAILURES)
+/// Returns the folder in which a scenario's failing runs are saved if there is no `--out`.
+pub(crate) fn default_failures_folder(source: &ScenarioSource) -> PathBuf {
+    default_folder(source).find().join(SavedResults::FAILURES)
 }
+
+fn default_folder(source: &ScenarioSource) -> ResultsFolder {
+    ResultsFolder::new(Path::new("results"), source)
+}
+
+/// Writes a scenario that was derived from `source`, and claims the results folder of `source` if it goes there.
+pub(crate) fn write_scenario(
+    source: &ScenarioSource,
+    path: &Path,
+    origin: &str,
+    text: &str,
+) -> anyhow::Result<()> {
+    if path.starts_with(default_failures_folder(source)) {
+        default_folder(source).claim()?;
+    }
+    outputs::write(path, origin, text)
+}
+
+/// The origin of summaries, tables and charts. It is that of `--format json`, which may name the summary as its file.
+const ORIGIN: &str = ReportFormat::Json.origin();
 
 const SUMMARY: &str = "summary.json";
 
@@ -87,17 +106,17 @@ impl SaveThrottle {
 
 /// Writes an interim summary. Errors are ignored here, because a persistent error will be reported when the final
 /// results are written.
-pub(crate) fn write_interim(out: &Path, report: &SweepReport<'_>) {
-    let _ = write_summary(&folder_of(out, report.name), report);
+pub(crate) fn write_interim(folder: &ResultsFolder, report: &SweepReport<'_>) {
+    let _ = folder.claim().and_then(|folder| write_summary(&folder, report));
 }
 
 fn write_summary(folder: &Path, report: &SweepReport<'_>) -> anyhow::Result<()> {
-    write_atomically(&folder.join(SUMMARY), &json(&JsonSweepReport::new(report))?)
+    outputs::write(&folder.join(SUMMARY), ORIGIN, &json(&JsonSweepReport::new(report))?)
 }
 
 /// Writes a sweep's summary and its failing runs. If no seed ran, writes nothing and returns `None`.
 pub(crate) fn write(
-    out: &Path,
+    results: &ResultsFolder,
     report: &SweepReport<'_>,
     max_failures: usize,
     prune: bool,
@@ -106,8 +125,8 @@ pub(crate) fn write(
         return Ok(None);
     }
     let _writes = signals::begin_writing_results();
-    let folder = folder_of(out, report.name);
-    let mut failures = FailureStore::lock(&folder)?;
+    let folder = results.claim()?;
+    let mut failures = FailureStore::lock(&folder, results)?;
     let to_keep = |property: &str| report.summary.to_keep(property, max_failures);
     if report.summary.failures.keys().any(|property| !to_keep(property).is_empty()) {
         // Replace the old summary first, so that the folder never contains new failures together with a stale summary.
@@ -122,7 +141,8 @@ pub(crate) fn write(
         }
     }
     // Do not prune after Ctrl-C, which may mean that the user has changed their mind.
-    let saved = failures.finish(prune && report.verdict.kind() != VerdictKind::Interrupted)?;
+    let prune = prune && report.verdict.kind() != VerdictKind::Interrupted;
+    let saved = failures.finish(prune, report.overrides)?;
     write_summary(&folder, report)?;
     Ok(Some(saved))
 }
@@ -154,29 +174,25 @@ fn saved_failure_file(
 /// Writes the result tables of a matrix run and returns the folder that contains them. Each item in `files` is a file
 /// name and its contents.
 pub(crate) fn write_matrix_files(
-    out: &Path,
-    name: &str,
+    results: &ResultsFolder,
     files: &[(String, String)],
 ) -> anyhow::Result<PathBuf> {
-    let folder = folder_of(out, name);
-    files.iter().try_for_each(|(name, text)| write_atomically(&folder.join(name), text))?;
+    let folder = results.claim()?;
+    files.iter().try_for_each(|(name, text)| outputs::write(&folder.join(name), ORIGIN, text))?;
     Ok(folder)
 }
 
 /// Removes the charts that the previous run of a matrix wrote, and the summaries of its cells other than `cells`. Saved
 /// failures are kept unless `prune` is set.
 pub(crate) fn clear_previous_matrix(
-    out: &Path,
-    name: &str,
+    results: &ResultsFolder,
+    source: &ScenarioSource,
     cells: &[String],
     prune: bool,
 ) -> anyhow::Result<()> {
-    let folder = folder_of(out, name);
+    let folder = results.find();
     let previous = read_report(&folder.join(MATRIX)).unwrap_or_default();
-    let remove = |file: PathBuf| match fs::remove_file(&file) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
-        removed => removed.with_context(|| format!("cannot remove {}", file.display())),
-    };
+    let remove = |file: PathBuf| outputs::remove(&file, ORIGIN);
     for (place, cell) in previous["cells"].as_array().into_iter().flatten().enumerate() {
         let measured = cell["measured"].as_array().into_iter().flatten();
         for chart in
@@ -186,42 +202,17 @@ pub(crate) fn clear_previous_matrix(
         }
         let labels: Vec<String> =
             serde_json::from_value(cell["values"].clone()).unwrap_or_default();
-        let cell = grid::folder(name, place, &labels);
+        let cell = grid::folder(&source.name, place, &labels);
         if !cells.contains(&cell) {
-            let folder = folder_of(out, &cell);
-            FailureStore::lock(&folder)?.finish(prune)?;
+            let folder = results.cell(&cell).find();
+            FailureStore::lock(&folder, results)?.finish(prune, &source.overrides)?;
             remove(folder.join(SUMMARY))?;
-            // This only succeeds if the folder is empty.
-            let _ = fs::remove_dir(folder);
+            stamps::remove_folder_if_empty(&folder);
         }
     }
     Ok(())
 }
 
-/// Returns the folder in which a scenario's results are saved.
-fn folder_of(out: &Path, name: &str) -> PathBuf {
-    out.join(sanitise_name(name))
-}
-
-/// Converts a scenario name into a path that cannot escape the results folder.
-fn sanitise_name(name: &str) -> PathBuf {
-    let parts = Path::new(name).components();
-    let folder: PathBuf = parts.filter(|part| matches!(part, Component::Normal(_))).collect();
-    if folder.as_os_str().is_empty() { PathBuf::from("scenario") } else { folder }
-}
-
 fn json(content: &impl Serialize) -> serde_json::Result<String> {
     Ok(serde_json::to_string_pretty(content)? + "\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_cannot_escape_the_folder() {
-        assert_eq!(sanitise_name("raft/swarm"), Path::new("raft/swarm"));
-        assert_eq!(sanitise_name("/etc/../x"), Path::new("etc/x"));
-        assert_eq!(sanitise_name("../.."), Path::new("scenario"));
-    }
 }

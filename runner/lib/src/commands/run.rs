@@ -11,7 +11,7 @@ use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
 use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
-use crate::commands::results::{self, SaveThrottle};
+use crate::commands::results::{self, ResultsFolder, SaveThrottle};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::{panics, signals};
@@ -41,7 +41,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         if matches!(work, SweepPlan::Grid(..)) {
             matrix::check(args)?;
         }
-        results::ensure_writable(&args.out, &source.name)?;
+        results::ensure_writable(&ResultsFolder::new(&args.out, source))?;
     }
     if let Some(shard) = args.shard {
         let [PlannedScenario { source, work: SweepPlan::Sweep(scenario), .. }] = &scenarios[..]
@@ -117,7 +117,7 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
         match event {
             SweepEvent::Counted(_) if throttle.is_due() => {
                 let report = SweepReport::interim(&path, source, scenario, summary);
-                results::write_interim(&args.out, &report);
+                results::write_interim(&ResultsFolder::new(&args.out, source), &report);
             }
             SweepEvent::Overdue(overdue) => {
                 let conclusion = Conclusion::abandoned(summary, overdue);
@@ -165,10 +165,11 @@ fn save_results(
     if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
         report.verdict.add_reasons(undetected_flaw_hint(flaw, conclusion));
     }
+    let folder = ResultsFolder::new(&args.out, source);
     if summary.ran == 0 && unfinished.stopped().is_some() {
-        results::withdraw_pass(&args.out, &source.name);
+        results::withdraw_pass(&folder);
     }
-    let results = results::write(&args.out, &report, args.max_failures, args.prune);
+    let results = results::write(&folder, &report, args.max_failures, args.prune);
     let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
     // Add the note about stopped seeds only after the result files have been written. This keeps the files
     // identical to what running just the completed seeds without `--budget` would produce.

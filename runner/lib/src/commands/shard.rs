@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use super::exit_code;
 use super::run::{install_panic_hint, plan};
 use crate::commands::args::RunArgs;
-use crate::commands::results;
+use crate::commands::results::ResultsFolder;
 use sim_record::run::file_parts::BuildInfo;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::shards::{Shard, ShardWriter, SweepParameters, program};
@@ -40,8 +40,8 @@ pub(super) fn run(
     let all_seeds = sweep.settings.seeds.clone();
     sweep.settings.seeds = shard.seeds(&all_seeds);
     let (plan, budget) = (&sweep.settings, TimeBudget::new(None));
-    let folder = results::failures_folder(&args.out, &source.name).with_file_name("shards");
-    let mut writer = ShardWriter::new(&folder, shard)?;
+    let results = ResultsFolder::new(&args.out, source);
+    let mut writer = ShardWriter::new(&results.claim()?)?;
     let program = program();
     let interrupted = |summary: &SweepSummary, overdue: &[SeedProgress]| {
         let mut verdict = Conclusion::abandoned(summary, overdue).verdict;
@@ -82,7 +82,9 @@ pub(super) fn run(
         coverage: args.coverage,
     };
     let took = (elapsed.as_nanos() / 1_000_000, plan.jobs);
-    let file = writer.finish((shard, parameters, ShardSummary::of(summary)), took)?;
+    let file = results.write_shard(|folder| {
+        writer.finish(folder, (shard, parameters, ShardSummary::of(summary)), took)
+    })?;
     let mut lines = Vec::new();
     if summary.has_failed() {
         report.verdict = summary.conclusion().with_warnings(summary.warnings());

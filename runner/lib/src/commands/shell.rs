@@ -9,6 +9,7 @@ use clap_complete::aot::{Shell, generate};
 use super::print;
 use crate::commands::args::{Cli, CompletionsArgs, ManArgs};
 use sim_text::files::ensure_folder_writable;
+use sim_text::outputs;
 use sim_view::terminal::ColorMode;
 
 /// Prints the completions for a shell.
@@ -28,11 +29,20 @@ pub(super) fn completions(args: &CompletionsArgs, color: ColorMode) -> anyhow::R
 pub(super) fn man(args: &ManArgs) -> anyhow::Result<u8> {
     ensure_folder_writable(&args.out)?;
     // Leak the program's name, because clap needs a `'static` string.
-    let command = Cli::command().name(&*program().leak());
-    let written = std::fs::create_dir_all(&args.out)
-        .and_then(|()| clap_mangen::generate_to(command, &args.out));
-    written.with_context(|| format!("cannot write to {}", args.out.display()))?;
+    let mut command = Cli::command().name(&*program().leak()).disable_help_subcommand(true);
+    command.build();
+    write_man_pages(&command, &args.out)?;
     Ok(0)
+}
+
+fn write_man_pages(command: &clap::Command, folder: &Path) -> anyhow::Result<()> {
+    for subcommand in command.get_subcommands().filter(|it| !it.is_hide_set()) {
+        write_man_pages(subcommand, folder)?;
+    }
+    let page = clap_mangen::Man::new(command.clone());
+    let file = folder.join(page.get_filename());
+    outputs::write_with(&file, "man page", |out| page.render(out))
+        .with_context(|| format!("cannot write {}", file.display()))
 }
 
 /// Returns the name of the running executable. This differs from `sim` when users build the CLI into their own crate.

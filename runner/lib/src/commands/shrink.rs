@@ -20,10 +20,9 @@ use sim_search::shrink::{
     SharedBestResult, ShrinkOptions, ShrinkResult, StopReason,
 };
 use sim_text::durations::spent;
-use sim_text::outputs::{self, FileKind};
 use sim_text::table::{Cell, aligned};
 use sim_text::words::many;
-use sim_text::{files, paths};
+use sim_text::{outputs, paths};
 use sim_view::invocation::CommandPrefix;
 use sim_view::terminal::{BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
@@ -40,7 +39,11 @@ pub(super) fn shrink(
         }
     };
     let path = args.out.clone().unwrap_or_else(|| default_path(&run, args.scenario.path()));
-    outputs::check(&path, FileKind::ShrunkScenario, &[&run.source.path])?;
+    outputs::check(&path, &[&run.source.path])?;
+    let origin = match args.supersede {
+        true => String::from("latest shrunk scenario"),
+        false => file_origin(&run.source, run.property),
+    };
     let control = run.control(catalogue, &args.control)?;
     let stop = signals::install_handlers();
     let jobs = threads(args.jobs);
@@ -54,7 +57,7 @@ pub(super) fn shrink(
         ..run.shrink_options(catalogue, &control, stop, &progress, &known)
     };
     let report = |shrunk: &ShrinkResult| {
-        write(&run, shrunk, &path, args.lesson)?;
+        write(&run, shrunk, &path, &origin, args.lesson)?;
         // Skip the verification run if the search was interrupted.
         let mut written = None;
         if shrunk.ending != StopReason::Interrupted {
@@ -87,8 +90,13 @@ pub(super) fn default_path(run: &FailingRun, path: &Path) -> PathBuf {
     if saved_failure::is_saved_failure(path) {
         return path.with_extension("yaml");
     }
-    results::failures_folder(Path::new("results"), &run.source.name)
-        .join(format!("{}-{}.yaml", run.property, run.seed))
+    let name = format!("{}-{}.yaml", run.property, run.seed);
+    results::default_failures_folder(&run.source).join(name)
+}
+
+/// Returns the origin of a shrunk scenario, which only supersedes one for the same scenario, settings and property.
+pub(super) fn file_origin(source: &ScenarioSource, property: &str) -> String {
+    format!("shrunk {property} {}", source.text)
 }
 
 /// Writes the shrunk scenario to a file, with a header comment that identifies the original failure.
@@ -96,10 +104,11 @@ pub(super) fn write(
     run: &FailingRun,
     shrunk: &ShrinkResult,
     path: &Path,
+    origin: &str,
     as_lesson: bool,
 ) -> anyhow::Result<()> {
     let replay = CommandPrefix::portable().replay(&paths::anywhere(path), shrunk.seed(), &[]);
-    files::write_atomically(path, &file_text(run, shrunk, &replay, as_lesson))
+    results::write_scenario(&run.source, path, origin, &file_text(run, shrunk, &replay, as_lesson))
 }
 
 /// Returns the shrunk scenario with its header comment. `replay` is the command that runs it.

@@ -10,8 +10,8 @@ use crate::commands::args::ZooArgs;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::signals;
 use sim_search::zoo::{self, FlawSearchOptions, FlawSearchResults, FlawSearcher, ReplySwapResult};
-use sim_text::files;
 use sim_text::words::{WIDTH, many, wrapped};
+use sim_text::{files, outputs};
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, DOUBTFUL, GOOD};
 
 /// How many runs of each protocol deliberately give a client a wrong reply. These runs test whether the checkers detect
@@ -75,7 +75,7 @@ fn show(
         wrong.chain(swapped.iter().filter_map(ReplySwapResult::wrong)).collect();
     out.print(wrong.iter().flat_map(|text| wrapped(text, WIDTH)))?;
     if let Some(file) = file.filter(|_| !interrupted) {
-        files::write_atomically(file, &sim_view::zoo::markdown(results, options))?;
+        outputs::write(file, "zoo", &sim_view::zoo::markdown(results, options))?;
         writeln!(out, "{}", file.display())?;
     }
     let flaws = many(results.len() as u64, "flaw");

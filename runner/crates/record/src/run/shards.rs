@@ -18,7 +18,7 @@ use crate::run::report::RunReport;
 use crate::verdict::summary::shard::{PerRunData, ShardSummary};
 use sim_scenario::ScenarioSource;
 use sim_scenario::seeds;
-use sim_text::files::write_atomically_with;
+use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
 
@@ -191,21 +191,20 @@ impl ShardHeader {
 
 /// Writes a shard file. Per-run data is spooled to a temporary file to keep memory use constant.
 pub struct ShardWriter {
-    path: PathBuf,
     runs: BufWriter<File>,
     failed: io::Result<()>,
 }
 
 impl ShardWriter {
-    /// Prepares to write a shard into `folder`, creating the folder if necessary.
-    pub fn new(folder: &Path, shard: Shard) -> anyhow::Result<Self> {
+    /// Prepares to spool runs in `folder`, creating the folder if necessary.
+    pub fn new(folder: &Path) -> anyhow::Result<Self> {
         let create = || {
             fs::create_dir_all(folder)?;
             tempfile::tempfile_in(folder)
         };
         let runs = create().with_context(|| format!("cannot write to {}", folder.display()))?;
         let runs = BufWriter::new(runs);
-        Ok(Self { path: folder.join(shard.file()), runs, failed: Ok(()) })
+        Ok(Self { runs, failed: Ok(()) })
     }
 
     /// Appends the outcome of a run, and returns whether the write succeeded. If it failed, [`finish`](Self::finish)
@@ -225,13 +224,17 @@ impl ShardWriter {
         self.failed.is_ok()
     }
 
-    /// Writes the complete shard file and returns its path.
+    /// Writes the complete shard file into `folder` and returns its path.
     pub fn finish(
         self,
+        folder: &Path,
         (shard, sweep, sums): (Shard, SweepParameters, ShardSummary),
         (elapsed_ms, jobs): (u64, usize),
     ) -> anyhow::Result<PathBuf> {
-        let Self { path, runs, failed } = self;
+        let Self { runs, failed } = self;
+        let path = folder.join(shard.file());
+        // Only a repetition of the same runs makes a shard obsolete.
+        let origin = format!("shard {}..{} {}", sweep.seeds.start, sweep.seeds.end, sweep.text);
         let shard = shard.number;
         let header = ShardHeader { schema: SCHEMA, shard, sweep, elapsed_ms, jobs, sums };
         let header = serde_json::to_string(&header)?;
@@ -245,7 +248,7 @@ impl ShardWriter {
             let ChecksumWriter { file, sum } = file;
             file.write_all(&u64::from(sum.finalize()).to_le_bytes())
         };
-        write_atomically_with(&path, write)
+        outputs::write_with(&path, &origin, write)
             .with_context(|| format!("cannot write {}", path.display()))?;
         Ok(path)
     }

@@ -8,8 +8,7 @@ use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
 use sim_record::run::variation::RandomDecision;
-use sim_text::outputs::{self, FileKind};
-use sim_text::{files, paths};
+use sim_text::{outputs, paths};
 
 /// Describes the values that the user can enter to override a random decision.
 pub(super) fn hint(decision: &RandomDecision) -> String {
@@ -65,7 +64,8 @@ pub(super) fn write(session: &DebuggerSession<'_>, typed: &str) -> anyhow::Resul
         anyhow::bail!("no file name given, so nothing was saved");
     }
     let source = &session.edited.source;
-    outputs::check(path, FileKind::Scenario, &[&source.path])?;
-    files::write_atomically(path, &source.text)?;
-    Ok(format!("saved to {}", paths::shown(path)))
+    outputs::check(path, &[&source.path])?;
+    let mut message = format!("saved to {}", paths::shown(path));
+    outputs::create_reporting(path, &source.text, |backup| message += &format!("; {backup}"))?;
+    Ok(message)
 }

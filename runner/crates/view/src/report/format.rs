@@ -5,7 +5,7 @@ use anstream::adapter::strip_str;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
 use super::{github, html, junit, markdown, suite};
-use sim_text::outputs::FileKind;
+use sim_text::outputs;
 
 /// A report format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, clap::ValueEnum)]
@@ -25,14 +25,14 @@ pub enum ReportFormat {
 }
 
 impl ReportFormat {
-    /// The kind of file that this format produces.
-    pub const fn file_kind(self) -> FileKind {
+    /// The [origin](outputs) of files in this format.
+    pub const fn origin(self) -> &'static str {
         match self {
-            Self::Human | Self::Github => FileKind::TextReport,
-            Self::Json => FileKind::JsonReport,
-            Self::Junit => FileKind::Junit,
-            Self::Markdown => FileKind::Markdown,
-            Self::Html => FileKind::Html,
+            Self::Human | Self::Github => "text report",
+            Self::Json => "json report",
+            Self::Junit => "junit report",
+            Self::Markdown => "markdown report",
+            Self::Html => outputs::HTML,
         }
     }
 

@@ -92,6 +92,10 @@ pub(crate) struct ShrinkArgs {
     /// Hide progress
     #[arg(long, short)]
     pub(crate) quiet: bool,
+
+    /// Replace an unchanged result of this option even if it shows another failure, as `sim learn` does for each attempt
+    #[arg(long, hide = true)]
+    pub(crate) supersede: bool,
 }
 
 #[derive(Args, Debug)]

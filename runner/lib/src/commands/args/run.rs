@@ -68,7 +68,8 @@ pub(crate) struct RunArgs {
     #[arg(long, value_name = "K", default_value_t = 5)]
     pub(crate) max_failures: usize,
 
-    /// Delete the failures that earlier sweeps saved, instead of keeping them in earlier-failures/
+    /// Delete the failures that earlier sweeps of this scenario saved with the same settings, instead of keeping them
+    /// in earlier-failures/
     #[arg(long, conflicts_with = "shard")]
     pub(crate) prune: bool,
 

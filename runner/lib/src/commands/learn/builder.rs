@@ -10,7 +10,7 @@ use tempfile::TempDir;
 
 use super::course::Exercise;
 use super::language::{Language, PythonRuntime};
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_text::words::listed;
 
@@ -42,7 +42,7 @@ impl SolutionCompiler {
     /// Creates a file unless it already exists. An existing file is left alone, because the learner may have edited it.
     pub(super) fn create_if_missing(&self, path: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(path);
-        if file.exists() { Ok(()) } else { files::write_atomically(&file, text) }
+        if file.exists() { Ok(()) } else { outputs::create(&file, text) }
     }
 
     pub(super) fn solution(&self) -> PathBuf {

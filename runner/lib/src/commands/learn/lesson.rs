@@ -22,6 +22,7 @@ use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_text::durations::spent;
+use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::{WIDTH, hex, many, wrapped};
 use sim_view::invocation::{CommandPrefix, quoted};
@@ -270,12 +271,13 @@ impl<'a> ExerciseSession<'a> {
         }
         let mut shrink = sim("shrink")?;
         shrink.arg(scenario).args([&format!("--seed={seed}"), TIME, "--out"]).arg(&smallest);
+        shrink.arg("--supersede");
         shrink.arg(format!("--runs={}", super::fairness::RUNS));
         shrink.args(grader::overrides(program).iter().map(|one| format!("--set={one}")));
         if !self.finish(shrink.arg(format!("--jobs={}", self.grader.jobs)))? {
             return Ok(None);
         }
-        fs::write(origin, of)?;
+        outputs::write(&origin, "shrunk attempt", &of)?;
         Ok(Some(smallest))
     }
 

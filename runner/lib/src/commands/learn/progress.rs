@@ -12,7 +12,7 @@ use super::course::Exercise;
 use super::grader::SolutionFailure;
 use super::language::Language;
 use sim_core::hash::content;
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
 
@@ -69,7 +69,11 @@ impl LearnerProgress {
     }
 
     pub(super) fn write(&self, folder: &Path) -> anyhow::Result<()> {
-        files::write_atomically(&folder.join(FILE), &(serde_json::to_string_pretty(self)? + "\n"))
+        outputs::write(
+            &folder.join(FILE),
+            "progress",
+            &(serde_json::to_string_pretty(self)? + "\n"),
+        )
     }
 
     /// Starts testing the program whose hash is `program`, and returns the scenarios to run. Unsolved scenarios come

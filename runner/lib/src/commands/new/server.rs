@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::path::Path;
 
 use anyhow::{Context as _, ensure};
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -36,7 +36,7 @@ pub(super) fn new(
         let (owner, name) = path.split_once('/').unwrap_or((server, path));
         // The files outside the starters' folders only serve clients.
         if owner == server && (has_client || name != path) {
-            files::write_atomically(&folder.join(name), text)?;
+            outputs::create(&folder.join(name), text)?;
         }
     }
     let mut out = BufferedStdout::new(color);

@@ -12,7 +12,7 @@ use super::versions::{CargoPatches, without_tokio};
 use super::{DependencySource, ensure_empty};
 use crate::assets::Assets;
 use crate::commands::args::NewArgs;
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::paths::{absolute, shown};
 use sim_view::invocation::quoted;
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -38,7 +38,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
     let patches = CargoPatches::read(&read(&manifest)?, &root)
         .with_context(|| format!("cannot copy the patches in {}", shown(&manifest)))?;
     if lock.exists() {
-        files::write_atomically(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
+        outputs::create(&folder.join("Cargo.lock"), &without_tokio(&read(&lock)?))?;
     }
     for &(path, text) in files {
         let text = match path {
@@ -50,7 +50,7 @@ pub(super) fn new(assets: &Assets, args: &NewArgs, color: ColorMode) -> anyhow::
             "README.md" => text.replacen("a service", &package.name, 1),
             _ => text.to_owned(),
         };
-        files::write_atomically(&folder.join(path), &text)?;
+        outputs::create(&folder.join(path), &text)?;
     }
     let mut out = BufferedStdout::new(color);
     let folder = shown(folder);

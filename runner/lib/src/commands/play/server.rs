@@ -7,7 +7,7 @@ use form_urlencoded::Serializer;
 use tiny_http::{Header, Method, Request, Response};
 
 use super::guard::{RequestAuthorizer, RequestInfo};
-use sim_text::files;
+use sim_text::{files, outputs};
 use sim_view::page::editor::TimelineEditor;
 use sim_view::page::query::PageQuery;
 
@@ -45,7 +45,7 @@ fn save(stage: &TimelineEditor<'_>, query: &str) -> anyhow::Result<String> {
     let changed = stage.change(&PageQuery::read(query))?;
     let file = unused_path(&changed.stem());
     files::ensure_file_writable(&file)?;
-    files::write_atomically(&file, &changed.played.source.text)?;
+    outputs::create(&file, &changed.played.source.text)?;
     let known = form_urlencoded::parse(query.as_bytes()).filter(|(key, _)| key != "saved");
     let saved = file.to_string_lossy();
     Ok(Serializer::new(String::new()).extend_pairs(known).append_pair("saved", &saved).finish())

@@ -5,7 +5,7 @@ use anyhow::{Context as _, anyhow};
 use super::{ReplayTarget, excerpt};
 use crate::commands::args::ReplayArgs;
 use sim_record::run::catalogue::Catalogue;
-use sim_text::files;
+use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{ExportFormat, exported};
 use sim_view::terminal::{BufferedStdout, ColorMode, print_error};
@@ -35,8 +35,10 @@ pub(super) fn all(
     let mut is_printed = false;
     for (export, text) in exports.iter().zip(texts) {
         match &export.file {
-            Some(file) => files::write_atomically_with(file, |file| text.write(file))
-                .with_context(|| format!("cannot write {}", file.display()))?,
+            Some(file) => {
+                outputs::write_with(file, &export.format.origin(), |file| text.write(file))
+                    .with_context(|| format!("cannot write {}", file.display()))?
+            }
             None => {
                 text.write(out)?;
                 is_printed = true;

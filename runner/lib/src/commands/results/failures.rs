@@ -2,63 +2,66 @@
 //!
 //! `failures/` holds those of the latest sweep, so that it agrees with `summary.json` and a pattern such as
 //! `failures/linearizable-*.json` selects what was just reported. A later build may be unable to find an older failure
-//! again, so these are moved to `earlier-failures/`, and only deleted on request.
+//! again, so these are moved to `earlier-failures/`, and only deleted on request, by a sweep of the same
+//! scenario with the same settings.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, bail};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 
-use sim_text::outputs::FileKind;
-use sim_text::{files, inputs, paths};
+use super::ResultsFolder;
+use sim_record::run::file_parts::ScenarioIdentity;
+use sim_text::words::many;
+use sim_text::{files, inputs, outputs, paths, stamps};
 use sim_view::report::SavedResults;
 
 /// Exclusive access to the saved failures in one scenario's results folder.
-pub(super) struct FailureStore {
+pub(super) struct FailureStore<'a> {
     folder: PathBuf,
+    results: &'a ResultsFolder,
     /// The files that this sweep has saved.
     saved: BTreeSet<PathBuf>,
     _lock: File,
 }
 
-impl FailureStore {
+impl<'a> FailureStore<'a> {
     /// Opens a scenario's results folder, waiting for any other sweep that is writing to it.
-    pub(super) fn lock(folder: &Path) -> anyhow::Result<Self> {
+    pub(super) fn lock(folder: &Path, results: &'a ResultsFolder) -> anyhow::Result<Self> {
         let lock = files::lock_folder(folder)
             .with_context(|| format!("cannot write results to {}", folder.display()))?;
-        Ok(Self { folder: folder.into(), saved: BTreeSet::new(), _lock: lock })
+        Ok(Self { folder: folder.into(), results, saved: BTreeSet::new(), _lock: lock })
     }
 
     /// Saves a failure of this sweep.
     pub(super) fn save(&mut self, name: &str, text: &str) -> anyhow::Result<()> {
         let file = self.folder.join(SavedResults::FAILURES).join(name);
-        if file.is_file() && !fs::read(&file).is_ok_and(|old| old == text.as_bytes()) {
+        if is_failure(&file) && !fs::read(&file).is_ok_and(|old| old == text.as_bytes()) {
             self.archive(&file)?;
         }
-        files::write_atomically(&file, text)?;
+        outputs::write(&file, &self.results.failure_origin(), text)?;
         self.saved.insert(file);
         Ok(())
     }
 
-    /// Moves the failures of other sweeps to `earlier-failures/`, and then empties that folder if `prune` is set.
-    pub(super) fn finish(&self, prune: bool) -> anyhow::Result<SavedResults> {
+    /// Moves the failures of other sweeps to `earlier-failures/`, and then prunes that folder if `prune` is set.
+    /// `overrides` are those of the sweep, including any of its matrix cell.
+    pub(super) fn finish(&self, prune: bool, overrides: &[String]) -> anyhow::Result<SavedResults> {
         let [latest, earlier] = [SavedResults::FAILURES, SavedResults::EARLIER_FAILURES]
             .map(|name| self.folder.join(name));
         for file in failures_in(&latest)?.difference(&self.saved) {
             self.archive(file)?;
         }
-        let mut archived = failures_in(&earlier)?;
         if prune {
-            for file in std::mem::take(&mut archived) {
-                fs::remove_file(&file)
-                    .with_context(|| format!("cannot remove {}", file.display()))?;
-            }
+            self.prune(&earlier, overrides)?;
         }
+        let archived = failures_in(&earlier)?;
         for folder in [latest, earlier] {
-            // This only succeeds if the folder is empty.
-            let _ = fs::remove_dir(folder);
+            stamps::remove_folder_if_empty(&folder);
         }
         Ok(SavedResults {
             folder: self.folder.clone(),
@@ -67,16 +70,42 @@ impl FailureStore {
         })
     }
 
+    /// Deletes the unchanged failures that this scenario saved with these settings.
+    fn prune(&self, folder: &Path, overrides: &[String]) -> anyhow::Result<()> {
+        let (origin, mut kept) = (self.results.failure_origin(), 0);
+        for file in failures_in(folder)? {
+            match scenario_of(&file).filter(|scenario| self.results.is_own_path(&scenario.path)) {
+                Some(_) if stamps::is_unchanged(&file, &origin) => outputs::remove(&file, &origin)?,
+                // Earlier releases wrote no stamps, and the user has asked to delete their failures too.
+                Some(scenario) if !stamps::is_stamped(&file) && scenario.overrides == overrides => {
+                    fs::remove_file(&file)
+                        .with_context(|| format!("cannot remove {}", file.display()))?;
+                }
+                _ => kept += 1,
+            }
+        }
+        if kept > 0 {
+            let _ = writeln!(
+                io::stderr(),
+                "note: --prune kept {} in {}, because it only deletes the unedited failures of \
+                 the same scenario and settings",
+                many(kept, "file"),
+                paths::shown(folder)
+            );
+        }
+        Ok(())
+    }
+
     /// Moves a file to `earlier-failures/`. If a different file there has its name, a hash is added to the name.
     fn archive(&self, file: &Path) -> anyhow::Result<()> {
         let earlier = self.folder.join(SavedResults::EARLIER_FAILURES);
         let archive = || {
             fs::create_dir_all(&earlier)?;
             let mut target = earlier.join(file.file_name().unwrap_or_default());
-            while target.exists() && fs::read(&target)? != fs::read(file)? {
+            while target.exists() && !outputs::have_same_contents(&target, file) {
                 target.set_extension(format!("{}.json", inputs::hash(file)?));
             }
-            fs::rename(file, target)
+            outputs::rename(file, &target)
         };
         archive()
             .with_context(|| format!("cannot move {} to {}", file.display(), earlier.display()))
@@ -95,12 +124,24 @@ fn failures_in(folder: &Path) -> anyhow::Result<BTreeSet<PathBuf>> {
         }
         files => files.with_context(|| format!("cannot read {}", folder.display()))?,
     };
-    let is_failure = |file: &PathBuf| {
-        has_generated_name(file)
-            && file.is_file()
-            && FileKind::SavedFailure.matches(file).unwrap_or(false)
-    };
-    Ok(files.into_iter().filter(is_failure).collect())
+    Ok(files.into_iter().filter(|file| is_failure(file)).collect())
+}
+
+fn is_failure(file: &Path) -> bool {
+    has_generated_name(file)
+        && file.is_file()
+        && (stamps::is_stamped(file) || scenario_of(file).is_some())
+}
+
+/// Returns the scenario of a saved failure of any schema, or `None` for another kind of file.
+fn scenario_of(file: &Path) -> Option<ScenarioIdentity> {
+    #[derive(Deserialize)]
+    struct Header {
+        scenario: ScenarioIdentity,
+        #[serde(rename = "violation")]
+        _violation: IgnoredAny,
+    }
+    Some(serde_json::from_slice::<Header>(&fs::read(file).ok()?).ok()?.scenario)
 }
 
 /// Whether a file is named `PROPERTY-SEED.json` or `PROPERTY-SEED.HASH.json`. A failure that the user has renamed is

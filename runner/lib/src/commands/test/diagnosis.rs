@@ -17,7 +17,7 @@ use sim_search::progress::Spinner;
 use sim_search::shrink::{
     ReferenceImplementation, SharedBestResult, ShrinkOptions, ShrinkResult, StopReason,
 };
-use sim_text::{files, paths};
+use sim_text::{outputs, paths};
 use sim_view::explanation::{ExplanationContext, brief};
 use sim_view::page;
 use sim_view::page::origin::{self, RunOrigin};
@@ -56,7 +56,7 @@ impl TestSession<'_> {
             let file = ScenarioSource::new(&path, &text);
             let run = FailingRun::of(&self.test.catalogue, file, shrunk.seed(), text.clone())?;
             let run = run.ok().context(NOT_REPRODUCED)?;
-            let saved = files::write_atomically(&path, &text);
+            let saved = outputs::create(&path, &text);
             lines.extend(self.explain(&run)?);
             saved?;
             lines.push("Commit this regression, which the test now runs first:".into());
@@ -194,8 +194,10 @@ impl TestSession<'_> {
         let folder = &self.location.outputs;
         let [html, text] = ["timeline.html", "trace.txt"].map(|name| folder.join(name));
         let write = || {
-            files::write_atomically_with(&html, |out| page::write(run, &about, explanation, out))?;
-            files::write_atomically_with(&text, |out| {
+            outputs::write_with(&html, outputs::HTML, |out| {
+                page::write(run, &about, explanation, out)
+            })?;
+            outputs::write_with(&text, "trace", |out| {
                 scenario.replay(seed, None, &options, out).map(drop)
             })
         };
