@@ -26,7 +26,7 @@ pub(super) fn draw(
     outputs::write_with(file, outputs::HTML, |file| page::write(run, &about, explanation, file))
         .with_context(|| format!("cannot write {}", file.display()))?;
     // A whole run has the same count as in its page and its text trace, which includes events that are not drawn.
-    let is_whole = origin.excerpt.from == Time::ZERO && origin.excerpt.until >= run.outcome.ended;
+    let is_whole = origin.excerpt.from == Time::ZERO && origin.excerpt.until >= run.end();
     let events = if is_whole { run.outcome.counters.events } else { run.events.len() as u64 };
     Ok(format!("{}: {}", file.display(), many(events, "event")))
 }

@@ -56,6 +56,8 @@ pub(crate) enum LineKind {
     Role,
     Note,
     State,
+    /// The start of a phase of the ending.
+    Ending,
     Violation,
 }
 
@@ -119,6 +121,7 @@ impl TraceLine {
             LineKind::Role => "role",
             LineKind::Note => "note",
             LineKind::State => "state",
+            LineKind::Ending => "ending",
             LineKind::Violation => "violation",
         };
         name.eq_ignore_ascii_case(word)
@@ -126,7 +129,7 @@ impl TraceLine {
 
     /// Whether the line is shown regardless of the `--kind` filter.
     pub(crate) const fn is_always_shown(&self) -> bool {
-        matches!(self.sort, LineKind::Fault | LineKind::Violation)
+        matches!(self.sort, LineKind::Fault | LineKind::Ending | LineKind::Violation)
     }
 }
 

@@ -151,7 +151,7 @@ pub enum EventKind {
     },
     /// A message, a request or a reply arrives and is handled.
     Received(MessageId),
-    /// A timer fires.
+    /// A timer fires. In a global event, it is the simulator's own, and starts the phase of the ending that it describes.
     Timer(Rc<str>),
     /// A sync succeeds or fails, or a disk loses writes.
     Disk {
@@ -322,6 +322,12 @@ impl RunTrace {
     #[must_use]
     pub fn event(&self, id: EventId) -> &Event {
         &self.events[id.0]
+    }
+
+    /// The time at which the trace ends. Unlike `outcome.ended`, this includes the run's ending.
+    #[must_use]
+    pub fn end(&self) -> Time {
+        self.events.last().map_or(Time::ZERO, |event| event.time).max(self.outcome.ended)
     }
 
     /// Looks up a message by ID.

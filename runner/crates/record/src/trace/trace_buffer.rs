@@ -10,6 +10,7 @@ use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use sim_core::events::ProcessView;
+use sim_core::id::ClientId;
 use sim_core::world::Endpoint;
 use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 
@@ -28,8 +29,10 @@ pub(crate) struct TraceBuffer {
     pub(crate) forgotten: usize,
     /// The time of the last event.
     pub(crate) ended: Time,
-    /// The highest number of any client that has taken part in the run.
+    /// The highest number of any client that has taken part in the run before its ending.
     pub(crate) clients: u32,
+    /// The time at which the ending began, if it has.
+    pub(crate) ending_began: Option<Time>,
     /// The time range to record, or `None` if recording is disabled.
     times: Option<RangeInclusive<Time>>,
     /// The number of lines currently in the buffer.
@@ -87,6 +90,22 @@ impl TraceBuffer {
         let (event, involved) = (self.event + 1, actor.into_iter().collect());
         let (lines, state) = (vec![line], None);
         self.blocks.push_back(EventLines { time, event, actor, role, involved, lines, state });
+    }
+
+    /// Adds a banner for a phase of the ending. It has no effects, so its block is closed at once.
+    pub(super) fn add_ending_phase(&mut self, time: Time, line: TraceLine) {
+        self.ending_began.get_or_insert(time);
+        if self.times.as_ref().is_some_and(|times| times.contains(&time)) {
+            self.begin(time, None, "", line);
+        }
+        self.is_open = false;
+    }
+
+    /// Counts a client, unless the ending added it.
+    pub(super) fn count_client(&mut self, client: ClientId) {
+        if self.ending_began.is_none() {
+            self.clients = self.clients.max(client.0 + 1);
+        }
     }
 
     /// Appends a line that describes an effect to the current event's block of lines.

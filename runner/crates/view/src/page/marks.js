@@ -212,7 +212,7 @@ Object.assign(Painter.prototype, {
   banner(id, y, labelled) {
     const { context, view, run } = this;
     const isViolation = run.what[id] === VIOLATION;
-    const hue = isViolation ? this.colour.verdict : this.colour.fault;
+    const hue = isViolation ? this.colour.verdict : run.what[id] === ENDING ? this.colour.soft : this.colour.fault;
     context.globalAlpha = this.isFar && !isViolation ? 0.3 : this.alphaOf(id);
     context.strokeStyle = hue;
     context.lineWidth = view.selected === id ? 2.5 : 1.2;

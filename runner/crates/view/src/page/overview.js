@@ -31,6 +31,8 @@ class Overview {
     });
     section.append(this.summary(), this.tracks,
       make("p", { className: "hint" }, "Click or drag to open the sequence diagram there, or choose a time with ← and → and press Enter."));
+    const ending = this.run.what.indexOf(ENDING);
+    if (ending >= 0) section.append(make("p", { className: "hint" }, `The load stops at ${precise(this.run.time[ending])}. The ending then checks that the system still works.`));
     if (this.run.about.about) section.append(make("h3", {}, "The scenario"), make("p", { className: "about" }, this.run.about.about));
     this.listen();
     keepDrawn(this.tracks, () => this.draw());

@@ -3,7 +3,7 @@
 // The run's data and the values derived from it. Nothing here depends on the display.
 
 const START = 0, RECEIVED = 1, TIMER = 2, DISK = 3, DURABLE = 4, CRASH = 5;
-const FAULT = 6, FAULT_OVER = 7, INVOKED = 8, WAITED = 9, VIOLATION = 10;
+const FAULT = 6, FAULT_OVER = 7, INVOKED = 8, WAITED = 9, VIOLATION = 10, ENDING = 11;
 const END = { received: 0, lost: 1, cut: 2, down: 3, forgotten: 4, held: 5, underWay: 6 };
 const SENT = 0, SET_TIMER = 1, CANCEL_TIMER = 2, WRITE = 3, CHECKPOINT = 4, SYNC = 5, FLUSH = 6, REACHED = 7, BECOMES = 8, COMPLETED = 9, NOTE = 10;
 

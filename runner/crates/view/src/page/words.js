@@ -69,9 +69,9 @@ class Words {
     return turns.length ? "  ▸ " + turns.join(", ") : "";
   }
 
-  /** Whether an event is a fault, a crash, a change of role or the violation. */
+  /** Whether an event is a fault, a crash, a change of role, a phase of the ending or the violation. */
   isMilestone(id) {
-    return [FAULT, FAULT_OVER, CRASH, VIOLATION].includes(this.run.what[id]) || this.turns(id) !== "";
+    return [FAULT, FAULT_OVER, CRASH, ENDING, VIOLATION].includes(this.run.what[id]) || this.turns(id) !== "";
   }
 
   /** Describes an event for a heading. A message is identified by its kind and sender. */

@@ -33,6 +33,7 @@ impl RunTrace {
                 let message = self.message(*id);
                 format!("{} {} {}", arrow(message), self.name(message.from), self.said(message))
             }
+            EventKind::Timer(phase) if self.event(id).place.is_none() => phase.to_string(),
             EventKind::Timer(timer) => format!("timer {timer} fires"),
             EventKind::Disk { text } => format!("disk: {text}"),
             EventKind::Durable => String::from("disk: writes are durable, the step resumes"),

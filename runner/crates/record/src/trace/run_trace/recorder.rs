@@ -5,6 +5,7 @@
 //! bounded in long runs.
 
 mod clients;
+mod ending;
 mod faults;
 mod messages;
 mod steps;
@@ -251,6 +252,7 @@ impl TraceRecorder {
                 self.completed(time, *id, *asked, outcome);
             }
             EngineEvent::Violated { violation } => self.violated(time, violation),
+            EngineEvent::Ending { phase } => self.ending_phase(time, *phase),
             // Other events are not recorded. If a fault drops or delays a message, the delivery event that follows
             // shows it.
             _ => {}
@@ -326,7 +328,7 @@ impl TraceRecorder {
             Endpoint::Client(client) => {
                 if self.clients.len() <= client.index() {
                     self.clients.resize(client.index() + 1, None);
-                    self.trace_buffer.clients = client.0 + 1;
+                    self.trace_buffer.count_client(client);
                 }
                 &mut self.clients[client.index()]
             }

@@ -12,9 +12,10 @@ fn source(scenario: &str) -> ScenarioSource {
     ScenarioSource::read(&path).expect("the file exists")
 }
 
+/// Compiles a scenario without its ending, which the counters do not cover.
 fn prepared(source: &ScenarioSource) -> Box<dyn PreparedScenario> {
     Catalogue::from_iter(sim_protocols::engines())
-        .prepare(source)
+        .prepare(&source.without_ending())
         .unwrap_or_else(|wrong| panic!("{wrong}"))
 }
 

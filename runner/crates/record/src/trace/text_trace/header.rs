@@ -30,7 +30,7 @@ impl TraceHeader {
     /// Renders the header for a finished run. Faults that were scheduled for after the end of the run are not listed,
     /// but the header says how many there were.
     pub(super) fn render(&self, run: &TraceBuffer, is_violated: bool) -> Vec<String> {
-        let ended = run.ended;
+        let ended = run.ending_began.unwrap_or(run.ended);
         let begun = self.faults.iter().take_while(|(at, _)| *at <= ended).count();
         let clients = match run.clients {
             0 => String::new(),
@@ -109,7 +109,7 @@ fn describe_random_settings(
     lines.extend(clients(world, asked).map(|clients| format!("  clients {clients}")));
     lines.extend(traps(environment));
     lines.extend(describe_liveness_scope(environment));
-    let is_fault_free = world.faults.is_empty() && environment.actions.is_empty();
+    let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && environment.actions.is_empty();
     lines.extend(is_fault_free.then(|| "  no faults".into()));
     lines
 }

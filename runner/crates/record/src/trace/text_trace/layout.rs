@@ -69,8 +69,10 @@ impl ColumnLayout {
         // Make the column wide enough for an arrow and the longest name. A list of several receivers may be abbreviated
         // to fit, but a single name must not be.
         let one = if longest > 0 { labels.longest().unwrap_or(longest) + ARROW_WIDTH } else { 0 };
+        // The ending continues past the scheduled end.
+        let last = blocks.back().map_or(Time::ZERO, |block| block.time).max(environment.world.end);
         Self {
-            time: chars(&environment.world.end.to_string()).max("time".len()),
+            time: chars(&last.to_string()).max("time".len()),
             who,
             op: op.max(NARROWEST).min(one.max(width / 8)),
             labels,

@@ -38,6 +38,8 @@ pub(super) struct EventSelection {
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum EventVisibility {
     Hidden,
+    /// The event is neither shown nor counted as omitted.
+    Dropped,
     /// Only the lines with these indices are shown.
     Lines(Vec<usize>),
     All,
@@ -58,23 +60,24 @@ enum OmissionMarkerPolicy {
 pub(super) fn selection(
     text_trace: &TextTrace<'_>,
     violation: Option<&Violation>,
+    has_passed_ending: bool,
 ) -> EventSelection {
     let options = text_trace.options;
     let mut parts = filtered(text_trace);
     if options.plot || options.is_default() && violation.is_none() {
         keep_notable_events(text_trace, &mut parts);
+        if has_passed_ending && !options.plot {
+            abridge_ending(&text_trace.trace_buffer.blocks, &mut parts);
+        }
         let most = if options.plot { usize::MAX } else { MAX_SUMMARY_EVENTS };
-        let cut =
-            (0..parts.len()).filter(|place| parts[*place] != EventVisibility::Hidden).nth(most);
-        parts
-            .iter_mut()
-            .skip(cut.unwrap_or(usize::MAX))
-            .for_each(|part| *part = EventVisibility::Hidden);
-        return EventSelection {
-            parts,
-            gaps: OmissionMarkerPolicy::IfLarge,
-            is_cut: cut.is_some(),
-        };
+        let mut is_cut = false;
+        let shown = parts.iter_mut().zip(&text_trace.trace_buffer.blocks).filter(|(part, block)| {
+            matches!(part, EventVisibility::Lines(_)) && !block.is_ending_phase()
+        });
+        for (part, _) in shown.skip(most) {
+            (*part, is_cut) = (EventVisibility::Hidden, true);
+        }
+        return EventSelection { parts, gaps: OmissionMarkerPolicy::IfLarge, is_cut };
     }
     let Some(violation) = violation.filter(|_| !options.everything) else {
         return EventSelection { parts, gaps: OmissionMarkerPolicy::Never, is_cut: false };
@@ -138,7 +141,7 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
     let mut known = BTreeSet::new();
     let mut turns = |line: &TraceLine| match line.sort {
         LineKind::Fault => line.line_style != LineStyle::Dim,
-        LineKind::Role | LineKind::Violation => true,
+        LineKind::Role | LineKind::Ending | LineKind::Violation => true,
         LineKind::Note => !line.is_detail,
         LineKind::Reached => {
             known.insert(line.text.clone()) || times[line.text.as_str()] <= MAX_RARE_HITS
@@ -162,6 +165,17 @@ fn keep_notable_events(text_trace: &TextTrace<'_>, parts: &mut [EventVisibility]
     }
 }
 
+/// Reduces the ending to the banners for its start and its repairs. The rest is dropped instead of hidden, so that the
+/// counts of omitted events agree with the run's statistics, which exclude the ending.
+fn abridge_ending(blocks: &VecDeque<EventLines>, parts: &mut [EventVisibility]) {
+    let ending = parts.iter_mut().zip(blocks).skip_while(|(_, block)| !block.is_ending_phase());
+    for (part, block) in ending {
+        if !block.is_ending_phase() || block.lines[0].is_detail {
+            *part = EventVisibility::Dropped;
+        }
+    }
+}
+
 fn lines_of(block: &EventLines, mut wanted: impl FnMut(&TraceLine) -> bool) -> Vec<usize> {
     let lines = block.lines.iter().enumerate();
     lines.filter(|(_, line)| wanted(line)).map(|(place, _)| place).collect()
@@ -182,10 +196,13 @@ impl EventSelection {
         let mut shown = false;
         for (block, part) in text_trace.trace_buffer.blocks.iter().zip(&self.parts) {
             let wanted = |place: usize| match part {
-                EventVisibility::Hidden => false,
+                EventVisibility::Hidden | EventVisibility::Dropped => false,
                 EventVisibility::Lines(lines) => lines.contains(&place),
                 EventVisibility::All => true,
             };
+            if *part == EventVisibility::Dropped {
+                continue;
+            }
             if *part == EventVisibility::Hidden {
                 hidden.add(block);
                 continue;
@@ -196,7 +213,7 @@ impl EventSelection {
             if self.gaps != OmissionMarkerPolicy::IfLarge || hidden.is_shown(self.gaps) {
                 hidden = OmittedEvents::default();
             }
-            shown = true;
+            shown |= !block.is_ending_phase() || self.gaps != OmissionMarkerPolicy::Never;
             printer.block(out, text_trace.environment, columns, block, wanted)?;
             if let Some(change) = &block.state {
                 // Show a node's full state the first time that the node appears. After that, show only what has
@@ -317,6 +334,10 @@ fn default_selection(
     let mut faults_left = LAST_FAULTS;
     let mut parts = vec![EventVisibility::Hidden; blocks.len()];
     for (place, (part, block)) in parts.iter_mut().zip(blocks).enumerate().rev() {
+        if block.is_ending_phase() {
+            *part = EventVisibility::All;
+            continue;
+        }
         let fault = (block.is_banner() || block.loses_writes()) && place < first && faults_left > 0;
         faults_left -= usize::from(fault && block.is_banner());
         if ((first..turn).contains(&place) && is_shown(block))

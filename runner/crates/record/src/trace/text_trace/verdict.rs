@@ -73,6 +73,9 @@ fn violated(
         None if *time == text_trace.environment.world.end => {
             "Detected at the end of the run.".into()
         }
+        None if text_trace.trace_buffer.ending_began.is_some() => {
+            format!("Detected in the ending, at {time} (event {event} of the run).")
+        }
         None => format!("Detected at {time} (event {event} of the run)."),
     };
     printer.paragraph(out, &place, LineStyle::Plain)?;

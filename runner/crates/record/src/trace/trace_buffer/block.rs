@@ -40,6 +40,11 @@ impl EventLines {
         self.lines.iter().any(|line| line.sort == LineKind::Fault && line.op == "disk")
     }
 
+    /// Whether the block announces a phase of the ending.
+    pub(crate) fn is_ending_phase(&self) -> bool {
+        self.lines[0].sort == LineKind::Ending
+    }
+
     /// Whether this is a global event, which is shown as a full-width banner.
     pub(crate) const fn is_banner(&self) -> bool {
         self.actor.is_none()
