@@ -51,7 +51,13 @@ fn every_fault_model_names_what_its_protocol_has() {
         let (name, model) = (facts.name, facts.fault_model);
         assert!(model.unanswered.iter().all(|it| facts.operations.contains(it)), "{name}");
         let is_property = |it: &&str| facts.properties.iter().any(|known| known.name == *it);
-        assert!(model.unguaranteed.iter().all(|it| *it == "reply" || is_property(it)), "{name}");
+        assert!(
+            model
+                .unguaranteed
+                .iter()
+                .all(|it| ["reply", "durable"].contains(it) || is_property(it)),
+            "{name}"
+        );
         // Run the scenario with one seed, because the fault model's settings are not validated until a scenario is
         // compiled. Skip `maelstrom`, which needs an external program.
         if name != "maelstrom" {

@@ -1,6 +1,26 @@
 //! The settings for the *ending*, in which a run shows that the system still works and still has its data.
 
+use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
+use sim_yaml::{Node, document, list, map, scalar};
+
+use crate::{CompiledScenario, ScenarioSource, yaml};
+
+/// The name and description of each property that the ending checks.
+pub const PROPERTIES: [[&str; 2]; 2] = [
+    [builtin::STILL_WORKS, "every node and kind of request works at the end of a run"],
+    [builtin::DURABLE, "no acknowledged write is lost at the end of a run"],
+];
+
+/// Whether `name` is one of [`PROPERTIES`].
+pub fn is_ending_property(name: &str) -> bool {
+    PROPERTIES.iter().any(|[known, _]| *known == name)
+}
+
+/// Whether an entry of `expect.always` is `not durable`.
+pub fn is_not_durable(entry: &str) -> bool {
+    entry.strip_prefix("not ").map(str::trim) == Some(builtin::DURABLE)
+}
 
 /// What a scenario says about the endings of its runs.
 #[non_exhaustive]
@@ -8,16 +28,17 @@ use sim_core::{Duration, NodeId};
 pub struct EndingSettings {
     /// Whether the scenario has `run.ending`, which gives an ending even to runs that could go without one.
     pub is_written: bool,
-    /// Whether runs have no ending, because a command only looks for a failure that precedes it.
+    /// Whether runs have no ending, because `run.ending.enabled` is `false`.
     pub is_disabled: bool,
-    /// Whether a failure of the ending is a violation even if no property asks for that, as under `swarm: all`.
+    /// Whether a failure of the ending is a violation even if its property is not listed. This follows from
+    /// `swarm: all`, `reply`, `stays_up` or `run.ending.strict`.
     pub is_strict: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
-    /// model's recovery time, plus the start-up time.
+    /// model's recovery time, plus the start-up time. A compiled scenario always has a value.
     pub limit: Option<Duration>,
-    /// The start-up time, if it differs from that of the fault model.
+    /// The start-up time, if the scenario or its fault model has one.
     pub startup: Option<Duration>,
     /// The nodes that are enough to serve requests, if the scenario overrides the fault model.
     pub needs: Option<NeededNodes>,
@@ -36,4 +57,61 @@ pub enum NeededNodes {
     AtLeast(u32),
     /// These nodes.
     Nodes(Vec<NodeId>),
+}
+
+impl CompiledScenario {
+    /// Whether any run can have an ending. Those that `run.until` cuts short and the safety runs of in-process nodes
+    /// never do.
+    pub fn has_ending(&self) -> bool {
+        let (outline, expect) = (&self.outline, &self.outline.expect);
+        let is_requested =
+            self.ending.is_written || PROPERTIES.iter().any(|[name, _]| expect.judges(name));
+        // Such a scenario describes one particular run, whose requests may well be meant to fail.
+        let is_exact =
+            !expect.violated.is_empty() || !outline.schedule.is_empty() || !self.asks.is_empty();
+        !self.ending.is_disabled && !self.is_evidence_optional && (is_requested || !is_exact)
+    }
+
+    /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or
+    /// `None` if there is no ending.
+    pub fn ending_section(&self) -> Option<Node> {
+        let EndingSettings { is_strict, limit, startup, needs, ignore, .. } = &self.ending;
+        let names = |nodes: &[NodeId]| {
+            list(nodes.iter().map(|node| scalar(self.outline.names.node(*node))).collect())
+        };
+        let needs = needs.as_ref().map(|needs| match needs {
+            NeededNodes::All => scalar("all"),
+            NeededNodes::Majority => scalar("majority"),
+            NeededNodes::AtLeast(count) => scalar(count.to_string()),
+            NeededNodes::Nodes(nodes) => names(nodes),
+        });
+        let entries = [
+            ("limit", limit.map(|time| scalar(time.to_string()))),
+            ("needs", needs),
+            ("ignore", (!ignore.is_empty()).then(|| names(ignore))),
+            ("startup", startup.map(|time| scalar(time.to_string()))),
+            ("strict", is_strict.then(|| scalar("true"))),
+        ];
+        let entries = entries.into_iter().filter_map(|(key, value)| Some((key, value?)));
+        self.has_ending().then(|| map(entries))
+    }
+}
+
+/// Returns the `run.ending` of a scenario whose runs stop at their scheduled end.
+pub fn disabled_section() -> Node {
+    map([("enabled", scalar("false"))])
+}
+
+impl ScenarioSource {
+    /// Returns the scenario with its ending disabled.
+    #[doc(hidden)]
+    pub fn without_ending(&self) -> Self {
+        // Any errors are reported when the scenario is compiled.
+        let Ok(mut tree) = yaml::parse(&self.text) else { return self.clone() };
+        let run = tree.get("run").filter(|run| !run.entries().is_empty());
+        let mut run = run.cloned().unwrap_or_else(|| map([]));
+        run.set("ending", Some(disabled_section()));
+        tree.set("run", Some(run));
+        Self { text: document(tree.entries()), ..self.clone() }
+    }
 }

@@ -31,6 +31,12 @@ pub fn of_scenarios(protocols: &[NameAndDescription], parts: impl Iterator<Item 
     schema["$schema"] = "http://json-schema.org/draft-07/schema#".into();
     schema["title"] = "A sim scenario".into();
     schema["properties"]["protocol"] = one_of(protocols);
+    let ending = &mut schema["properties"]["run"]["properties"]["ending"]["properties"];
+    ending["needs"] = json!({
+        "type": ["string", "number", "array"],
+        "items": { "type": "string" },
+        "description": "the nodes that are enough to serve requests: `all`, `majority`, a number or a list",
+    });
     let everything = one_of(&[[swarm_all::ALL, "every fault that the protocol tolerates"]]);
     let mut swarm = schema["properties"]["swarm"].take();
     swarm["properties"][swarm_all::EXTENDS] = everything.clone();
@@ -78,7 +84,7 @@ pub fn of_protocol(facts: &ProtocolMetadata, terms: &mut dyn ValueStore) -> Valu
     };
     let (invariants, goals) = (properties(false), properties(true));
     let checked = ALWAYS_CHECKED.map(|name| [name, "checked in every run"]);
-    let always = [&invariants[..], &checked].concat();
+    let always = [&invariants[..], &checked, &crate::ending::PROPERTIES].concat();
     let eventually = [&goals[..], &[[builtin::REPLY, "every request is answered"]]].concat();
     let points: Vec<NameAndDescription> = facts
         .points

@@ -450,6 +450,20 @@ pub(super) struct RunSpec {
     pub(super) calm: OptionalField<Duration>,
     pub(super) until: OptionalField<OneOrMore<Spanned<String>>>,
     pub(super) seeds: OptionalField<SeedRange>,
+    pub(super) ending: OptionalField<EndingSpec>,
+}
+
+/// The `run.ending` section, which controls what a run must show after its scheduled end.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct EndingSpec {
+    pub(super) limit: OptionalField<Duration>,
+    /// `all`, `majority`, a number or a list of nodes.
+    pub(super) needs: OptionalField<NodeList>,
+    pub(super) ignore: OptionalField<NodeList>,
+    pub(super) startup: OptionalField<Duration>,
+    pub(super) strict: OptionalField<bool>,
+    pub(super) enabled: OptionalField<bool>,
 }
 
 /// The `limits` section, which caps the number of events in a run.

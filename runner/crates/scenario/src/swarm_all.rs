@@ -60,6 +60,8 @@ pub(crate) struct Preset {
     pub(crate) tree: Node,
     /// The model of the configured cluster. Its latency is the unit of the faults' times.
     pub(crate) model: FaultModel,
+    /// The model's recovery time, adapted to the scenario's network and clients.
+    pub(crate) recovery: Duration,
     /// The keys that the preset would vary if the scenario did not set them.
     pub(crate) pinned: Vec<String>,
     /// The warnings for the verdict.
@@ -134,7 +136,8 @@ impl Preset {
 
         let tree = standalone::with_defaults(tree.clone(), document);
         let model = model.latency_up_to(timing.fault_unit);
-        Ok(Self { tree, model, pinned, warnings, closes_the_loop, keeps_written_links })
+        let recovery = timing.recovery;
+        Ok(Self { tree, model, recovery, pinned, warnings, closes_the_loop, keeps_written_links })
     }
 }
 

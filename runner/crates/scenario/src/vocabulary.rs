@@ -4,6 +4,8 @@ use sim_core::check::builtin;
 use sim_core::engine::{PropertyKind, ProtocolMetadata};
 use sim_core::subject::{CoveragePoint, Subject};
 
+use crate::ending;
+
 /// The name and description of each quantity that can be measured for any protocol.
 pub const COMMON: [[&str; 2]; 5] = [
     [LATENCY, "time from a request to its reply"],
@@ -78,6 +80,19 @@ impl ProtocolVocabulary {
         Self::new(&ProtocolMetadata::of::<S>())
     }
 
+    /// The safety properties that the protocol itself defines, which precede the built-in ones in `always`.
+    pub(crate) fn own_invariants(&self) -> &[&'static str] {
+        let first_built_in = self.always.iter().rposition(|name| *name == ALWAYS_CHECKED[0]);
+        &self.always[..first_built_in.unwrap_or(self.always.len())]
+    }
+
+    /// Whether `name` refers to a property of the ending. A protocol's own property of that name takes precedence.
+    #[doc(hidden)]
+    pub fn is_ending_property(&self, name: &str) -> bool {
+        ending::is_ending_property(name)
+            && self.always[self.own_invariants().len()..].contains(&name)
+    }
+
     #[doc(hidden)]
     pub fn new(facts: &ProtocolMetadata) -> Self {
         let (mut always, mut eventually) = (Vec::new(), Vec::new());
@@ -88,6 +103,8 @@ impl ProtocolVocabulary {
             }
         }
         always.extend(ALWAYS_CHECKED);
+        let is_free = |name: &&str| facts.properties.iter().all(|own| own.name != *name);
+        always.extend(ending::PROPERTIES.map(|[name, _]| name).into_iter().filter(is_free));
         eventually.push(builtin::REPLY);
         let names = |points: &[CoveragePoint]| points.iter().map(|point| point.name).collect();
         let firsts = |words: &[[&'static str; 2]]| words.iter().map(|[name, _]| *name).collect();

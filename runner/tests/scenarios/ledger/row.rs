@@ -92,7 +92,7 @@ impl Row {
         // Without a swarm, all seeds have the same faults.
         let seeds = if self.has("swarm:") { SCHEDULE_SEEDS } else { 1 };
         let scenario = self.prepare();
-        hash((0..seeds).map(|seed| scenario.as_scenario(&self.text, seed, None)))
+        hash((0..seeds).map(|seed| without_ending(scenario.as_scenario(&self.text, seed, None))))
     }
 
     fn depends_on_host(&self) -> bool {
@@ -130,6 +130,17 @@ impl Row {
         assert!(has_verdict && !files.is_empty(), "{}: {output:?}", self.name);
         files.iter().map(|file| read(file).parse().expect("a summary is JSON")).collect()
     }
+}
+
+/// Removes `run.ending` from an explicit scenario, because the ledger covers runs up to their scheduled end.
+fn without_ending(mut text: String) -> String {
+    let start = text.find("\nrun:").expect("a scenario has `run`") + 1;
+    let mut line_starts = text[start..].match_indices('\n').map(|(offset, _)| start + offset + 1);
+    let end = line_starts.find(|line| !text[*line..].starts_with(' ')).expect("a final newline");
+    let mut tree = sim_yaml::parse(&text[start..end]).expect("the section is valid YAML");
+    tree.get_mut("run").expect("the key was found").set("ending", None);
+    text.replace_range(start..end, &sim_yaml::document(tree.entries()));
+    text
 }
 
 fn read(path: &Path) -> String {

@@ -73,7 +73,8 @@ impl TextTrace<'_> {
             printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
         let has_passed_ending = violation.is_none() && !report.ending.has_failed;
-        select::selection(self, violation.as_ref(), has_passed_ending).write(self, &printer, &columns, out)?;
+        select::selection(self, violation.as_ref(), has_passed_ending)
+            .write(self, &printer, &columns, out)?;
         verdict::write(self, report, &printer, out)
     }
 

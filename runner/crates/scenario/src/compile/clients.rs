@@ -68,7 +68,7 @@ pub(super) fn clients(
     let pace = if only_scripted {
         None
     } else if has_client_scripts(document) {
-        scripted_pace(diagnostics, spec)
+        scripted_pace(diagnostics, document, spec)
     } else {
         pace(diagnostics, at, spec, settings.count)
     };
@@ -136,11 +136,16 @@ pub(super) fn queue(document: &ScenarioDocument) -> bool {
 
 /// Returns open-loop pacing for scripted clients, because each of their requests becomes due at the time given in the
 /// script. Reports an error for any setting in `spec` that only applies to a random workload.
-fn scripted_pace(diagnostics: &mut Diagnostics<'_>, spec: &ClientsSpec) -> Option<RequestPacing> {
+fn scripted_pace(
+    diagnostics: &mut Diagnostics<'_>,
+    document: &ScenarioDocument,
+    spec: &ClientsSpec,
+) -> Option<RequestPacing> {
     let others = [
         ("rate", span(&spec.rate)),
         ("think", span(&spec.think)),
-        ("mix", span(&spec.mix)),
+        // The ending draws its requests from the mix.
+        ("mix", span(&spec.mix).filter(|_| !super::ending::is_mentioned(document))),
         ("from", span(&spec.from)),
         ("until", span(&spec.until)),
     ];

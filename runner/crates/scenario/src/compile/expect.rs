@@ -9,6 +9,7 @@ use sim_core::time::{Duration, Time};
 use super::diagnostics::{Diagnostics, section};
 use super::topology::Topology;
 use crate::de::{MapEntries, OneOrMore, Spanned};
+use crate::ending::is_not_durable;
 use crate::schema::{ExpectationsSpec, OptionalField, PercentOrWeight, ScenarioDocument};
 use crate::suggestion::{APPENDED, SuggestedFix, choose, cut, did_you_mean, set, set_at, write};
 use crate::vocabulary::{ALWAYS_CHECKED, ProtocolVocabulary};
@@ -89,9 +90,7 @@ pub(super) fn expect(
     let is_measured = spec.measured.is_some();
     let empty =
         expect == ExpectedProperties::default() && !is_measured && diagnostics.problems.is_empty();
-    let is_all = section(&spec.always).is_some_and(
-        |names| matches!(&names.0[..], [only] if only.value.as_deref() == Some("all")),
-    );
+    let is_all = listed_properties(document).filter(|name| !is_not_durable(name)).eq([ALL]);
     if empty && is_all && !scripted {
         // A protocol without properties relies on its assertions.
         expect.always.push(builtin::NO_PANIC);
@@ -282,26 +281,49 @@ fn violated(
 }
 
 /// Compiles `expect.always`, which is either a list of invariants, or `all` with exceptions of the form `not NAME`. The
-/// optional early-warning invariants are not part of `all`, but can be listed next to it.
+/// early warnings and the properties of the ending are not part of `all`, but can be listed next to it.
 fn invariants(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
     list: &OptionalField<OneOrMore<Spanned<String>>>,
 ) -> Vec<&'static str> {
     let entries = section(list).map_or(&[][..], |list| &list.0);
-    if !entries.iter().any(|name| name.value.as_deref() == Some(ALL)) {
-        return names(diagnostics, vocabulary, list, "always", &vocabulary.always);
+    let has = |text: &str| entries.iter().any(|name| name.value.as_deref() == Some(text));
+    // The ending checks its properties even if they are not listed, so an exception does not need `all`.
+    let ending_exception = |name: &Spanned<String>| {
+        let left_out = name.value.as_deref()?.strip_prefix("not ")?.trim();
+        vocabulary.is_ending_property(left_out).then(|| left_out.to_owned())
+    };
+    for name in entries {
+        match ending_exception(name).as_deref() {
+            Some(builtin::STILL_WORKS) => {
+                let help =
+                    cut().because("a system that is stuck by design needs `evidence: optional`");
+                diagnostics.error(&name.span, "`still_works` cannot be excluded", help);
+            }
+            Some(left_out) if has(left_out) => {
+                let what = format!("`{left_out}` is both listed and excluded");
+                diagnostics.error(&name.span, what, cut());
+            }
+            _ => {}
+        }
+    }
+    if !has(ALL) {
+        return diagnostics.names(list, |diagnostics, name| match ending_exception(name) {
+            Some(_) => None,
+            None => find(diagnostics, vocabulary, name, "always", &vocabulary.always),
+        });
     }
     let own =
-        vocabulary.always.iter().copied().filter(|name| {
+        vocabulary.own_invariants().iter().copied().filter(|name| {
             !ALWAYS_CHECKED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
         });
     let mut all: Vec<&str> = own.collect();
     for name in entries {
         let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
-        if builtin::EARLY_WARNINGS.contains(&text) {
-            let early = find(diagnostics, vocabulary, name, "always", &vocabulary.always);
-            all.extend(early.filter(|early| !all.contains(early)));
+        if builtin::EARLY_WARNINGS.contains(&text) || vocabulary.is_ending_property(text) {
+            let added = find(diagnostics, vocabulary, name, "always", &vocabulary.always);
+            all.extend(added.filter(|added| !all.contains(added)));
             continue;
         }
         let Some(left_out) = text.strip_prefix("not ") else {
@@ -326,9 +348,17 @@ pub(super) fn implied(
     let has_all =
         listed.is_some_and(|list| list.0.iter().any(|item| item.value.as_deref() == Some(ALL)));
     let is_implied = |name: &&str| {
-        has_all && *name != builtin::ANSWERED_WITHIN && !builtin::EARLY_WARNINGS.contains(name)
+        has_all
+            && *name != builtin::ANSWERED_WITHIN
+            && listed_properties(document).all(|it| it != *name)
     };
     expect.always.iter().copied().filter(is_implied).collect()
+}
+
+/// Returns the entries of `always` and `violated`, as they are written.
+pub(super) fn listed_properties(document: &ScenarioDocument) -> impl Iterator<Item = &str> {
+    let lists = section(&document.expect).into_iter().flat_map(|it| [&it.always, &it.violated]);
+    lists.filter_map(section).flat_map(|list| &list.0).filter_map(|name| name.value.as_deref())
 }
 
 const ALL: &str = "all";

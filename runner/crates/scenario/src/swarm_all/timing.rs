@@ -32,6 +32,8 @@ pub(super) struct Timing {
     pub(super) timeout: Duration,
     pub(super) chaos: Duration,
     pub(super) calm: Duration,
+    /// The time that the cluster may need to recover, whether or not `reply` is checked.
+    pub(super) recovery: Duration,
     pub(super) reply: Duration,
     pub(super) clients_stop: Duration,
     /// The time that the cluster gets to settle after the last request.
@@ -110,7 +112,18 @@ impl Timing {
         });
         let fault_unit = percent(chaos, 1).clamp(model.latency, unit);
         let calm = calm.max(needed);
-        Self { unit, fault_unit, timeout, chaos, calm, reply, clients_stop, quiet, settled }
+        Self {
+            unit,
+            fault_unit,
+            timeout,
+            chaos,
+            calm,
+            recovery,
+            reply,
+            clients_stop,
+            quiet,
+            settled,
+        }
     }
 }
 

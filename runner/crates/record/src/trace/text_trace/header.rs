@@ -109,7 +109,8 @@ fn describe_random_settings(
     lines.extend(clients(world, asked).map(|clients| format!("  clients {clients}")));
     lines.extend(traps(environment));
     lines.extend(describe_liveness_scope(environment));
-    let is_fault_free = world.faults.is_empty() && world.traps.is_empty() && environment.actions.is_empty();
+    let is_fault_free =
+        world.faults.is_empty() && world.traps.is_empty() && environment.actions.is_empty();
     lines.extend(is_fault_free.then(|| "  no faults".into()));
     lines
 }

@@ -71,9 +71,10 @@ pub(super) fn selection(
         }
         let most = if options.plot { usize::MAX } else { MAX_SUMMARY_EVENTS };
         let mut is_cut = false;
-        let shown = parts.iter_mut().zip(&text_trace.trace_buffer.blocks).filter(|(part, block)| {
-            matches!(part, EventVisibility::Lines(_)) && !block.is_ending_phase()
-        });
+        let shown =
+            parts.iter_mut().zip(&text_trace.trace_buffer.blocks).filter(|(part, block)| {
+                matches!(part, EventVisibility::Lines(_)) && !block.is_ending_phase()
+            });
         for (part, _) in shown.skip(most) {
             (*part, is_cut) = (EventVisibility::Hidden, true);
         }

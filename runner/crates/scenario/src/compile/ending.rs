@@ -1,0 +1,129 @@
+//! Compiles `run.ending`, and what other sections imply for the ending.
+
+use sim_core::check::builtin;
+use sim_core::id::NodeId;
+use sim_core::subject::FaultModel;
+use sim_text::suggest;
+
+use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
+use super::expect::listed_properties;
+use super::topology::Topology;
+use crate::ExpectedProperties;
+use crate::de::Spanned;
+use crate::ending::{EndingSettings, NeededNodes, is_ending_property, is_not_durable};
+use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
+use crate::suggestion::{remove, write};
+use crate::swarm_all::Preset;
+
+/// The invariant that no server ends by itself.
+const STAYS_UP: &str = "stays_up";
+
+/// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
+pub(super) fn ending(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    document: &ScenarioDocument,
+    expect: &ExpectedProperties,
+    (model, preset): (&FaultModel, Option<&Preset>),
+) -> EndingSettings {
+    let (written, absent) = (written(document), EndingSpec::default());
+    let spec = written.and_then(|at| at.value.as_ref()).unwrap_or(&absent);
+
+    let startup = diagnostics.length(&spec.startup);
+    let startup = startup.or_else(|| given(&section(&document.swarm)?.startup));
+    let usual_startup = preset.map_or(model.startup, |preset| preset.model.startup);
+    let startup = startup.or_else(|| Some(usual_startup).filter(|time| !time.is_zero()));
+
+    // The default is resolved here, because a standalone or shrunk scenario lacks the keys from which it derives.
+    let reply = expect.within(builtin::REPLY);
+    let recovery = preset.map_or_else(|| model.recovery_or_default(), |preset| preset.recovery);
+    let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
+    let default_limit = reply.unwrap_or(recovery).saturating_add(startup.unwrap_or_default());
+
+    let must_be_strict = preset.is_some() || reply.is_some() || expect.judges(STAYS_UP);
+    if let Some(at) = spec.strict.as_ref().filter(|at| must_be_strict && at.value == Some(false)) {
+        let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
+        diagnostics.error(&at.span, what, remove("strict"));
+    }
+    EndingSettings {
+        is_written: written.is_some(),
+        is_disabled: given(&spec.enabled) == Some(false),
+        is_strict: must_be_strict || given(&spec.strict) == Some(true),
+        allows_data_loss: listed_properties(document).any(is_not_durable)
+            && !expect.judges(builtin::DURABLE),
+        limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
+        startup,
+        needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
+        ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
+    }
+}
+
+/// Whether the scenario has `run.ending`, or lists a property of the ending.
+pub(super) fn is_mentioned(document: &ScenarioDocument) -> bool {
+    written(document).is_some() || listed_properties(document).any(is_ending_property)
+}
+
+/// Warns about `run.ending` in a scenario that has `expect.evidence: optional`.
+pub(super) fn warn_if_written(diagnostics: &mut Diagnostics<'_>, document: &ScenarioDocument) {
+    if let Some(at) = written(document) {
+        let what = "`run.ending` has no effect, because `expect.evidence` is `optional`";
+        diagnostics.warn(&at.span, what, "remove one of the two keys");
+    }
+}
+
+fn written(document: &ScenarioDocument) -> Option<&Spanned<EndingSpec>> {
+    section(&document.run)?.ending.as_ref()
+}
+
+fn needs(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    at: &Spanned<NodeList>,
+) -> Option<NeededNodes> {
+    const CHOICES: &str = "`needs` accepts `all`, `majority`, a number or a list of nodes";
+    let list = at.value.as_ref()?;
+    let word = match &list.0[..] {
+        [] => {
+            let help = write("majority").because(CHOICES);
+            return diagnostics.reject(&at.span, "`needs` does not list any node", help);
+        }
+        [only] => Some(only.value.as_ref()?.0.as_str()),
+        _ => None,
+    };
+    let Some(word) = word.filter(|word| !word.contains(',') && !topology.has(word)) else {
+        return Some(NeededNodes::Nodes(topology.nodes(diagnostics, list)));
+    };
+    let fewest = fewest_nodes(topology);
+    match (word, word.replace('_', "").parse::<u32>()) {
+        ("all", _) => Some(NeededNodes::All),
+        ("majority", _) => Some(NeededNodes::Majority),
+        (_, Ok(count)) if (1..=fewest).contains(&count) => Some(NeededNodes::AtLeast(count)),
+        (_, Ok(_)) => {
+            let what = format!("`needs` must be between 1 and {fewest}, the number of nodes");
+            diagnostics.reject(&at.span, what, write("majority").or(write("all")))
+        }
+        (_, Err(_)) => {
+            let known = ["all", "majority"].into_iter().chain(topology.names.iter());
+            let help = write(suggest::closest(word, known).unwrap_or("majority")).because(CHOICES);
+            diagnostics.reject(&at.span, format!("`{word}` is not a valid value for `needs`"), help)
+        }
+    }
+}
+
+fn ignored(
+    diagnostics: &mut Diagnostics<'_>,
+    topology: &Topology,
+    at: &Spanned<NodeList>,
+) -> Vec<NodeId> {
+    let nodes = at.value.as_ref().map_or_else(Vec::new, |list| topology.nodes(diagnostics, list));
+    if nodes.len() >= fewest_nodes(topology) as usize {
+        let help = remove("ignore").or("list only the nodes that take no requests");
+        diagnostics.error(&at.span, "the ending cannot ignore every node", help);
+    }
+    nodes
+}
+
+/// The size of the smallest cluster that a seed can draw.
+fn fewest_nodes(topology: &Topology) -> u32 {
+    topology.sizes.iter().copied().min().unwrap_or(topology.count).max(1)
+}
