@@ -100,7 +100,8 @@ fn a_client_that_is_not_there_is_refused() {
     let sandbox = Sandbox::new();
     let node = |name: &str| {
         let replay = ["replay", "scenarios/small/agree.yaml", "--seed", "0", "--node", name];
-        sandbox.sim(&[&replay[..], &["--set", "clients.queue=true"]].concat())
+        let fixed_clients = ["--set=clients.queue=true", "--set=run.ending={ enabled: false }"];
+        sandbox.sim(&[&replay[..], &fixed_clients].concat())
     };
     let _ = node("c2").assert_code(0);
     let output = node("c3").assert_code(2);

@@ -18,6 +18,7 @@ mod coarse;
 mod control;
 mod crash_steps;
 mod draft;
+mod ending;
 mod exhaustive;
 mod header;
 mod lists;
@@ -223,18 +224,27 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
 impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
         let renames = options.catalogue.renames_of(&ScenarioSource::new("", &options.text));
-        let mut first =
+        let original =
             CandidateScenario::new(&options.text, options.seed).with_identifiers(renames);
+        let mut first = ending::for_candidates(&original, options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
         // candidates can instead be tested against the same code with the bug disabled. Always keep them for real
         // servers, whose config must not be simplified.
-        let preconditions = match options.control.is_same_code() && !servers::are_used_by(&first) {
+        let mut preconditions = match options.control.is_same_code()
+            && !servers::are_used_by(&first)
+        {
             true => ShrinkConstraints::waived(property),
             false => {
                 ShrinkConstraints::of(&mut first, property, options.outcome.ended, has_drawn_faults)
             }
         };
+        let mut events = options.outcome.counters.events;
+        if options.outcome.ending.has_failed {
+            preconditions = preconditions.keeping_ending(&first);
+            // The counters stop at the scheduled end.
+            events = options.outcome.violation().map_or(events, |it| it.event.max(events));
+        }
         let is_liveness =
             first.has_liveness_property(options.property) && options.property != builtin::REPLY;
         let strictness = if preconditions.are_enforced && is_liveness {
@@ -253,7 +263,7 @@ impl<'a> Shrinker<'a> {
             needs_faults: false,
             needs_a_reply: false,
             original_length: first.duration(),
-            max_events: 4 * options.outcome.counters.events + 10_000,
+            max_events: 4 * events + 10_000,
             deadline: deadline.after_percent(SEARCH_ENDS),
         };
         let mut search = Self {
@@ -289,9 +299,10 @@ impl<'a> Shrinker<'a> {
         }
         let oracle = search.oracle;
         search.oracle.fault_free_attempts = oracle.fault_free_attempts(&search.best);
-        search.oracle.needs_a_reply = preconditions.are_enforced
-            && !preconditions.needs_progress()
-            && oracle.gets_a_reply(&search.best, &search.outcome, &mut 0);
+        let may_lose_replies = preconditions.keeps_ending
+            || (preconditions.are_enforced && !preconditions.needs_progress());
+        search.oracle.needs_a_reply =
+            may_lose_replies && oracle.gets_a_reply(&search.best, &search.outcome, &mut 0);
         search.oracle.needs_faults = options.needs_faults && oracle.needs_faults(&search.best);
         search.oracle = search.oracle.with_stricter_matching(&search.best, &search.outcome);
         search
@@ -341,7 +352,8 @@ impl<'a> Shrinker<'a> {
             StopReason::Interrupted => self.unfinished(found),
         };
         self.progress.over();
-        let found = Counterexample { draft: self.as_regression_test(found.draft), ..found };
+        let draft = ending::for_regression(self, self.as_regression_test(found.draft));
+        let found = Counterexample { draft, ..found };
         let control = match self.is_control_unsuitable {
             true => ReferenceRunResult::Unsuitable,
             false => self.oracle.try_control(&found.draft, CONTROL_SEEDS, &self.deadline),
@@ -457,7 +469,15 @@ impl ShrinkResult {
     pub fn text(&self, about: &str, is_lesson: bool) -> String {
         let mut draft = self.found.draft.with("about", Some(scalar(about)));
         if is_lesson && let Some(expect) = draft.get("expect").cloned() {
-            draft = draft.with("expect", Some(expecting_violation(&expect)));
+            let ending = draft.at(&draft::path(&["run", "ending"]));
+            let has_ending = ending.is_some_and(|section| section.get("enabled").is_none());
+            draft = match self.found.outcome.violated().filter(|_| has_ending) {
+                Some((property, _)) => {
+                    draft.with("expect", Some(ending::expecting_violation(&expect, property)))
+                }
+                // With `violated`, there is no ending to disable.
+                None => draft.with_ending(None).with("expect", Some(expecting_violation(&expect))),
+            };
         }
         draft.tidied().with_current_names().text()
     }
@@ -489,6 +509,9 @@ fn expect_only_the_property(search: &mut Shrinker<'_>) {
         None if property == builtin::ANSWERED_WITHIN => {
             let within = expect.get(property).cloned().expect("a violated deadline is in `expect`");
             map([(property, within)])
+        }
+        None if search.oracle.preconditions.keeps_ending => {
+            map([("always", ending::reduced_always(&expect, property))])
         }
         None => map([("always", list(vec![scalar(property)]))]),
     };

@@ -221,7 +221,7 @@ fn summary(
     lines.push(format!(
         "violates    {} at {}; {seeds}",
         run.renames.property(run.property),
-        shrunk.outcome().ended
+        shrunk.outcome().violation().map_or_else(|| shrunk.outcome().ended, |it| it.time)
     ));
     if let Some((_, evidence)) = shrunk.outcome().violated()
         && let FailureKind::Anomaly(anomaly) = &evidence.kind

@@ -137,7 +137,7 @@ fn without_ending(mut text: String) -> String {
     let start = text.find("\nrun:").expect("a scenario has `run`") + 1;
     let mut line_starts = text[start..].match_indices('\n').map(|(offset, _)| start + offset + 1);
     let end = line_starts.find(|line| !text[*line..].starts_with(' ')).expect("a final newline");
-    let mut tree = sim_yaml::parse(&text[start..end]).expect("the section is valid YAML");
+    let mut tree = sim_yaml::read(&text[start..end]).expect("the section is valid YAML");
     tree.get_mut("run").expect("the key was found").set("ending", None);
     text.replace_range(start..end, &sim_yaml::document(tree.entries()));
     text

@@ -61,6 +61,11 @@ pub trait PreparedScenario: Send + Sync {
     fn config_usage(&self) -> ConfigUsage {
         ConfigUsage::default()
     }
+    /// The scenario's `run.ending` with its defaults written out, or `None` if its runs have no ending.
+    #[doc(hidden)]
+    fn ending_section(&self) -> Option<sim_yaml::Node> {
+        None
+    }
     /// Whether the nodes are external programs.
     #[doc(hidden)]
     fn runs_programs(&self) -> bool {

@@ -92,15 +92,6 @@ impl TraceBuffer {
         self.blocks.push_back(EventLines { time, event, actor, role, involved, lines, state });
     }
 
-    /// Adds a banner for a phase of the ending. It has no effects, so its block is closed at once.
-    pub(super) fn add_ending_phase(&mut self, time: Time, line: TraceLine) {
-        self.ending_began.get_or_insert(time);
-        if self.times.as_ref().is_some_and(|times| times.contains(&time)) {
-            self.begin(time, None, "", line);
-        }
-        self.is_open = false;
-    }
-
     /// Counts a client, unless the ending added it.
     pub(super) fn count_client(&mut self, client: ClientId) {
         if self.ending_began.is_none() {

@@ -37,7 +37,7 @@ pub(super) fn draw(case: &FailingRun<'_>) -> Option<FailureRateCurve> {
     let last = drawn.len().checked_sub(1)?;
     // Let the reruns continue 10% longer than the original, so that a slightly later violation counts too.
     let slack = Duration::from_nanos(violated_at.as_nanos() / 10);
-    let until = violated_at.saturating_add(slack).min(run.world.end);
+    let until = violated_at.saturating_add(slack).min(run.world.end.max(violated_at));
     let mut shares: BTreeMap<usize, u64> = BTreeMap::new();
     let mut places: BTreeSet<usize> = BTreeSet::from([0, last]);
     for turn in 0..EVEN_POINTS {
@@ -106,7 +106,7 @@ fn measure(
     let seeds = (0..RUNS_PER_POINT).map(|number| RngKey::new(workers.seed).about(number).word());
     let seeds: Vec<u64> = seeds.collect();
     let from = |at: Time| {
-        let until = Some(until);
+        let until = workers.cut_at(until);
         seeds.iter().map(move |&seed| {
             let reseeds = vec![SeedChange { at, seed }];
             RunVariation { reseeds, until, ..RunVariation::default() }

@@ -82,15 +82,18 @@ pub enum RepetitionResult {
 
 impl Stall {
     /// Returns `None` unless the violation is a lack of progress.
-    pub(super) fn of(recorded: &RecordedRun, options: &ExplainOptions<'_>) -> Option<Self> {
-        let outcome = &options.outcome;
-        let is_stuck = match &outcome.violated()?.1.kind {
-            FailureKind::Liveness { .. } | FailureKind::LateReply => true,
+    pub(super) fn of(
+        recorded: &RecordedRun,
+        options: &ExplainOptions<'_>,
+        detected: Time,
+    ) -> Option<Self> {
+        let is_stuck = match &options.outcome.violated()?.1.kind {
+            FailureKind::Liveness { .. } | FailureKind::LateReply | FailureKind::Stuck => true,
             FailureKind::Script { got, .. } => !matches!(got, Some(Outcome::Ok(_))),
             _ => false,
         };
         is_stuck.then(|| {
-            let since = settled_at(&recorded.run, outcome.ended);
+            let since = settled_at(&recorded.run, detected);
             let nodes = final_states(recorded, final_stacks(options));
             let repeated = repeated_inputs(recorded, since);
             Self { nodes, since_ns: since.as_nanos(), repeated }

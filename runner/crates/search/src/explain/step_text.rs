@@ -27,7 +27,9 @@ impl From<String> for StepText {
 impl StepText {
     pub(super) fn input(run: &RunTrace, id: EventId) -> Self {
         let prose = match &run.event(id).what {
-            EventKind::Timer(timer) => return Self::timer_fires(timer),
+            EventKind::Timer(timer) if run.event(id).place.is_some() => {
+                return Self::timer_fires(timer);
+            }
             EventKind::Received(message) => {
                 let message = run.message(*message);
                 match request_of(message, &[message.from]) {

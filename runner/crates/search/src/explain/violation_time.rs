@@ -11,7 +11,7 @@ use sim_record::trace::run_trace::RunTrace;
 /// that makes the history invalid.
 pub(super) fn violated_at(workers: &VariationRunner<'_>, run: &RunTrace, seen: Time) -> Time {
     let is_at_the_end = run.violation.is_some_and(|id| run.event(id).time == run.world.end);
-    if !is_at_the_end {
+    if !is_at_the_end || workers.needs_ending {
         return seen;
     }
     workers.progress.is_at(|| String::from("finding when the violation happened"));

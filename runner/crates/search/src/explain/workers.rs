@@ -17,6 +17,8 @@ pub(super) struct VariationRunner<'a> {
     pub(super) seed: u64,
     /// The name of the property that the original run violates.
     property: &'static str,
+    /// Whether the original run failed in its ending.
+    pub(super) needs_ending: bool,
     pub(super) jobs: usize,
     pub(super) deadline: Deadline<'a>,
     /// The number of runs so far.
@@ -39,7 +41,22 @@ impl<'a> VariationRunner<'a> {
     pub(super) fn new(options: &ExplainOptions<'a>) -> Self {
         let ExplainOptions { scenario, seed, property, jobs, progress, .. } = *options;
         let deadline = Deadline::new(options.time, options.stop);
-        Self { scenario, seed, property, jobs, deadline, runs: AtomicU64::new(0), progress }
+        let needs_ending = options.outcome.ending.has_failed;
+        Self {
+            scenario,
+            seed,
+            property,
+            needs_ending,
+            jobs,
+            deadline,
+            runs: AtomicU64::new(0),
+            progress,
+        }
+    }
+
+    /// Returns the `until` of a rerun that is of no interest after `time`. A rerun that needs its ending is never cut.
+    pub(super) fn cut_at(&self, time: Time) -> Option<Time> {
+        (!self.needs_ending).then_some(time)
     }
 
     /// Runs one variation. Returns `None` if the time has run out or the user has interrupted the analysis.

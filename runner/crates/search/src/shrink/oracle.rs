@@ -176,13 +176,12 @@ impl CandidateTester<'_> {
     /// Returns how many seeds must be tried before the scenario passes with its faults removed. More than one may be
     /// needed, because a run can also miss a deadline by chance.
     ///
-    /// This check only applies to liveness violations and to scripted requests that get an unexpected result. Returns 0
-    /// for any other kind of failure, or if the failure is not caused by the faults.
+    /// This check only applies to liveness violations, failures in the ending and unexpected results of the script.
+    /// Returns 0 for any other kind of failure, or if the failure is not caused by the faults.
     pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
         let control = draft.without_faults();
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
-        let is_missed =
-            self.is_scripted() || (draft.has_liveness_property(self.property) && recovers());
+        let is_missed = self.is_scripted() || (self.checks_recovery(draft) && recovers());
         if self.control.is_same_code() || !is_missed {
             return 0;
         }
@@ -193,6 +192,11 @@ impl CandidateTester<'_> {
         };
         let mut tries = (1..=MAX_FAULT_FREE_SEEDS).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
+    }
+
+    /// Whether a system must recover from the faults in order to pass.
+    pub(super) fn checks_recovery(&self, draft: &CandidateScenario) -> bool {
+        self.preconditions.keeps_ending || draft.has_liveness_property(self.property)
     }
 
     /// Whether at least one request is answered, either before the violation or in an [added recovery
@@ -206,6 +210,10 @@ impl CandidateTester<'_> {
         let is_answered = |outcome: &RunReport| !outcome.operations.latencies.is_empty();
         if is_answered(failed) || !(draft.has("script") || draft.has("clients")) {
             return true;
+        }
+        // No recovery period can be added after a failure in the ending.
+        if self.preconditions.keeps_ending {
+            return false;
         }
         *runs += 1;
         let unchecked = map([("always", list(vec![scalar(builtin::NO_PANIC)]))]);

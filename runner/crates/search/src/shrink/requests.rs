@@ -33,6 +33,8 @@ pub(super) fn drop_workload(search: &mut Shrinker<'_>) -> bool {
 
 /// The keys of `clients` that configure the generated workload.
 const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
+/// The keys of `clients` from which the ending draws its requests.
+const USED_BY_ENDING: [&str; 2] = ["mix", "keys"];
 
 /// Removes the generated workload, but keeps the script and the client timeouts. Returns `None` if there is no
 /// workload.
@@ -62,7 +64,8 @@ pub(super) fn convert_to_script(search: &mut Shrinker<'_>) -> bool {
         as_node(&[("at", at), ("by", asked.by), ("do", asked.what)])
     }));
     let mut quiet = clients.clone();
-    for key in WORKLOAD {
+    let keeps_ending = search.oracle.preconditions.keeps_ending;
+    for key in WORKLOAD.into_iter().filter(|key| !(keeps_ending && USED_BY_ENDING.contains(key))) {
         quiet.set(key, None);
     }
     if clients.get("rate").is_some() && clients.get("queue").is_none() {
@@ -268,7 +271,7 @@ pub(super) fn unify_operations(search: &mut Shrinker<'_>) -> bool {
 }
 
 /// Whether the script has any request that is sent by a client from the `clients` section.
-fn has_client_requests(draft: &CandidateScenario) -> bool {
+pub(super) fn has_client_requests(draft: &CandidateScenario) -> bool {
     draft.list("script").iter().any(|line| line.get("by").is_some())
 }
 

@@ -51,7 +51,7 @@ pub(super) fn trim_end(search: &mut Shrinker<'_>) -> bool {
 pub(super) fn earliest_end(search: &Shrinker<'_>) -> u64 {
     let Shrinker { oracle, best, .. } = search;
     let must_recover = oracle.must_recover()
-        || (oracle.preconditions.are_enforced && best.has_liveness_property(oracle.property));
+        || (oracle.preconditions.are_enforced && oracle.checks_recovery(best));
     let ends = best.list("faults").iter().filter_map(|fault| length(fault.get("until")));
     ends.max().filter(|_| must_recover).map_or(0, Duration::as_nanos)
 }

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
 use sim_record::run::prepared::PreparedScenario;
@@ -41,10 +42,11 @@ pub struct DetectedViolation {
 pub(super) fn search(
     flawed: &dyn PreparedScenario,
     correct: Option<&dyn PreparedScenario>,
-    trigger: &str,
+    flaw: &Flaw,
     seeds: Range<u64>,
     stop: &AtomicBool,
 ) -> Option<SearchResult> {
+    let trigger = flaw.trigger;
     let messages = flawed.expectations().words.messages;
     let kind = messages.iter().position(|message| *message == trigger);
     let is_triggered = |outcome: &RunReport| {
@@ -76,7 +78,13 @@ pub(super) fn search(
             let failed = failure(&outcome).map(|property| (seed, property));
             search.innocent_failed = search.innocent_failed.or(failed);
         }
-        if let Some((property, _)) = outcome.violated() {
+        // A flaw's own scenario must show the property that it names, although the ending may notice other damage on an
+        // earlier seed.
+        let counts = |property: &str| {
+            let is_named = property == flaw.breaks || flaw.or_breaks.contains(&property);
+            is_named || correct.is_none() || !outcome.ending.has_failed
+        };
+        if let Some((property, _)) = outcome.violated().filter(|(property, _)| counts(property)) {
             search.found = Some(DetectedViolation { seed, property });
             break;
         }

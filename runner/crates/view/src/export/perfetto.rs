@@ -199,7 +199,7 @@ fn roles(run: &RunTrace, events: &mut EventWriter<'_>) {
 fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
     for operation in &run.operations {
         let (begun, ended) = (run.event(operation.invoked).time, operation.completed);
-        let ended = ended.map_or(run.end(), |id| run.event(id).time);
+        let ended = ended.map_or_else(|| run.end(), |id| run.event(id).time);
         let told = operation.told.as_deref().unwrap_or("no answer yet");
         events.push(json!({
             "ph": "X", "cat": "operation", "name": format!("{} {}", operation.id, operation.asked),
@@ -214,7 +214,7 @@ fn operations(run: &RunTrace, events: &mut EventWriter<'_>) {
 fn faults(run: &RunTrace, events: &mut EventWriter<'_>) {
     for (id, event) in run.events.iter().enumerate() {
         let EventKind::FaultBegins { fault, text } = &event.what else { continue };
-        let ends = fault.until.map_or(run.end(), |until| until.min(run.end()));
+        let ends = fault.until.map_or_else(|| run.end(), |until| until.min(run.end()));
         for (ph, time) in [("b", event.time), ("e", ends.max(event.time))] {
             events.push(json!({
                 "ph": ph, "cat": "fault", "id": id, "name": text, "pid": 0, "tid": 0,

@@ -92,6 +92,10 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.config_usage.clone()
     }
 
+    fn ending_section(&self) -> Option<sim_yaml::Node> {
+        self.scenario.ending_section()
+    }
+
     fn pinned(&self) -> &[String] {
         self.scenario.pinned()
     }
@@ -135,7 +139,9 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn check_story(&self, options: &TextTraceOptions) -> Result<(), String> {
-        options.check(self.names(), self.most_clients(), self.facts.messages)
+        // The ending adds clients as it needs them.
+        let clients = if self.scenario.has_ending() { u32::MAX } else { self.most_clients() };
+        options.check(self.names(), clients, self.facts.messages)
     }
 
     fn as_scenario(&self, text: &str, seed: u64, retraced: Option<&ReplayResult>) -> String {

@@ -20,9 +20,8 @@ impl TraceRecorder {
             is_detail: !matches!(phase, EndingPhase::Begins | EndingPhase::Repairs),
             ..TraceLine::new("", text, LineKind::Ending, LineStyle::Plain)
         };
-        self.trace_buffer.add_ending_phase(time, line);
+        self.trace_buffer.ending_began.get_or_insert(time);
+        self.write_cause(time, None, line);
         self.record_event(time, None, EventKind::Timer(text.into()), None);
-        // A phase may begin between two engine events, and is not the cause of the second one.
-        self.now = None;
     }
 }
