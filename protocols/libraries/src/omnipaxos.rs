@@ -18,7 +18,9 @@ use serde::Deserialize;
 use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
+use sim_core::subject::{
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output};
 use sim_protocol_parts::tables::point;
@@ -326,6 +328,7 @@ impl Subject for OmniPaxosSubject {
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::Majority);
     const POINTS: &'static [CoveragePoint] = &[
         point("leader_elected", "a candidate received promises from a majority"),
         point("leader_deposed", "a leader learned of a higher ballot"),

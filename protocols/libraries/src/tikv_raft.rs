@@ -18,7 +18,9 @@ use sim_core::chance::DelayDistribution;
 use sim_core::client::SingleReplyClient;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
+use sim_core::subject::{
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::kv::{self, Command, Output, parse_command};
 use sim_protocol_parts::tables::point;
@@ -378,6 +380,7 @@ impl Subject for TikvRaftSubject {
     const MESSAGES: &'static [&'static str] = MESSAGES;
     const ROLES: &'static [&'static str] = &["follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::Majority);
     const POINTS: &'static [CoveragePoint] = &[
         point("leader_elected", "a candidate received votes from a majority"),
         point("leader_deposed", "a leader learned of a higher term"),

@@ -18,7 +18,9 @@ use ::yrs::{
 use serde::Deserialize;
 use sim_core::id::ClientId;
 use sim_core::protocol::{Cluster, MessageKindId, RecoveredRecords};
-use sim_core::subject::{CoveragePoint, Flaw, OperationsOf, Property, Subject};
+use sim_core::subject::{
+    CoveragePoint, FaultModel, Flaw, OperationsOf, Property, RequiredNodes, Subject,
+};
 use sim_core::{Context, Duration, NodeId, Protocol, RequestId};
 use sim_protocol_parts::client::StaysWithIt;
 use sim_protocol_parts::copies::{ConvergentReplica, ReplicaConvergence};
@@ -285,6 +287,7 @@ impl Subject for YrsSubject {
     const PROMISE: &'static str = "the library `yrs` keeps the copies of a shared text in sync";
     const MESSAGES: &'static [&'static str] = &["Update", "StateVector"];
     const OPERATIONS: OperationsOf<Self> = CollaborativeText::OPERATIONS;
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::AtLeast(1));
     const POINTS: &'static [CoveragePoint] = &[
         point("heard_again", "a node received an update that it already had"),
         point("heard_too_early", "a node received an update before one that it depends on"),

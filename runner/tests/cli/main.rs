@@ -30,6 +30,7 @@ mod own;
 mod pages;
 mod plays;
 mod post_mortem;
+mod protocol_endings;
 mod released;
 mod replays;
 mod reports;

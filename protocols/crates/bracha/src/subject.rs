@@ -42,6 +42,11 @@ impl Subject for BrachaSubject {
     fn liars(cluster: &Cluster<Config>) -> usize {
         tolerated(cluster.len())
     }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let faulty = u32::try_from(tolerated(cluster.len())).expect("fewer than the nodes");
+        Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(cluster.size() - faulty))
+    }
 }
 
 const OPERATIONS: OperationsOf<BrachaSubject> = OperationTable {

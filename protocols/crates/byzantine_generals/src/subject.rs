@@ -42,6 +42,7 @@ impl Subject for ByzantineGeneralsSubject {
             FaultClass::StoppedClocks,
         ])
         .with(&[FaultClass::Byzantine, FaultClass::ClockJumps])
+        .needs(RequiredNodes::Nodes(&[COMMANDER.0]))
         .cluster_sizes(&[7, 8])
         .configured(&[("traitors", "2")])
         .varies(&[("messages", &["signed"])])

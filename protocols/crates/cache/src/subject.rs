@@ -1,8 +1,10 @@
 //! Declares the operations, properties and fault model that `cache` scenarios can use.
 
+use sim_core::history::Value;
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -38,6 +40,8 @@ impl Subject for CacheSubject {
         .with(&[FaultClass::ClockJumps])
         // Stopped clocks are excluded because lease numbers and expiry times depend on the clock advancing.
         .without(&[FaultClass::StoppedClocks])
+        // A request needs the database and a majority of its key's replicas, which can be any of the caches.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[4, 5, 6, 8])
         .varies(&[
             ("ttl", &["100ms", "2s"]),
@@ -67,6 +71,10 @@ impl Subject for CacheSubject {
                 CacheConsistency::Eventual => model.does_not_guarantee(&["linearizable"]),
             }
         })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object)
     }
 }
 

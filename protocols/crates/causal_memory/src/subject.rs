@@ -2,12 +2,14 @@
 
 use sim_causal_store::CausalStoreSubject;
 use sim_core::check::consistency::ConsistencyModel;
+use sim_core::history::Value;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::{ReadWriteRequest as _, StickyClient};
 use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::consistency::checker_for;
@@ -64,6 +66,7 @@ impl Subject for CausalMemorySubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"]), ("resolve", &["sum", "last_writer"])])
         .may_not_answer(&["retire"]);
@@ -78,6 +81,23 @@ impl Subject for CausalMemorySubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.settles_within(30, config.anti_entropy.longest())
         })
+    }
+
+    fn readiness(node: &CausalMemoryNode) -> Readiness {
+        if node.accepts_writes() { Readiness::Ready } else { Readiness::Removed }
+    }
+
+    fn data_accesses(
+        _: RequestId,
+        request: &Request,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        let Command::Store(command) = &request.command else { return Vec::new() };
+        vec![read_back::sibling_access(command, result.map(|result| &result.values.values[..]))]
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object).map(Command::Store)
     }
 }
 

@@ -5,6 +5,7 @@ use sim_protocol_parts::client::{ReadWriteRequest, StickyClient};
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::convergence::Convergence;
 use super::flaw::Flaw;
@@ -13,7 +14,7 @@ use super::released::MUTANTS;
 use super::wire::{Message, Timer};
 use super::{
     AtMostOnceWrites, CausalContext, CausalStore, Config, NoLostUpdates, NoResurrectedValues,
-    OperationResult, SessionGuarantees, UniqueWriteIds, VersionVector, WriteDurability,
+    OperationResult, Request, SessionGuarantees, UniqueWriteIds, VersionVector, WriteDurability,
 };
 
 /// Makes the store available to scenarios as `protocol: causal_store`. The store uses dotted version vectors.
@@ -44,6 +45,7 @@ impl Subject for CausalStoreSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5])
         .varies(&[("anti_entropy", &["50ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -59,6 +61,18 @@ impl Subject for CausalStoreSubject {
             .configs()
             .iter()
             .fold(Self::FAULT_MODEL, |model, config| model.settles_within(30, config.anti_entropy))
+    }
+
+    fn data_accesses(
+        _: RequestId,
+        request: &Request,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        vec![read_back::sibling_access(&request.command, result.map(|result| &result.values[..]))]
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object)
     }
 }
 

@@ -38,6 +38,8 @@ impl Subject for CircuitBreakerSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // The service and one caller are enough.
+        .needs(RequiredNodes::Nodes(&[0, 1]))
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),
@@ -72,6 +74,10 @@ impl Subject for CircuitBreakerSubject {
                 .waits_for(config.pause)
                 .settles_within(2, config.rest)
         })
+    }
+
+    fn is_failure(outcome: &PaymentOutcome) -> bool {
+        *outcome != PaymentOutcome::Paid
     }
 }
 

@@ -33,6 +33,7 @@ impl Subject for LogicalClocksSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5, 7])
         .varies(&[("max_offset", &["50ms", "250ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;

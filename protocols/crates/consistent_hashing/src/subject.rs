@@ -6,7 +6,7 @@ use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::wire::{Request, Weight};
 use super::{
-    AccurateMovedKeyCount, AtMostOnceMembershipChanges, Config, DistinctReplicas, Flaw,
+    AccurateMovedKeyCount, AtMostOnceMembershipChanges, Config, DistinctReplicas, Flaw, KEEPER,
     MembershipDurability, MinimalKeyMovement, RingManager,
 };
 
@@ -38,6 +38,7 @@ impl Subject for ConsistentHashingSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::Nodes(&[KEEPER.0]))
         .cluster_sizes(&[2])
         .varies(&[("virtual_nodes", &["1"]), ("replicas", &["1", "2"])])
         .configured(&[("virtual_nodes", "10"), ("keys", "50")]);

@@ -40,6 +40,7 @@ impl Subject for CrdtSubject {
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5, 7])
         .varies(&[("spread", &["state", "delta"]), ("anti_entropy", &["20ms", "200ms"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -65,6 +66,21 @@ impl Subject for CrdtSubject {
                 },
             )
         })
+    }
+
+    /// Updates of the set count only as changes, because a removal need not affect an addition at another replica.
+    fn data_accesses(_: RequestId, command: &Command, reply: Option<&Reply>) -> Vec<DataAccess> {
+        let operation = reading(command, reply);
+        let function = match command {
+            Command::Count | Command::Members => "read",
+            _ => operation.function,
+        };
+        DataAccess::all_of(GenericOperation { function, ..operation })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        let mut reads = [Command::Count, Command::Members, Command::Read].into_iter();
+        reads.find(|read| reading(read, None).object.as_ref() == Some(object))
     }
 }
 

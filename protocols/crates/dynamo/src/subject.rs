@@ -1,11 +1,13 @@
 //! Declares the operations, properties and fault model that `dynamo` scenarios can use.
 
+use sim_core::history::Value;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
 use super::quantities::{LAWS, QUANTITIES};
@@ -13,8 +15,8 @@ use super::wire::{Message, Timer};
 use super::{
     CausalContext, ClientOperation, Config, ConsistencyLevel, DynamoNode, FullReplication,
     MonotonicReplicaState, NoDeadMembers, NoLostUpdates, NoReadsOfRejectedWrites,
-    NoStaleQuorumReads, OperationResult, RingAgreement, UniqueWriteVersions, WeightedPlacement,
-    WriteDurability,
+    NoStaleQuorumReads, OperationResult, Request, RingAgreement, UniqueWriteVersions,
+    WeightedPlacement, WriteDurability,
 };
 
 /// Registers the Dynamo-style key-value store with the simulator, as `protocol: dynamo`.
@@ -62,6 +64,8 @@ impl Subject for DynamoSubject {
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // A request `at all` waits for every replica of its key.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 4, 5, 7])
         .varies(&[
             ("places", &["1", "16"]),
@@ -97,6 +101,23 @@ impl Subject for DynamoSubject {
             // Sloppy read and write quorums need not overlap.
             if config.sloppy { model.does_not_guarantee(&["up_to_date"]) } else { model }
         })
+    }
+
+    fn data_accesses(
+        _: RequestId,
+        request: &Request,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        let ClientOperation::Command { command, level } = request.ask else { return Vec::new() };
+        let found = result.and_then(OperationResult::values);
+        // A single replica may be missing any write, so reading it does not show that the data is still there.
+        let found = found.filter(|_| level >= ConsistencyLevel::Quorum);
+        vec![read_back::sibling_access(&command, found.as_deref())]
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        let command = read_back::get(object)?;
+        Some(ClientOperation::Command { command, level: ConsistencyLevel::Quorum })
     }
 }
 

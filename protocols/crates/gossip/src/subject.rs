@@ -1,11 +1,13 @@
 //! Declares the operations, properties and fault model that `gossip` scenarios can use.
 
+use sim_core::history::Value;
 use sim_core::subject::NodeByName;
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::flaw::Flaw;
@@ -49,6 +51,7 @@ impl Subject for GossipSubject {
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[2, 3, 4, 5, 8])
         .varies(&[
             ("spread", &["push", "pull", "push_pull", "rumours"]),
@@ -78,6 +81,10 @@ impl Subject for GossipSubject {
                 .settles_within(50, config.round.longest())
                 .settles_within(10, config.anti_entropy.longest())
         })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object).map(Request::Command)
     }
 }
 

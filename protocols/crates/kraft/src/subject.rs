@@ -46,6 +46,8 @@ impl Subject for KraftSubject {
         // Clients must keep sending requests after the faults end, because the convergence check does not accept logs
         // that are all empty.
         .without(&[FaultClass::SilentClients])
+        // Any one broker may be the last in-sync replica.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[6, 7, 8])
         .varies(&[
             ("controllers", &["1"]),

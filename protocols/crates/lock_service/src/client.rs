@@ -45,6 +45,8 @@ pub struct LockClient {
     requests: u32,
     /// The most recent token received for each lock.
     tokens: SortedMap<Key, FencingToken>,
+    /// The locks that the client holds or has asked for. If a release gets no reply, the lock is left to its lease.
+    unreleased: SortedSet<Key>,
     running: Option<PendingOperation>,
     round: RetryRound,
 }
@@ -73,7 +75,14 @@ impl Client<LockServiceNode> for LockClient {
     fn new(setup: &ClientSetup) -> Self {
         let target = setup.beside.unwrap_or(NodeId(setup.me.0));
         let (tokens, round) = (SortedMap::new(), RetryRound::default());
-        let mut client = Self { target, requests: 0, tokens, running: None, round };
+        let mut client = Self {
+            target,
+            requests: 0,
+            tokens,
+            unreleased: SortedSet::new(),
+            running: None,
+            round,
+        };
         client.select_manager(setup.nodes, target.0);
         client
     }
@@ -151,6 +160,10 @@ impl Client<LockServiceNode> for LockClient {
         }
         self.send_request(cx);
     }
+
+    fn closing_task(&self) -> Option<Operation> {
+        self.unreleased.first().copied().map(Operation::Release)
+    }
 }
 
 impl LockClient {
@@ -182,6 +195,10 @@ impl LockClient {
         if let (Request::Acquire { key, .. }, Reply::Held { token, .. }) = (request, reply) {
             self.tokens.insert(key, token);
         }
+        // A re-entrant lock is still held until it has been released as often as it was acquired.
+        if let (Request::Release { key }, Reply::Held { .. }) = (request, reply) {
+            self.unreleased.insert(key);
+        }
         // Choose the next request to send. An update consists of three requests: acquire the lock, write the key, and
         // release the lock.
         let next = match (operation, reply) {
@@ -207,6 +224,11 @@ impl LockClient {
 
     fn send_request(&mut self, cx: &mut ClientContext<LockServiceNode, Self>) {
         let Some(running) = &mut self.running else { return };
+        if let Request::Acquire { key, .. } = running.request {
+            self.unreleased.insert(key);
+        } else if let Request::Release { key } = running.request {
+            self.unreleased.remove(&key);
+        }
         running.unanswered += 1;
         let to = if let Request::Write { .. } = running.request { STORE } else { self.target };
         self.round.record_attempt(to);

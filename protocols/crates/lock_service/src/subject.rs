@@ -12,7 +12,7 @@ use super::wire::TIMERS;
 use super::{
     Config, EventualLockRelease, FirstComeFirstServed, GrantsOnlyToWaiters, HoldCountChecker,
     LockServiceNode, LockSpecConformance, LockTableAgreement, MonotonicFencingTokens,
-    NoEarlyTimeouts, NoStaleTokenWrites, OneHolderPerToken, Request,
+    NoEarlyTimeouts, NoStaleTokenWrites, OneHolderPerToken, Reply, Request,
 };
 
 /// Registers the Raft-replicated lock service with the simulator, as `protocol: lock_service`.
@@ -48,7 +48,12 @@ impl Subject for LockServiceSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+        // The store and any majority of the managers are enough, but a model can name only one such set.
+        const FIRST_NODES: &[u32] = &[0, 1, 2, 3, 4, 5, 6, 7];
+        let enough = FIRST_NODES.get(..Self::quorum(cluster));
+        let model =
+            Self::FAULT_MODEL.needs(enough.map_or(RequiredNodes::All, RequiredNodes::Nodes));
+        cluster.configs().iter().fold(model, |model, config| {
             model
                 .times_out_after(config.election_timeout.shortest())
                 .waits_for(config.election_timeout.longest())
@@ -66,6 +71,11 @@ impl Subject for LockServiceSubject {
                 reason,
             );
         }
+    }
+
+    /// `not held` and `fenced` are not failures: a client without the current token rightly gets them forever.
+    fn is_failure(reply: &Reply) -> bool {
+        matches!(reply, Reply::TimedOut | Reply::Deadlock)
     }
 }
 

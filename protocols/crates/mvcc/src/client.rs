@@ -166,6 +166,10 @@ impl Client<MvccNode> for ClientSession {
         self.target = NodeId((self.target.0 + 1) % cx.setup().nodes);
         self.send(cx);
     }
+
+    fn closing_task(&self) -> Option<Operation> {
+        self.open.is_some().then_some(Operation::Abort)
+    }
 }
 
 impl ClientSession {

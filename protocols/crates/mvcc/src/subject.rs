@@ -4,12 +4,12 @@ use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::replies::ReplyConsistency;
 
-use super::client::{ClientSession, OPERATIONS};
+use super::client::{ClientSession, OPERATIONS, OperationResult};
 use super::flaw::Flaw;
 use super::wire::{Message, Timer};
 use super::{
     Config, EventualGarbageCollection, FirstCommitterWins, MvccNode, NoFalseConflict,
-    OpenSnapshotRetention, Request, SnapshotReadConsistency,
+    OpenSnapshotRetention, PRIMARY, Request, SnapshotReadConsistency,
 };
 
 /// Makes the multi-version store available to scenarios as `protocol: mvcc`. The store provides snapshot isolation.
@@ -32,6 +32,7 @@ impl Subject for MvccSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::Nodes(&[PRIMARY.0]))
         .cluster_sizes(&[1, 2, 3, 5])
         .varies(&[("patience", &["200ms", "1s"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -46,6 +47,10 @@ impl Subject for MvccSubject {
             .configs()
             .iter()
             .fold(Self::FAULT_MODEL, |model, config| model.settles_within(2, config.patience))
+    }
+
+    fn is_failure(result: &OperationResult) -> bool {
+        matches!(result, OperationResult::Conflict | OperationResult::Expired)
     }
 }
 

@@ -12,7 +12,8 @@ use super::released::MUTANTS;
 use super::wire::{Message, Reply, Request, Timer};
 use super::{
     ChainConvergence, CoinId, Config, FirstSeenRule, HeaviestChainRule, MiningFairness,
-    NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality, names,
+    MiningStrategy, NakamotoNode, NoDoubleSpend, NoUnconfirmedShipments, Payment, PaymentFinality,
+    names,
 };
 
 /// Registers the proof-of-work ledger with the simulator, as `protocol: nakamoto`.
@@ -37,6 +38,8 @@ impl Subject for NakamotoSubject {
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
     const LAWS: &'static [TheoreticalValue<Self>] = LAWS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
+        // Blocks take longer with every miner that is missing, so no time limit holds for a subset.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 5, 8])
         .varies(&[("retarget", &["4", "10", "1_000"]), ("ties", &["first_seen", "random"])])
         .does_not_guarantee(&["shipped_goods_stay_paid", "fair_share"])
@@ -50,6 +53,15 @@ impl Subject for NakamotoSubject {
         review.shared("retarget", |config| config.retarget);
         let reason = "the difficulty is adjusted only with a period of at least one block";
         review.ignored("retarget", |config| config.retarget == Some(0), reason);
+    }
+
+    /// An attacker owes clients nothing, and a payment that is sent through it could start another attack.
+    fn readiness(node: &NakamotoNode) -> Readiness {
+        if node.config.strategy == MiningStrategy::Honest {
+            Readiness::Ready
+        } else {
+            Readiness::TakesNoRequests
+        }
     }
 }
 

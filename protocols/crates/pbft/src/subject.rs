@@ -1,7 +1,9 @@
 //! Makes this protocol available to scenarios as `pbft`.
 
+use sim_core::history::Value;
 use sim_protocol_parts::kv::{self, Kv, linearizability};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::replica::LogConvergence;
 
 use super::checks::{NoStaleViewVotes, ViewChangeTimerCheck, VoteDurability};
@@ -85,9 +87,16 @@ impl Subject for PbftSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+        let quorum =
+            u32::try_from(Self::quorum(cluster)).expect("a quorum is a part of the cluster");
+        let model = Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(quorum));
+        cluster.configs().iter().fold(model, |model, config| {
             model.waits_for(config.view_change_timeout()).waits_for(config.status_interval())
         })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object)
     }
 }
 

@@ -1,8 +1,10 @@
 //! Declares the operations, properties and fault model that `percolator` scenarios can use.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
+use sim_core::history::Value;
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::transactions::{self, consistent};
 
 use super::flaw::Flaw;
@@ -33,6 +35,8 @@ impl Subject for PercolatorSubject {
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // Each key is stored on only one node.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[1, 2, 3, 4, 5])
         .varies(&[("patience", &["50ms", "1s"]), ("versions", &["2", "20"])])
         // Allow a long response time, because conflicts are not resolved fairly. With slow disks, the same transaction
@@ -53,6 +57,10 @@ impl Subject for PercolatorSubject {
             let timeout = Duration::from_nanos(config.patience.as_nanos() / 2);
             model.times_out_after(timeout).waits_for(config.patience)
         })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::transaction(object)
     }
 }
 

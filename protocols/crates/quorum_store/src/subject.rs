@@ -2,11 +2,13 @@
 
 use std::num::NonZeroUsize;
 
+use sim_core::history::Value;
 use sim_protocol_parts::client::StickyClient;
 use sim_protocol_parts::copies::ReplicaConvergence;
 use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, Command, Kv};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::flaw::Flaw;
 use super::released::MUTANTS;
@@ -74,6 +76,9 @@ impl Subject for QuorumStoreSubject {
         let timeout = Self::FAULT_MODEL.timeout_or_default().as_nanos();
         let model =
             Self::FAULT_MODEL.recovers_within(Duration::from_nanos(dead * timeout + timeout / 2));
+        let quorum =
+            u32::try_from(Self::quorum(cluster)).expect("a quorum is a part of the cluster");
+        let model = model.needs(RequiredNodes::AtLeast(quorum));
         cluster.configs().iter().fold(model, |model, config| {
             let model = model.settles_within(20, config.anti_entropy);
             match (config.level, config.read.and(config.write)) {
@@ -83,6 +88,10 @@ impl Subject for QuorumStoreSubject {
                 (ConsistencyLevel::Strong, None) => model,
             }
         })
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object)
     }
 }
 

@@ -7,6 +7,7 @@ use sim_protocol_parts::early::{DurabilityChecker, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, Command, parse_key, parse_output, parse_value, value_of};
 use sim_protocol_parts::operations::{below, parse_node};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::checks::EpochPromiseSafety;
 use super::flaw::Flaw;
@@ -53,6 +54,8 @@ impl Subject for RegionsSubject {
         .with(&[FaultClass::ClockJumps])
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[FaultClass::StoppedClocks])
+        // A row may be pinned to any region, or moved to any node.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 4, 5, 6])
         .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
         .may_not_answer(&["split"])
@@ -94,6 +97,28 @@ impl Subject for RegionsSubject {
             let round_trip = Duration::from_nanos(config.lease.as_nanos() / 2);
             model.times_out_after(round_trip).waits_for(config.lease)
         })
+    }
+
+    /// An asynchronous write may be lost by design, so this leaves the detection of losses to `linearizable`, which tells
+    /// the kinds of writes apart. That checker ignores what a bounded-staleness read returns.
+    fn data_accesses(_: RequestId, request: &Request, reply: Option<&Reply>) -> Vec<DataAccess> {
+        let change = |key| read_back::access(key, DataEffect::Changes);
+        match request.ask {
+            ClientOperation::Put(key, _) | ClientOperation::PutAsync(key, _) => vec![change(key)],
+            ClientOperation::PutBoth(one, other, _) => vec![change(one), change(other)],
+            ClientOperation::Get(key) => DataAccess::all_of(kv::reading(
+                &Command::Get { key },
+                reply.map(|reply| &reply.output),
+            )),
+            ClientOperation::GetWithin(key, _) => {
+                vec![read_back::access(key, DataEffect::Reads(None))]
+            }
+            ClientOperation::Move(..) | ClientOperation::Split(_) => Vec::new(),
+        }
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::key_of(object).map(ClientOperation::Get)
     }
 }
 

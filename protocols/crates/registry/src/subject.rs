@@ -8,7 +8,7 @@ use sim_protocol_parts::words::parse_word;
 use super::flaw::Flaw;
 use super::wire::{Message, Request, ServiceList, Timer};
 use super::{
-    Config, DiscoveryNode, EventualDiscovery, NoExpiredServices, NoMissedNotifications,
+    Config, DiscoveryNode, EventualDiscovery, NoExpiredServices, NoMissedNotifications, REGISTRY,
     RegistryDurability,
 };
 
@@ -34,6 +34,7 @@ impl Subject for RegistrySubject {
         .with(&[FaultClass::ClockJumps])
         // Exclude stopped clocks, because a lease can only expire if clocks keep running.
         .without(&[FaultClass::StoppedClocks])
+        .needs(RequiredNodes::Nodes(&[REGISTRY.0]))
         .cluster_sizes(&[2, 3, 4, 6])
         .survives(PermanentCrashTolerance::OneAfter(1))
         .varies(&[("lease", &["200ms", "2s"])])

@@ -11,7 +11,7 @@ use super::quantities::QUANTITIES;
 use super::released::MUTANTS;
 use super::wire::{Epoch, Message, Timer};
 use super::{
-    CommittedPrefixAgreement, Config, ContiguousOffsets, IsrConvergence, NoDuplicateRecords,
+    Acks, CommittedPrefixAgreement, Config, ContiguousOffsets, IsrConvergence, NoDuplicateRecords,
     NoLostAcknowledgedRecords, NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLogNode,
     Request,
 };
@@ -38,6 +38,8 @@ impl Subject for ReplicatedLogSubject {
         .with(&[FaultClass::ClockJumps])
         // Clients must keep sending requests after the faults end, because empty logs do not count as converged.
         .without(&[FaultClass::SilentClients])
+        // Any one broker may be the last in-sync replica.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[3, 4, 6])
         .varies(&[
             ("min_insync_replicas", &["1", "2"]),
@@ -61,6 +63,9 @@ impl Subject for ReplicatedLogSubject {
         let model = Self::FAULT_MODEL;
         let model = if cluster.len() > 2 { model } else { model.varies(&model.settings[1..]) };
         cluster.configs().iter().fold(model, |model, config| {
+            let may_lose_records = config.acks == Acks::Leader || config.unclean_election;
+            let model =
+                if may_lose_records { model.does_not_guarantee(&["durable"]) } else { model };
             model
                 .times_out_after(config.session_timeout.min(config.replica_lag))
                 .waits_for(config.session_timeout)

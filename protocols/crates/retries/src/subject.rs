@@ -30,6 +30,8 @@ impl Subject for RetriesSubject {
     const NUMBERS: &'static [&'static str] = NUMBERS;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // The service and one caller are enough.
+        .needs(RequiredNodes::Nodes(&[0, 1]))
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("attempts", &["1", "2", "5"]),
@@ -47,6 +49,10 @@ impl Subject for RetriesSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(2, "the first node is the service, and the others call it");
+    }
+
+    fn is_failure(outcome: &CallOutcome) -> bool {
+        *outcome == CallOutcome::GaveUp
     }
 }
 

@@ -45,6 +45,7 @@ impl Subject for SagaSubject {
     };
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, SagaTermination>();
+    const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All);
     const FLAWS: &'static [subject::Flaw] =
         Flaw::TABLE.split_at(Flaw::TABLE.len() - MUTANTS.len()).0;
     const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);
@@ -57,6 +58,11 @@ impl Subject for SagaSubject {
             1,
             "the first attempt is always made",
         );
+    }
+
+    /// A day that is sold out stays sold out, even though every service works.
+    fn is_failure(outcome: &Outcome) -> bool {
+        *outcome == Outcome::GivenUp
     }
 }
 
@@ -91,6 +97,8 @@ impl Subject for NamedSagaSubject {
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // A trip is booked at every service.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[
             ("retry", &["20ms", "100ms", "500ms"]),
@@ -111,6 +119,10 @@ impl Subject for NamedSagaSubject {
             .configs()
             .iter()
             .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.retry))
+    }
+
+    fn is_failure(reply: &Reply) -> bool {
+        matches!(reply, Reply::Ended(outcome) if SagaSubject::is_failure(outcome))
     }
 }
 

@@ -40,7 +40,14 @@ macro_rules! subject {
             const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
             const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
                 .with(&[FaultClass::ClockJumps])
-                .cluster_sizes(&[2, 3, 4, 5]).varies(&[("spread", &["edits", "state"]), ("anti_entropy", &["50ms", "250ms"]), ("collect_tombstones", &["true"])]).does_not_guarantee(&["few_tombstones"]);
+                .needs(RequiredNodes::AtLeast(1))
+                .cluster_sizes(&[2, 3, 4, 5])
+                .varies(&[
+                    ("spread", &["edits", "state"]),
+                    ("anti_entropy", &["50ms", "250ms"]),
+                    ("collect_tombstones", &["true"]),
+                ])
+                .does_not_guarantee(&["few_tombstones"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
             const MUTANTS: &'static [&'static str] = MUTANTS;
             const EXPLORE: Option<ExploreOf<Self>> = Some(Exploration::of);

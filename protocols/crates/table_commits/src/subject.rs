@@ -1,8 +1,10 @@
 //! Declares the operations, properties and fault model that `table_commits` scenarios can use.
 
 use sim_core::check::consistency::{ConsistencyModel, RequiredOrder};
+use sim_core::history::Value;
 use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::transactions::{self, consistent};
 
 use super::checks::UniqueFileAndAttemptIds;
@@ -63,6 +65,10 @@ impl Subject for TableCommitsSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(3, "a query engine needs a catalogue and a store");
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::transaction(object)
     }
 }
 

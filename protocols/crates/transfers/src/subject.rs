@@ -1,8 +1,10 @@
 //! Makes `transfers` available to scenarios.
 
+use sim_core::history::Value;
 use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers, NoStaleQuorumReplies};
 use sim_protocol_parts::kv::{self, parse_key};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 use sim_protocol_parts::replies::ReplyConsistency;
 
 use super::wire::{Message, Reply, Request, Timer};
@@ -35,6 +37,7 @@ impl Subject for TransfersSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::Majority)
         .cluster_sizes(&[1, 3, 4, 5])
         .varies(&[("shards", &["1", "2", "3"]), ("snapshot_after", &["20"])])
         .answers_within(Duration::from_secs(3));
@@ -53,6 +56,30 @@ impl Subject for TransfersSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.times_out_after(config.election_timeout).waits_for(config.election_timeout)
         })
+    }
+
+    fn data_accesses(_: RequestId, request: &Request, reply: Option<&Reply>) -> Vec<DataAccess> {
+        let change = |account| read_back::access(account, DataEffect::Changes);
+        let read = |account, balance: Option<i64>| {
+            // A flaw can make a balance negative, which `Value::Number` cannot represent.
+            let found = balance.map(|balance| Value::Name(balance.to_string()));
+            read_back::access(account, DataEffect::Reads(found))
+        };
+        let (first, second) = match reply {
+            Some(&Reply::Balance(balance)) => (Some(balance), None),
+            Some(&Reply::Balances(one, other)) => (Some(one), Some(other)),
+            Some(Reply::Insufficient) => return Vec::new(),
+            Some(Reply::Done) | None => (None, None),
+        };
+        match *request {
+            Request::Transfer { from, to, .. } => vec![change(from), change(to)],
+            Request::Balance(account) => vec![read(account, first)],
+            Request::Audit(one, other) => vec![read(one, first), read(other, second)],
+        }
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::key_of(object).map(Request::Balance)
     }
 }
 

@@ -31,6 +31,8 @@ impl Subject for TwoPhaseCommitSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        // A transaction commits only if all of its participants vote.
+        .needs(RequiredNodes::All)
         .cluster_sizes(&[2, 3, 4, 6])
         .varies(&[("refuse", &["10%"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -47,6 +49,10 @@ impl Subject for TwoPhaseCommitSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.waits_for(config.vote_timeout).waits_for(config.retry)
         })
+    }
+
+    fn is_failure(outcome: &Outcome) -> bool {
+        *outcome == Outcome::Aborted
     }
 }
 

@@ -1,7 +1,9 @@
 //! Declares the operations, properties and fault model that `write_ahead_log` scenarios can use.
 
+use sim_core::history::Value;
 use sim_protocol_parts::kv::{self, Kv};
 use sim_protocol_parts::prelude::*;
+use sim_protocol_parts::read_back;
 
 use super::checks::NoObsoleteSegments;
 use super::flaw::Flaw;
@@ -25,6 +27,7 @@ impl Subject for WriteAheadLogSubject {
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
+        .needs(RequiredNodes::AtLeast(1))
         .cluster_sizes(&[1])
         .varies(&[("checkpoint_every", &["1", "3", "30"])]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
@@ -33,6 +36,10 @@ impl Subject for WriteAheadLogSubject {
 
     fn quorum(_: &Cluster<Config>) -> usize {
         1
+    }
+
+    fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
+        read_back::get(object)
     }
 }
 

@@ -1,0 +1,76 @@
+//! Tests what the built-in protocols declare for the ending of a run.
+
+use super::sandbox::Sandbox;
+
+/// Asserts the exit code of a short sweep of five nodes.
+#[track_caller]
+fn assert_exits(code: i32, protocol: &str, flags: &[&str]) {
+    let scenario = format!(
+        "protocol: {protocol}
+nodes: [A, B, C, D, E]
+network: {{ latency: 1ms..5ms }}
+clients: {{ count: 3, think: 50ms, timeout: 2s, until: 3s }}
+run: {{ for: 5s, seeds: 0..2 }}
+expect: {{ always: all }}
+"
+    );
+    let sandbox = Sandbox::new();
+    sandbox.write("s.yaml", &scenario);
+    sandbox.sim(&[&["run", "s.yaml"], flags].concat()).assert_code(code);
+}
+
+#[test]
+fn a_protocol_works_with_only_the_nodes_that_it_needs() {
+    for (protocol, dead) in [
+        ("bracha", "E"),
+        ("causal_memory", "A,B,C,D"),
+        ("causal_store", "A,B,C,D"),
+        ("circuit_breaker", "C,D,E"),
+        ("clocks", "A,B,C,D"),
+        ("crdt", "A,B,C,D"),
+        ("gossip", "A,B,C,D"),
+        ("lock_manager", "D,E"),
+        ("lock_service", "E"),
+        ("mvcc", "B,C,D,E"),
+        ("pbft", "A"),
+        ("quorum_store", "A,B"),
+        ("registry", "B,C,D,E"),
+        ("retries", "C,D,E"),
+        ("shared_text", "A,B,C,D"),
+        ("transfers", "A,B"),
+    ] {
+        assert_exits(0, protocol, &[&format!("--set=faults=[{{ crash: '{dead}', at: 2s }}]")]);
+    }
+}
+
+#[test]
+fn a_protocol_may_be_unavailable_until_a_needed_node_returns() {
+    for protocol in ["cache", "circuit_breaker", "lock_manager", "retries", "table_commits"] {
+        assert_exits(0, protocol, &["--set=faults=[{ crash: A, at: 2s }]"]);
+    }
+}
+
+#[test]
+fn replies_that_only_report_failures_do_not_pass() {
+    assert_exits(3, "two_phase_commit", &["--set=config.refuse=100%"]);
+    // No round trip is this fast, so every call times out.
+    assert_exits(3, "circuit_breaker", &["--set=config.timeout=1ms"]);
+}
+
+#[test]
+fn a_saga_that_is_sold_out_still_works() {
+    assert_exits(0, "saga", &["--set=config.seats=0", "--set=expect.always=[all, not isolated]"]);
+}
+
+#[test]
+fn idle_clients_release_their_locks() {
+    let flags =
+        ["--set=config.lease=1h", "--set=clients.mix={ acquire: 1 }", "--set=clients.keys=1"];
+    assert_exits(0, "lock_service", &flags);
+}
+
+#[test]
+fn operations_that_the_drawn_data_type_refuses_are_not_an_outage() {
+    let swarm = "--set=swarm={ enable_chance: 100%, config: { type: [pn_counter] } }";
+    assert_exits(0, "crdt", &[swarm, "--set=run={ chaos: 1s, calm: 4s, seeds: 0..2 }"]);
+}
