@@ -12,7 +12,8 @@ matrix:
     raft of 5: { nodes: 5 }
     raft of 30: { nodes: 30 }
     raft of 100: { nodes: 100 }
-    raft of 300: { nodes: 300 }
+    # This group may never elect a leader, which is what the row shows.
+    raft of 300: { nodes: 300, expect.evidence: optional }
     raft of 300 with longer timeouts: { nodes: 300, config.election_timeout: 150ms..3s }
     pbft of 4: { protocol: pbft, nodes: 4 }
     pbft of 31: { protocol: pbft, nodes: 31 }

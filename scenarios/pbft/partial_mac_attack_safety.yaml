@@ -14,6 +14,8 @@ faults:
     until: 2s
 run: { for: 6s, seeds: 0..1_000 }
 expect:
+  # The attack keeps the cluster from ever entering a new view, so it is stuck by design.
+  evidence: optional
   always:
     - agreement
     - in_order
