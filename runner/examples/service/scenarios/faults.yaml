@@ -13,6 +13,6 @@ faults:
   - { crash: service, at: 4s, until: 4500ms }
 run: { for: 10s, seeds: 0..1_000 }
 expect:
-  always: [linearizable]
+  always: [linearizable, durable]
   # After the last fault, the service has this long to recover.
   eventually: { reply: 2s }

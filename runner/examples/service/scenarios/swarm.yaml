@@ -17,6 +17,6 @@ swarm:
     disk_slow: { every: 1s..4s, lasting: 50ms..1s, at_most: any, fsync: 20ms..200ms }
 run: { chaos: 8s, calm: 4s, seeds: 0..1_000 }
 expect:
-  always: [linearizable]
+  always: [linearizable, durable]
   # After the last fault, the service has this long to recover.
   eventually: { reply: 2s }
