@@ -46,6 +46,7 @@ fn a_grid_names_the_cell_whose_seed_was_stopped() {
         &format!("{ENDLESS}matrix: {{ run.for: [800000h, 5s] }}\nmeasure: [latency]"),
     );
     let output = sandbox.sim(&["run", "grid.yaml", "--seed=17", "--budget=1ms"]).assert_code(3);
-    let verdict = "INCONCLUSIVE: 1 of 2 cells inconclusive; stopped by --budget: seed 17 (800000h)";
+    let verdict =
+        "note: in [800000h]: stopped by --budget: seed 17 INCONCLUSIVE: 1 of 2 cells inconclusive";
     assert!(output.words().ends_with(verdict), "{output:#?}");
 }

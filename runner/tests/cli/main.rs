@@ -32,6 +32,7 @@ mod plays;
 mod post_mortem;
 mod protocol_endings;
 mod released;
+mod remarks;
 mod replays;
 mod reports;
 mod results;

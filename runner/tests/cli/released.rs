@@ -129,7 +129,9 @@ fn shards_merge_into_the_results_that_their_release_reported() {
 
 fn assert_merges(release: &str) {
     let (sandbox, shards) = (Sandbox::new(), fixture(release).join("shards"));
-    sandbox.sim(&["merge", shards.to_str().expect("the path is UTF-8")]).assert_code(0);
+    let merged =
+        sandbox.sim(&["merge", shards.to_str().expect("the path is UTF-8")]).assert_code(0);
+    assert!(merged.words().contains("seeds without an ending"), "{}", merged.out);
     let new = sandbox.json("results/partition/summary.json");
     let old = fs::read_to_string(shards.join("summary.json")).expect("the summary exists");
     let old: Value = serde_json::from_str(&old).expect("a summary is JSON");

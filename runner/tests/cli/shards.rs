@@ -113,7 +113,7 @@ fn shards_that_do_not_belong_together_are_refused() {
 
 /// Converts a shard file to version 1 of the format, which has no checksum.
 fn of_schema_1(shard: &[u8]) -> Vec<u8> {
-    let (now, then) = (br#"{"schema":3,"#, br#"{"schema":1,"#);
+    let (now, then) = (br#"{"schema":4,"#, br#"{"schema":1,"#);
     let rest = shard.strip_prefix(now).expect("a shard begins with its schema");
     [then, &rest[..rest.len() - size_of::<u64>()]].concat()
 }
@@ -144,10 +144,15 @@ fn a_shard_that_was_damaged_on_its_way_is_refused() {
     let _ = sandbox.ring(&["merge", "night", "--out", "new"]).assert_code(0);
     fs::write(&path, of_schema_1(&whole)).expect("the shard is writable");
     let _ = sandbox.ring(&["merge", "night", "--out", "old"]).assert_code(0);
-    assert!(
-        files(&sandbox.at("new")) == files(&sandbox.at("old")),
-        "an old shard is read as it was"
-    );
+    let [mut new, mut old] =
+        ["new", "old"].map(|out| sandbox.json(&format!("{out}/ring/summary.json")));
+    assert_eq!(old["remarks"][0]["kind"], "older_shards");
+    assert!(new["remarks"][0].is_null(), "{new}");
+    for key in ["remarks", "reasons", "why"] {
+        new[key].take();
+        old[key].take();
+    }
+    assert_eq!(new, old, "an old shard is otherwise read as it was");
 }
 
 #[test]

@@ -254,7 +254,8 @@ fn a_sweep_that_checks_nothing_does_not_pass() {
     let output = output.assert_code(3);
     let why = output.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
-        why.contains("INCONCLUSIVE: nothing was checked; coverage point went_round was missed"),
+        why.contains("note: coverage point went_round was missed")
+            && why.ends_with("INCONCLUSIVE: nothing was checked"),
         "{why}"
     );
     let output = sandbox.ring(&[

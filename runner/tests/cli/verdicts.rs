@@ -63,6 +63,8 @@ fn explore_names_what_it_cannot_check() {
     let timed =
         with("{ always: [linearizable], eventually: { reply: 500ms }, answered_within: 1s }");
     expect(sim(&timed, "explore", &[]), 0, "answered_within and reply were not checked");
+    let ending = with("{ always: [linearizable, still_works] }");
+    expect(sim(&ending, "explore", &[]), 0, "note: still_works was not checked");
     let safe = with("{ always: [linearizable] }");
     let shallow = ["--set", "explore.depth=3"];
     expect(
@@ -223,6 +225,13 @@ fn the_report_counts_the_runs_in_which_no_reply_could_be_checked() {
                     script: [{ at: 1ms, through: A, do: put x 1 }]\n\
                     run: { for: 150ms, seeds: 0..100 }\nexpect: { always: [linearizable] }\n";
     expect(sim(scenario, "run", &[]), 0, " runs, not checked in ");
+    let json = sim(scenario, "run", &["--format=json"]).out;
+    let property = &json.parse::<serde_json::Value>().unwrap()["properties"][0];
+    let unchecked = &property["unchecked"][0];
+    assert_eq!(unchecked["kind"], "nothing_to_check");
+    assert_eq!(unchecked["runs"], property["tally"]["not_checked"]);
+    let (seed, text) = (unchecked["seed"].as_str().unwrap(), unchecked["text"].as_str().unwrap());
+    expect(sim(scenario, "run", &[]), 0, &format!("such as seed {seed}: {text})"));
     let longer = sim(scenario, "run", &["--set", "run.for=2s"]).assert_code(0);
     assert!(!longer.words().contains("not checked"), "{}", longer.out);
 }

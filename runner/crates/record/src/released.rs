@@ -197,6 +197,7 @@ impl From<RunOutcome> for RunReport {
             ended: outcome.ended,
             counters: outcome.counters,
             operations: outcome.operations,
+            met_faults: Vec::new(),
             readings: outcome.readings,
             taken: outcome.taken,
         }

@@ -2,12 +2,15 @@
 
 pub mod checklist;
 mod combined;
+pub(crate) mod ending;
 pub mod evidence;
+pub mod lines;
 pub mod property_results;
 mod reason;
 pub mod summary;
 mod sweep_verdict;
 pub mod tally;
+pub mod unchecked;
 
 pub use self::reason::{VerdictReason, VerdictReasonKind};
 use crate::run::signals;
@@ -20,7 +23,9 @@ use crate::run::signals;
 pub struct Verdict {
     kind: VerdictKind,
     reasons: Vec<VerdictReason>,
-    caveats: Vec<VerdictReason>,
+    remarks: Vec<VerdictReason>,
+    /// Whether a pass left an expectation unchecked, so that it cannot claim that all were met.
+    has_exemptions: bool,
 }
 
 /// The kinds of [`Verdict`].
@@ -40,7 +45,7 @@ pub enum VerdictKind {
 
 impl Verdict {
     const fn new(kind: VerdictKind, reasons: Vec<VerdictReason>) -> Self {
-        Self { kind, reasons, caveats: Vec::new() }
+        Self { kind, reasons, remarks: Vec::new(), has_exemptions: false }
     }
 
     /// Creates an inconclusive verdict.
@@ -61,16 +66,16 @@ impl Verdict {
         self.kind
     }
 
-    /// Everything that must be shown with the verdict, including its caveats.
+    /// What decided the verdict, starting with the most important reason.
     #[must_use]
     pub fn reasons(&self) -> &[VerdictReason] {
         &self.reasons
     }
 
-    /// The reasons that limit what was tested, but that did not decide the verdict.
+    /// The assumptions and warnings. They limit what was tested, but did not decide the verdict.
     #[must_use]
-    pub fn caveats(&self) -> &[VerdictReason] {
-        &self.caveats
+    pub fn remarks(&self) -> &[VerdictReason] {
+        &self.remarks
     }
 
     /// The text of each reason.
@@ -84,17 +89,25 @@ impl Verdict {
         self.reasons.extend(reasons);
     }
 
-    /// Appends a caveat for each warning.
-    #[must_use]
-    pub fn with_warnings(self, warnings: &[String]) -> Self {
-        let caveat = |text| VerdictReasonKind::Warning.with_text(format!("warning: {text}"));
-        self.with_caveats(warnings.iter().map(caveat).collect())
+    /// Appends remarks.
+    pub fn add_remarks(&mut self, remarks: impl IntoIterator<Item = VerdictReason>) {
+        self.remarks.extend(remarks);
     }
 
-    fn with_caveats(mut self, caveats: Vec<VerdictReason>) -> Self {
-        self.reasons.extend_from_slice(&caveats);
-        self.caveats.extend(caveats);
+    /// Appends a remark for each warning.
+    #[must_use]
+    pub fn with_warnings(mut self, warnings: &[String]) -> Self {
+        self.add_remarks(warnings.iter().map(|text| VerdictReasonKind::Warning.with_text(text)));
         self
+    }
+
+    /// Adds a reason that rules out a pass.
+    pub fn prevent_pass(&mut self, reason: VerdictReason) {
+        if self.kind == VerdictKind::Passed {
+            self.kind = VerdictKind::Inconclusive;
+            self.reasons.clear();
+        }
+        self.reasons.push(reason);
     }
 }
 

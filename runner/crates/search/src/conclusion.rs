@@ -8,11 +8,11 @@ use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::verdict::Verdict;
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
 use sim_record::verdict::summary::SweepSummary;
-use sim_record::verdict::{Verdict, VerdictKind};
 
 use self::repetition::Repetition;
 pub use self::repetition::{DeterminismResult, NondeterministicSeed};
@@ -105,7 +105,7 @@ impl<'a> Sweep<'a> {
             }
             Repetition::Identical { seeds } => (of_runs(&summary, &unfinished), seeds, None),
         };
-        add_uncounted_violations(&mut verdict, &summary, &unfinished);
+        add_uncounted_failures(&mut verdict, &summary, &unfinished);
         let verdict = verdict.with_warnings(summary.warnings());
         let is_reported = self.verified_seeds.is_some() || difference.is_some();
         let determinism = is_reported.then_some(DeterminismResult { seeds, difference });
@@ -174,10 +174,12 @@ pub fn interim_verdict(summary: &SweepSummary) -> Verdict {
 }
 
 fn interrupted(summary: &SweepSummary) -> Verdict {
-    Verdict::interrupted(vec![
+    let mut verdict = Verdict::interrupted(vec![
         Interrupted.with_text(format!("after {}", so_far(summary))),
         summary.violation_reason().unwrap_or_else(|| NoViolation.with_text("no violation so far")),
-    ])
+    ]);
+    verdict.add_remarks(summary.system_failures().map(|(_, reason)| reason));
+    verdict
 }
 
 /// A violation that cannot be replayed is mentioned, but does not decide the verdict.
@@ -196,20 +198,22 @@ fn of_runs(summary: &SweepSummary, unfinished: &UnfinishedSeeds) -> Verdict {
     summary.conclusion()
 }
 
-/// Prevents a pass if a seed violated a property too late to be included in the summary.
-fn add_uncounted_violations(
+/// Prevents a pass if a seed failed too late to be included in the summary.
+fn add_uncounted_failures(
     verdict: &mut Verdict,
     summary: &SweepSummary,
     unfinished: &UnfinishedSeeds,
 ) {
     for (seed, property) in unfinished.uncounted() {
-        if verdict.kind() == VerdictKind::Passed {
-            *verdict = Verdict::inconclusive(Vec::new());
-        }
-        verdict.add_reasons([UncountedViolation.with_text(format!(
+        verdict.prevent_pass(UncountedViolation.with_text(format!(
             "seed {seed} violated {}, but the budget was over before it was counted, so run it \
              with --seed {seed}",
             summary.renames().property(property)
-        ))]);
+        )));
+    }
+    if let Some((seed, kind)) = unfinished.uncounted_system_failure() {
+        verdict.prevent_pass(kind.with_text(format!(
+            "seed {seed} failed in its ending; the budget was over before it was counted, so run it with --seed {seed}"
+        )));
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use sim_record::run::report::RunReport;
+use sim_record::verdict::VerdictReasonKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::words::listed;
 
@@ -12,6 +14,8 @@ pub struct UnfinishedSeeds {
     stopped: BTreeSet<u64>,
     /// The lowest seed that violated each property.
     violated: BTreeMap<&'static str, u64>,
+    /// The lowest seed on which the system was stuck or lost data, and which of the two.
+    system_failure: Option<(u64, VerdictReasonKind)>,
 }
 
 impl UnfinishedSeeds {
@@ -19,9 +23,21 @@ impl UnfinishedSeeds {
         self.stopped.insert(seed);
     }
 
-    pub(crate) fn violate(&mut self, seed: u64, property: &'static str) {
-        let lowest = self.violated.entry(property).or_insert(seed);
-        *lowest = seed.min(*lowest);
+    /// Remembers what a finished run found, in case the summary ends before its seed.
+    pub(crate) fn finish(&mut self, report: &RunReport) {
+        let seed = report.seed;
+        if let Some((property, _)) = report.violated() {
+            let lowest = self.violated.entry(property).or_insert(seed);
+            *lowest = seed.min(*lowest);
+        } else {
+            let failures = report.system_failures().map(|(_, reason)| (seed, reason.kind.into()));
+            self.system_failure = failures.chain(self.system_failure).min();
+        }
+    }
+
+    /// The lowest seed on which the system was stuck or lost data, unless the summary includes it.
+    pub(crate) const fn uncounted_system_failure(&self) -> Option<(u64, VerdictReasonKind)> {
+        self.system_failure
     }
 
     /// Removes the violations of properties that `summary` already reports as violated, or that are expected to be
@@ -30,6 +46,7 @@ impl UnfinishedSeeds {
         self.violated.retain(|property, _| {
             !summary.failures.contains_key(property) && !summary.is_lesson(property)
         });
+        self.system_failure.take_if(|(seed, _)| *seed < summary.seeds.start + summary.ran);
         self
     }
 

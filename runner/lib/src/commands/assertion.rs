@@ -7,6 +7,7 @@ use super::{cells, threads};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::trace::text_trace_options::TextTraceOptions;
+use sim_record::verdict::lines::{ListLength, remark_entries};
 use sim_record::verdict::tally::describe_violations;
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
@@ -74,7 +75,9 @@ fn failure_of(scenario: &dyn PreparedScenario) -> Option<String> {
         _ => Some(reason.text.clone()),
     };
     let why = verdict.reasons().iter().filter_map(text).collect::<Vec<_>>().join("; ");
-    let mut report = format!("{}: {why}", verdict.kind().name().to_uppercase());
+    let mut lines = remark_entries(verdict.remarks(), ListLength::Bounded);
+    lines.push(format!("{}: {why}", verdict.kind().name().to_uppercase()));
+    let mut report = lines.join("\n");
     if let Some(parting) = conclusion.difference().and_then(|seed| seed.parting.clone()) {
         let told = |event: Option<String>| event.unwrap_or_else(|| "(no more events)".into());
         let (first, second) = (told(parting.first), told(parting.second));

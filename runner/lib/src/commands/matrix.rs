@@ -20,7 +20,7 @@ use sim_search::conclusion::Conclusion;
 use sim_search::progress::{TaskProgress, so_far};
 use sim_search::sweep::{SeedProgress, SummaryDetail, SweepEvent, describe_slow_seeds};
 use sim_text::paths;
-use sim_text::words::{listed, many};
+use sim_text::words::many;
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
 use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
@@ -58,17 +58,8 @@ pub(super) fn run(
     let (rows, cell_reports, broken) = (Vec::new(), Vec::new(), Vec::new());
     let mut tables = SaveThrottle::default();
     let about_all = cells.first().map_or("", |(_, scenario)| scenario.about());
-    let mut grid = MatrixResults {
-        args,
-        source,
-        about: about_all,
-        matrix,
-        rows,
-        cell_reports,
-        broken,
-        stopped: Vec::new(),
-        clock,
-    };
+    let mut grid =
+        MatrixResults { args, source, about: about_all, matrix, rows, cell_reports, broken, clock };
     let folders = matrix
         .cells
         .iter()
@@ -93,7 +84,7 @@ pub(super) fn run(
             };
             let results =
                 results::write(&out.cell(folder), &report, args.max_failures, args.prune)?;
-            report.verdict.add_reasons(unfinished.stopped().as_deref().map(stopped_by_budget));
+            report.verdict.add_remarks(unfinished.stopped().as_deref().map(stopped_by_budget));
             let word = report.verdict.kind();
             let elapsed = Duration::from_nanos(clock.elapsed().as_nanos() - began.as_nanos());
             let session =
@@ -146,8 +137,6 @@ pub(super) fn run(
         let summary = result.summary().clone();
         let conclusion = sweep.conclude(result, |_, event| show_progress(&summary, event));
         grid.add(ended(&conclusion)?);
-        let stopped = conclusion.unfinished.stopped();
-        grid.stopped.extend(stopped.map(|seeds| format!("{seeds} ({labels})")));
         if tables.is_due() {
             grid.place()?;
         }
@@ -200,8 +189,6 @@ struct MatrixResults<'a> {
     cell_reports: Vec<CellReport>,
     /// The expectations that at least one cell did not meet, without duplicates.
     broken: Vec<UnmetExpectation>,
-    /// Describes the seeds that were cut short by `--budget`, with one entry per affected cell.
-    stopped: Vec<String>,
     clock: Stopwatch,
 }
 
@@ -237,13 +224,10 @@ impl<'a> MatrixResults<'a> {
     /// Writes the result tables to disk, and returns the combined report for all cells.
     fn report(&self) -> anyhow::Result<ScenarioReport> {
         let (folder, json) = self.place()?;
-        let Self { source, matrix, rows, cell_reports, broken, stopped, clock, .. } = self;
-        let mut verdict = grid::verdict(matrix, rows);
-        if !stopped.is_empty() {
-            verdict.add_reasons([stopped_by_budget(&listed(stopped))]);
-        }
+        let Self { source, matrix, rows, cell_reports, broken, clock, .. } = self;
+        let verdict = grid::verdict(matrix, rows);
         let path = paths::shown(&source.path);
-        let last_lines = human::verdict(&verdict).join("\n");
+        let last_lines = human::verdict(&verdict, self.args.verbose).join("\n");
         let cell_reports = distinct_reports(cell_reports, self.args.verbose);
         let elapsed = clock.elapsed();
         let seeds = rows.iter().map(|row| row.seeds).sum();

@@ -77,7 +77,7 @@ pub(super) fn merge(
     let missing: Vec<u64> = (1..=sweep.of).filter(|number| !files.contains_key(number)).collect();
     if !missing.is_empty() {
         let mut why = describe_missing_shards(&sweep, &missing, &invocation, &args.folders[0]);
-        why.extend(describe_violations(&sweep, &summary, &invocation));
+        why.extend(describe_failures(&sweep, &summary, &invocation));
         let code = VerdictKind::Inconclusive.exit_code();
         let (kind, found) = (VerdictReasonKind::ShardsMissing, summary.violation_reason());
         reports.add(no_result::report(&sweep.scenario.path, kind, &why.join("\n"), found, code))?;
@@ -209,8 +209,8 @@ fn describe_missing_shards(
     lines
 }
 
-/// Lists the unexpected violations in an incomplete set of shards, each with a command that replays it.
-fn describe_violations(
+/// Lists the unexpected failures in an incomplete set of shards, each with a command that replays it.
+fn describe_failures(
     sweep: &SweepParameters,
     summary: &SweepSummary,
     sim: &CommandPrefix,
@@ -223,6 +223,10 @@ fn describe_violations(
             let property = summary.renames().property(property);
             lines.push(format!("The other shards violate {property} in {runs}:\n  {replay}"));
         }
+    }
+    for (seed, reason) in summary.system_failures() {
+        let replay = sim.replay(&sweep.scenario.path, seed, &sweep.scenario.overrides);
+        lines.push(format!("In the other shards, {}\n  {replay}", reason.text));
     }
     lines
 }

@@ -163,7 +163,7 @@ fn save_results(
     let path = paths::shown(&source.path);
     let mut report = SweepReport::new(&path, source, sweep.scenario, conclusion);
     if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
-        report.verdict.add_reasons(undetected_flaw_hint(flaw, conclusion));
+        report.verdict.add_remarks(undetected_flaw_hint(flaw, conclusion));
     }
     let folder = ResultsFolder::new(&args.out, source);
     if summary.ran == 0 && unfinished.stopped().is_some() {
@@ -173,7 +173,7 @@ fn save_results(
     let results = results.map_err(|error| reports.defer_error(error)).unwrap_or_default();
     // Add the note about stopped seeds only after the result files have been written. This keeps the files
     // identical to what running just the completed seeds without `--budget` would produce.
-    report.verdict.add_reasons(unfinished.stopped().as_deref().map(stopped_by_budget));
+    report.verdict.add_remarks(unfinished.stopped().as_deref().map(stopped_by_budget));
     let session = ExecutionDetails { elapsed, jobs: sweep.settings.jobs, invocation, results };
     let seeds = match unfinished.stopped() {
         Some(stopped) => format!("{} ({stopped} stopped)", human::seeds_of(summary)),

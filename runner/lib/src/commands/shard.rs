@@ -47,7 +47,7 @@ pub(super) fn run(
         let mut verdict = Conclusion::abandoned(summary, overdue).verdict;
         let advice = format!("shard {shard} is incomplete and must be run again");
         verdict.add_reasons([VerdictReasonKind::Interrupted.with_text(advice)]);
-        BufferedStdout::new(color).print(human::verdict(&verdict))?;
+        BufferedStdout::new(color).print(human::verdict(&verdict, args.verbose))?;
         Ok(verdict.kind().exit_code())
     };
     let seeds = plan.seeds.end - plan.seeds.start;

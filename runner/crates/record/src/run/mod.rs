@@ -11,6 +11,7 @@ pub mod editable;
 pub mod ending;
 pub mod explicit_choices;
 pub(crate) mod exploration;
+pub(crate) mod fault_windows;
 pub mod file_hashes;
 pub mod file_parts;
 pub(crate) mod fingerprints;

@@ -102,7 +102,6 @@ pub trait PreparedScenario: Send + Sync {
             // The question is only which properties were checked. Evidence and warnings are weighed by a sweep.
             let mut summary = self.summary(0..1, 1);
             summary.add_report(&RunReport {
-                results: report.held().map(|property| (property, PropertyResult::Held)).collect(),
                 warnings: Vec::new(),
                 evidence: SweepEvidence::default(),
                 ..report.clone()

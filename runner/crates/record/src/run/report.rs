@@ -37,6 +37,8 @@ pub struct RunReport {
     pub operations: OperationStats,
     /// The value of each quantity that the scenario measures.
     pub readings: Vec<MeasuredValue>,
+    /// Whether a request met each written fault before the scheduled end.
+    pub(crate) met_faults: Vec<bool>,
     /// Whether each decision in the scenario's schedule was applied.
     pub taken: Vec<bool>,
     /// What happened after the scheduled end. The fingerprint, counters and measurements do not include that.
@@ -88,16 +90,6 @@ impl RunReport {
         })
     }
 
-    /// The properties that the run gave no occasion to check, and the reasons.
-    pub(crate) fn without_occasion(&self) -> impl Iterator<Item = (&'static str, &Reason)> {
-        self.results.iter().filter_map(|(property, result)| match result {
-            PropertyResult::NotChecked(reason) if reason.kind == ReasonKind::NothingToCheck => {
-                Some((*property, reason))
-            }
-            _ => None,
-        })
-    }
-
     /// Whether no property was violated or left undecided.
     #[must_use]
     pub fn has_passed(&self) -> bool {
@@ -139,6 +131,7 @@ impl RunReport {
             ended: Time::MAX,
             counters: RunCounters { steps: 1, ..RunCounters::default() },
             operations: OperationStats::default(),
+            met_faults: Vec::new(),
             readings: Vec::new(),
             taken: Vec::new(),
             ending: EndingReport::default(),

@@ -13,6 +13,7 @@ use sim_core::schedule::DecisionSchedule;
 
 use super::caveats;
 use super::checks::{CheckedRun, PropertyChecks};
+use super::fault_windows::{self, FaultWindow};
 use super::runnable::RunnableScenario;
 use crate::measures::availability::AvailabilityMeter;
 use crate::measures::coverage::CoverageRecorder;
@@ -41,6 +42,7 @@ pub(crate) struct SeedRunner<'a> {
     evidence_rule: Option<EvidenceRule>,
     /// A reader for each quantity that the scenario measures.
     meters: Vec<QuantitySource>,
+    fault_windows: Vec<FaultWindow>,
     /// Records round trips if the scenario measures them.
     round_trips: Rc<RefCell<RoundTripRecorder>>,
     /// The optional data to collect about each run.
@@ -132,6 +134,7 @@ impl<'a> SeedRunner<'a> {
             checks: PropertyChecks::new(runs),
             evidence_rule: runs.evidence_rule(),
             meters,
+            fault_windows: fault_windows::of(runs),
             round_trips,
             place,
             notes,
@@ -226,6 +229,7 @@ impl<'a> SeedRunner<'a> {
             counters: simulation.counters().clone(),
             operations,
             readings,
+            met_faults: fault_windows::met(&self.fault_windows, simulation),
             taken: self
                 .schedule
                 .as_ref()

@@ -22,8 +22,9 @@ use sim_text::outputs;
 use sim_text::paths::shown;
 use sim_text::words::hex;
 
-/// The version of the file format. Schema 1 had no checksum, and schema 2 ran its scenario with other defaults.
-const SCHEMA: u32 = 3;
+/// The version of the file format. Schema 1 had no checksum, schema 2 ran its scenario with other defaults, and the
+/// runs of schema 3 had no ending.
+const SCHEMA: u32 = 4;
 
 /// The size in bytes of each binary value in the file, including the trailing checksum.
 const WORD: u64 = size_of::<u64>() as u64;
@@ -332,7 +333,10 @@ fn read(mut file: File, length: u64) -> anyhow::Result<(ShardHeader, ShardReader
         Ok(schema) => bail!("it has schema {schema}, but this build reads only 1 to {SCHEMA}"),
         Err(error) => return Err(error.into()),
     };
-    let header: ShardHeader = serde_json::from_slice(&line)?;
+    let mut header: ShardHeader = serde_json::from_slice(&line)?;
+    if header.schema < 4 {
+        header.sums.migrate_to_schema_4();
+    }
     let SweepParameters { seeds: all, of, .. } = &header.sweep;
     let shard = format!("{}/{of}", header.shard).parse::<Shard>().map_err(anyhow::Error::msg)?;
     if all.start > all.end {

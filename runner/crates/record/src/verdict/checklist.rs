@@ -145,16 +145,13 @@ impl Checklist {
         if !doubts.is_empty() {
             return Verdict::inconclusive(doubts);
         }
-        let exceptions = self.exceptions();
-        if statuses().any(|status| *status == CheckStatus::Held) {
-            return Verdict::new(VerdictKind::Passed, Vec::new()).with_caveats(exceptions);
-        }
-        Verdict::inconclusive(
-            [NothingToCheck.with_text("nothing was checked")]
-                .into_iter()
-                .chain(exceptions)
-                .collect(),
-        )
+        let mut verdict = match statuses().any(|status| *status == CheckStatus::Held) {
+            true => Verdict::new(VerdictKind::Passed, Vec::new()),
+            false => Verdict::inconclusive(vec![NothingToCheck.with_text("nothing was checked")]),
+        };
+        verdict.has_exemptions = statuses().any(|status| matches!(status, CheckStatus::Exempt(_)));
+        verdict.add_remarks(self.exceptions());
+        verdict
     }
 
     fn unchecked(&self) -> impl Iterator<Item = (ChecklistItem, VerdictReason)> {
@@ -233,8 +230,8 @@ mod tests {
     fn a_pass_names_its_exemptions_and_needs_something_that_held() {
         let exempt = CheckStatus::Exempt(ExemptionReason::OutsideSearch);
         let pass = conclusion(&[(SAFE, CheckStatus::Held), (LIVE, exempt.clone())]);
-        assert_eq!((pass.kind(), pass.caveats()[0].kind), (VerdictKind::Passed, OutsideSearch));
-        assert!(pass.why()[0].starts_with("live was not checked, because"));
+        assert_eq!((pass.kind(), pass.remarks()[0].kind), (VerdictKind::Passed, OutsideSearch));
+        assert!(pass.remarks()[0].text.starts_with("live was not checked, because"));
         let nothing = conclusion(&[(SAFE, exempt.clone()), (LIVE, exempt)]);
         assert_eq!(nothing.kind(), VerdictKind::Inconclusive);
         assert_eq!(nothing.reasons()[0], NothingToCheck.with_text("nothing was checked"));

@@ -143,7 +143,7 @@ fn of_property(
         (_, 1.., _) => CheckStatus::NotChecked(summary.why_undecided(property, undecided)),
         (_, _, 0) => summary.unchecked_status((tense, property)),
         _ if expects_violation => CheckStatus::Unmet(summary.why_unmet((tense, property))),
-        _ => CheckStatus::Held,
+        _ => summary.status_under_faults(property),
     };
     let within = summary.time_limit(property).filter(|_| tense != ExpectationKind::Always);
     ExpectationResult { property, tense, status, within, runs, broken, undecided, times: 0 }

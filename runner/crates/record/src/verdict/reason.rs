@@ -16,7 +16,7 @@ pub struct VerdictReason {
 /// The kinds of [`VerdictReason`]. Reports and shards store these names, and `docs/reference/file-formats.md` lists
 /// them.
 #[non_exhaustive]
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum VerdictReasonKind {
     /// No run violated a property.
@@ -33,6 +33,10 @@ pub enum VerdictReasonKind {
     /// A measured value is outside its expected range.
     OutOfRange,
 
+    /// See [`ReasonKind::Stuck`].
+    Stuck,
+    /// See [`ReasonKind::DataLoss`].
+    DataLoss,
     /// See [`ReasonKind::Unsupported`].
     Unsupported,
     /// See [`ReasonKind::Limit`].
@@ -53,6 +57,10 @@ pub enum VerdictReasonKind {
     NothingToCheck,
     /// A checker could not decide, and gave no more specific reason.
     Undecided,
+    /// A run ended at the violation of another property.
+    OtherViolation,
+    /// A property was only checked in runs without a fault.
+    NotCheckedUnderFaults,
 
     /// Two runs of one seed differ.
     Nondeterministic,
@@ -82,6 +90,18 @@ pub enum VerdictReasonKind {
 
     /// Something was ignored, replaced or assumed.
     Warning,
+    /// No request met a fault that the scenario lists.
+    FaultWithoutRequests,
+    /// The system only answered under the light load of the ending, with or without faults.
+    Overloaded,
+    /// The system only answered after the repair of a fault that it need not tolerate.
+    UnavailableUnderFault,
+    /// Some nodes ignore clients, with or without faults.
+    PassiveNodes,
+    /// The ending excused the system, because faults had damaged its disks.
+    DamagedDisks,
+    /// Some runs come from the shards of a release whose runs had no ending.
+    OlderShards,
     /// A flaw was switched on, and caused no violation.
     FlawNotExposed,
     /// Counts the cells of a grid or the scenarios of a suite, each of which has reasons of its own.
@@ -89,6 +109,12 @@ pub enum VerdictReasonKind {
 }
 
 impl VerdictReasonKind {
+    /// Whether the system itself, and not `sim` or the scenario, kept a property from being checked.
+    #[must_use]
+    pub const fn is_system_failure(self) -> bool {
+        matches!(self, Self::Stuck | Self::DataLoss)
+    }
+
     /// Creates a reason of this kind.
     #[must_use]
     pub fn with_text(self, text: impl Into<String>) -> VerdictReason {
@@ -99,6 +125,8 @@ impl VerdictReasonKind {
 impl From<ReasonKind> for VerdictReasonKind {
     fn from(kind: ReasonKind) -> Self {
         match kind {
+            ReasonKind::Stuck => Self::Stuck,
+            ReasonKind::DataLoss => Self::DataLoss,
             ReasonKind::Unsupported => Self::Unsupported,
             ReasonKind::Limit => Self::Limit,
             ReasonKind::Escape => Self::Escape,

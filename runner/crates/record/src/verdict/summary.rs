@@ -22,11 +22,14 @@ use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::estimate::Estimate;
 use crate::measures::histogram::Histogram;
 use crate::measures::measure::MeasuredQuantity;
+use crate::run::fault_windows::FaultWindow;
 use crate::run::outcome::AvailabilitySamples;
 use crate::run::report::RunReport;
 use crate::run::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
+use crate::verdict::ending::EndingTally;
 use crate::verdict::evidence::{EvidenceRule, MessageRule, SweepEvidence};
+use crate::verdict::unchecked::UncheckedTally;
 use sim_scenario::CoverageThreshold;
 use sim_scenario::quantity::ExpectedRange;
 use sim_scenario::vocabulary::ProtocolVocabulary;
@@ -73,6 +76,8 @@ pub(crate) struct VerdictContext {
     pub(crate) warnings: Vec<String>,
     /// The kind of each fault that is scheduled for a fixed time.
     pub(crate) scheduled: Vec<FaultCategory>,
+    /// The written faults that a request could meet.
+    pub(crate) fault_windows: Vec<FaultWindow>,
     /// The scripted actions that must succeed in some run.
     pub(crate) required_actions: Vec<&'static str>,
     /// Whether a run ends early when it reaches a certain coverage point (`run.until`).
@@ -135,8 +140,14 @@ pub struct SweepSummary {
     pub(crate) conditions: VerdictContext,
     /// The text of the first warning that a run raised on each topic.
     warning_topics: BTreeMap<(WarningKind, String), String>,
-    /// For each property that some run gave no occasion to check, the reason of the first such run.
-    pub(crate) unchecked_reasons: BTreeMap<&'static str, String>,
+    /// Why runs did not check each property.
+    pub(crate) unchecked: UncheckedTally,
+    /// The remarks of the runs' endings.
+    pub(crate) endings: EndingTally,
+    /// Whether a request met each written fault in some run.
+    pub(crate) met_faults: Vec<bool>,
+    /// The number of runs from shards before schema 4, which had no ending and lack the three tallies above.
+    pub(crate) older_runs: u64,
     /// For each property in `undecided`, the kind of reason that its lowest seed gave.
     pub(crate) undecided_kinds: BTreeMap<&'static str, VerdictReasonKind>,
     /// For each property of the client history, its violations grouped by the kind of anomaly.
@@ -296,7 +307,10 @@ impl SweepSummary {
             expected: Vec::new(),
             conditions: VerdictContext::default(),
             warning_topics: BTreeMap::new(),
-            unchecked_reasons: BTreeMap::new(),
+            unchecked: UncheckedTally::default(),
+            endings: EndingTally::default(),
+            met_faults: Vec::new(),
+            older_runs: 0,
             undecided_kinds: BTreeMap::new(),
             anomalies: BTreeMap::new(),
             over_time: TimeSeries::default(),
@@ -364,12 +378,25 @@ impl SweepSummary {
         self.unknown += outcome.operations.unknown;
         self.served.of += outcome.operations.served.of;
         self.served.tenths += outcome.operations.served.tenths;
-        for (property, reason) in outcome.without_occasion() {
-            self.unchecked_reasons.entry(property).or_insert_with(|| reason.text.clone());
+        self.unchecked.add(outcome, &self.expectations);
+        self.endings.add(outcome);
+        self.add_met_faults(&outcome.met_faults);
+        match outcome.violation() {
+            Some(violation) => self.add_failure(outcome, &violation),
+            None => self.add_undecided(outcome),
         }
-        if let Some(violation) = outcome.violation() {
-            self.add_failure(outcome, &violation);
-        } else if let Some((property, reason)) = outcome.undecided() {
+    }
+
+    fn add_met_faults(&mut self, met: &[bool]) {
+        self.met_faults.resize(met.len().max(self.met_faults.len()), false);
+        self.met_faults.iter_mut().zip(met).for_each(|(known, is_met)| *known |= is_met);
+    }
+
+    /// Records the property that makes a run inconclusive, and each other one for which the system is to blame.
+    fn add_undecided(&mut self, outcome: &RunReport) {
+        let Some(deciding) = outcome.undecided() else { return };
+        let others = outcome.system_failures().filter(|(property, _)| *property != deciding.0);
+        for (property, reason) in others.chain([deciding]) {
             self.undecided_kinds.entry(property).or_insert_with(|| reason.kind.into());
             let undecided = self.undecided.entry(property).or_default();
             undecided.count += 1;

@@ -9,19 +9,19 @@ use sim_scenario::spelling::KEYS;
 
 use crate::measures::estimate::Estimate;
 use crate::verdict::VerdictReasonKind::{
-    self, EndedEarly, ExpectedViolation, LivenessNotSampled, NoProgress, NoViolation, NotApplied,
-    NothingToCheck, OutOfRange, PointMissed, PredictionContradicted, TooFewSeeds, Undecided,
-    ViolationMissing,
+    self, EndedEarly, ExpectedViolation, FaultWithoutRequests, LivenessNotSampled, NoProgress,
+    NoViolation, NotApplied, NothingToCheck, OutOfRange, PointMissed, PredictionContradicted,
+    TooFewSeeds, Undecided, ViolationMissing,
 };
 use crate::verdict::checklist::{CheckStatus, Checklist, ChecklistItem, ExemptionReason};
 use crate::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
 use crate::verdict::summary::SweepSummary;
 use crate::verdict::tally::{VIOLATED, describe_violations};
-use crate::verdict::{Verdict, VerdictKind, VerdictReason};
+use crate::verdict::{Verdict, VerdictKind, VerdictReason, ending};
 use sim_text::words::{grouped, many};
 
 /// This many seeds of `swarm: all` include several that check liveness.
-const SEEDS_FOR_LIVENESS: u64 = 100;
+pub(super) const SEEDS_FOR_LIVENESS: u64 = 100;
 
 impl SweepSummary {
     /// The verdict as far as the summary alone can tell. It assumes that the runs are deterministic and that none is
@@ -33,9 +33,15 @@ impl SweepSummary {
         }
         let mut verdict = self.checklist().conclusion();
         match verdict.kind {
-            VerdictKind::Passed => verdict.reasons.insert(0, self.why_passed(&verdict.caveats)),
+            VerdictKind::Passed => {
+                verdict.reasons.insert(0, self.why_passed(verdict.has_exemptions))
+            }
             VerdictKind::Failed => verdict.add_reasons(self.violation_reason()),
             VerdictKind::Unmet | VerdictKind::Inconclusive | VerdictKind::Interrupted => {}
+        }
+        verdict.add_remarks(self.remark_on_older_shards());
+        if verdict.kind != VerdictKind::Failed {
+            verdict.add_remarks(self.endings.remarks());
         }
         verdict
     }
@@ -46,12 +52,12 @@ impl SweepSummary {
         Some(VerdictReasonKind::Violation.with_text(describe_violations(self, false, VIOLATED)?))
     }
 
-    fn why_passed(&self, caveats: &[VerdictReason]) -> VerdictReason {
+    fn why_passed(&self, has_exemptions: bool) -> VerdictReason {
         let runs = many(self.ran, "run");
-        match (describe_violations(self, true, VIOLATED), caveats) {
+        match (describe_violations(self, true, VIOLATED), has_exemptions) {
             (Some(expected), _) => ExpectedViolation.with_text(format!("as expected, {expected}")),
-            (None, []) => NoViolation.with_text(format!("all expectations met in {runs}")),
-            (None, _) => NoViolation.with_text(format!("no violation in {runs}")),
+            (None, false) => NoViolation.with_text(format!("all expectations met in {runs}")),
+            (None, true) => NoViolation.with_text(format!("no violation in {runs}")),
         }
     }
 
@@ -104,7 +110,10 @@ impl SweepSummary {
             }
             return checklist;
         }
+        // These come first, because they are often the cause of the other doubts.
+        checklist.doubt(self.system_failures().map(|(_, reason)| reason));
         checklist.doubt(self.nothing_exercised());
+        checklist.qualify(self.faults_without_requests());
         match (self.conditions.is_schedule_optional, self.idle().count() as u64) {
             (true, idle @ 1..) => checklist.qualify([NotApplied
                 .with_text(format!("no run applied {} of the schedule", many(idle, "decision")))]),
@@ -126,6 +135,11 @@ impl SweepSummary {
             }));
         }
         for row in property_results(self) {
+            if row.status == CheckStatus::Held
+                && matches!(row.tense, ExpectationKind::Always | ExpectationKind::Eventually)
+            {
+                checklist.qualify(self.remark_on_faulty_runs(row.property));
+            }
             checklist.record((row.tense, row.property), row.status);
         }
         self.record_evidence(&mut checklist);
@@ -184,6 +198,15 @@ impl SweepSummary {
         })
     }
 
+    /// Describes each written fault that no request met. A violation may have ended the runs before a request could.
+    fn faults_without_requests(&self) -> impl Iterator<Item = VerdictReason> + '_ {
+        let is_known = self.broken_runs() == 0 && self.older_runs == 0;
+        let faults = self.conditions.fault_windows.iter().zip(&self.met_faults);
+        faults.filter(move |(_, is_met)| is_known && !**is_met).map(|(fault, _)| {
+            FaultWithoutRequests.with_text(format!("no request met {} in any run", fault.name))
+        })
+    }
+
     /// If the simulator could not complete any run, returns the first reason. This lets the report mention it once,
     /// instead of once per property.
     fn simulator_limitation(&self) -> Option<VerdictReason> {
@@ -197,6 +220,9 @@ impl SweepSummary {
     }
 
     pub(crate) fn why_undecided(&self, property: &'static str, runs: u64) -> VerdictReason {
+        if let Some((_, reason)) = self.system_failures_of(property).next() {
+            return reason;
+        }
         let first = self.undecided.get(property).and_then(|found| found.lowest.first());
         let first = first.map(|(seed, why)| format!("; seed {seed}: {why}")).unwrap_or_default();
         let (name, runs) = (self.renames().property(property), many(runs, "run"));
@@ -222,6 +248,8 @@ impl SweepSummary {
                 "{name} was never checked, because no run reached the coverage point `{point}`"
             )));
         }
+        let no_occasion = self.unchecked.why_no_occasion(property);
+        let lacks_ending = ending::PROPERTIES.contains(&property) && no_occasion.is_none();
         CheckStatus::NotChecked(match kind {
             ExpectationKind::Sometimes if self.has_only_failed_attempts(property) => {
                 NoProgress.with_text(format!("`{name}` was not tested"))
@@ -243,8 +271,8 @@ impl SweepSummary {
             {
                 EndedEarly.with_text(format!("{name} was never fully checked, because `run.until` ended the runs first"))
             }
-            ExpectationKind::Eventually
-                if self.conditions.samples_liveness
+            _ if (kind == ExpectationKind::Eventually || lacks_ending)
+                    && self.conditions.samples_liveness
                     && self.ran < SEEDS_FOR_LIVENESS
                     && self.broken_runs() < self.ran =>
             {
@@ -265,8 +293,11 @@ impl SweepSummary {
             _ if self.conditions.inapplicable.contains(&property) => {
                 return CheckStatus::Exempt(ExemptionReason::NoRequests);
             }
-            _ if self.broken_runs() < self.ran => match self.unchecked_reasons.get(property) {
+            _ if self.broken_runs() < self.ran => match no_occasion {
                 Some(why) => NothingToCheck.with_text(format!("{name} was never checked, because {why}")),
+                None if lacks_ending => {
+                    EndedEarly.with_text(format!("{name} was never checked, because no run had an ending that checks it"))
+                }
                 None if self.latencies.count() == 0 => {
                     NoProgress.with_text(format!("{name} was never checked, because no request was answered"))
                 }
@@ -482,8 +513,10 @@ mod tests {
         let expectations =
             || Expectations { sometimes: vec!["x"], enough_seeds: 2, ..Expectations::default() };
         let passed = || RunReport::example(&[], None);
-        let why = "nothing was checked; coverage point x was missed (coverage is only enforced with 2 or more seeds)";
-        assert_eq!(reason(says(expectations(), &[passed()])), why);
+        let short = says(expectations(), &[passed()]);
+        let why = "coverage point x was missed (coverage is only enforced with 2 or more seeds)";
+        assert_eq!(short.remarks(), [TooFewSeeds.with_text(why)]);
+        assert_eq!(reason(short), "nothing was checked");
         let unmet = says(expectations(), &[passed(), passed()]);
         assert_eq!(kinds(&unmet), (VerdictKind::Unmet, vec![PointMissed]));
         let mut reached = passed();

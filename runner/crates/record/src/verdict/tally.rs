@@ -3,6 +3,7 @@
 use serde::Serialize;
 use sim_core::check::builtin;
 
+use crate::verdict::ending;
 use crate::verdict::property_results::{
     ExpectationKind, ExpectationResult, groups, property_results,
 };
@@ -25,17 +26,30 @@ impl Tally {
     /// Returns the tally of a property, or `None` for a coverage point or a quantity.
     pub fn of(row: &ExpectationResult, summary: &SweepSummary) -> Option<Self> {
         use ExpectationKind::{Always, Eventually, Violated};
+        // The number of runs that no violation and no limit stopped before their scheduled end.
+        let completed = || {
+            let stopped =
+                summary.undecided.iter().filter(|(name, _)| !ending::PROPERTIES.contains(name));
+            let stopped: u64 = stopped.map(|(_, runs)| runs.count).sum();
+            summary.ran.saturating_sub(summary.broken_runs() + stopped)
+        };
+        let is_listed = row.tense != Always || summary.expectations.always.contains(&row.property);
+        // A run only records that a built-in property held if the scenario lists it.
         let held = match row.property {
-            // Every run checks these properties, but only records that if the scenario lists them.
-            builtin::NO_PANIC | builtin::NO_RUNAWAY => {
-                let undecided: u64 = summary.undecided.values().map(|runs| runs.count).sum();
-                row.runs.max(summary.ran.saturating_sub(summary.broken_runs() + undecided))
+            builtin::NO_PANIC | builtin::NO_RUNAWAY => row.runs.max(completed()),
+            builtin::STILL_WORKS | builtin::DURABLE if !is_listed => {
+                completed().saturating_sub(row.undecided)
             }
             _ => row.runs,
         };
         let not_checked = summary.ran.saturating_sub(held + row.broken);
         let tally = Self { held, violated: row.broken, not_checked };
         matches!(row.tense, Always | Eventually | Violated).then_some(tally)
+    }
+
+    /// The number of runs that did not check the property.
+    pub(super) const fn not_checked(self) -> u64 {
+        self.not_checked
     }
 
     /// Compares the violations with the runs that checked the property, as in `9 of 10 runs`.

@@ -13,6 +13,7 @@ use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
 use sim_record::run::file_parts::BuildInfo;
 use sim_record::verdict::Verdict;
+use sim_record::verdict::lines::ListLength;
 use sim_text::durations::spent;
 
 pub use details::SweepStatistics;
@@ -37,7 +38,8 @@ struct ReportData<'a> {
 #[derive(Serialize)]
 struct VerdictData {
     word: &'static str,
-    why: Vec<String>,
+    headline: String,
+    list: Vec<String>,
 }
 
 /// The results of one scenario, as embedded in the HTML report.
@@ -76,7 +78,11 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
 
 impl VerdictData {
     fn of(verdict: &Verdict) -> Self {
-        Self { word: verdict.kind().name(), why: verdict.why() }
+        Self {
+            word: verdict.kind().name(),
+            headline: verdict.headline(),
+            list: verdict.list(ListLength::Bounded),
+        }
     }
 }
 

@@ -23,6 +23,7 @@ pub use self::results::results_folder;
 use crate::report::{ExecutionDetails, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
 use sim_record::run::stopwatch::{pace, speed_up};
+use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_text::durations::spent;
@@ -64,7 +65,7 @@ pub fn summary(
             true => sections.extend(body),
             false => sections.push(body.concat()),
         }
-        sections.extend([coverage, verdict(&report.verdict)]);
+        sections.extend([coverage, verdict(&report.verdict, is_verbose)]);
         separated(sections, layout)
     };
     // The table of `--coverage` was requested in addition to the report, so it does not count towards its length.
@@ -75,10 +76,14 @@ pub fn summary(
     joined(&render(layout, coverage(summary)))
 }
 
-/// Formats the short report for `--quiet`, which shows only the violations and the verdict.
+/// Formats the short report for `--quiet`, which shows only the runs to examine and the verdict.
 pub fn brief(report: &SweepReport<'_>, session: &ExecutionDetails<'_>) -> String {
     let mut sections = failures(report, session, Layout::VERBOSE);
-    sections.extend([difference(report), verdict(&report.verdict)]);
+    sections.extend([
+        undecided(report, session),
+        difference(report),
+        verdict(&report.verdict, false),
+    ]);
     joined(&separated(sections, Layout::VERBOSE))
 }
 
@@ -197,13 +202,9 @@ pub(super) const fn word(word: VerdictKind) -> (&'static str, Style) {
     }
 }
 
-/// Formats the last lines of the report: the verdict and the reasons for it.
-pub fn verdict(verdict: &Verdict) -> Vec<String> {
+/// Formats the last lines of the report: the list of remarks, and the verdict line.
+pub fn verdict(verdict: &Verdict, is_verbose: bool) -> Vec<String> {
     let (word, style) = word(verdict.kind());
-    let text = format!("{word}: {}", verdict.why().join("; "));
-    let mut lines = wrapped(&text, WIDTH);
-    if let Some(first) = lines.first_mut() {
-        *first = first.replacen(word, &format!("{style}{word}{style:#}"), 1);
-    }
-    lines
+    let length = if is_verbose { ListLength::Complete } else { ListLength::Bounded };
+    verdict.lines(word, length, |word| format!("{style}{word}{style:#}"))
 }

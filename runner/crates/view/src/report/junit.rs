@@ -14,10 +14,13 @@ use sim_text::paths;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
 use sim_record::verdict::VerdictKind;
+use sim_record::verdict::lines::{ListLength, remark_entries};
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let words = || suite.reports.iter().map(|report| report.verdict.kind());
     let cases: String = suite.reports.iter().map(case).collect();
+    let remarks = remark_entries(suite.verdict().remarks(), ListLength::Bounded);
+    let remarks = escaped(&remarks.join("\n"));
     format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n\
          <testsuites>\n\
@@ -25,7 +28,7 @@ pub(super) fn text(suite: &SuiteReport<'_>) -> String {
          tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" time=\"{time}\">\n\
          <properties/>\n\
          {cases}\
-         <system-out/>\n\
+         <system-out>{remarks}</system-out>\n\
          <system-err/>\n\
          </testsuite>\n\
          </testsuites>\n",
@@ -55,7 +58,7 @@ fn case(report: &ScenarioReport) -> String {
     let (name, time) = (escaped(&path), seconds(report.elapsed));
     let word = report.verdict.kind();
     let result = element(word).map(|element| {
-        let (kind, message) = (word.name(), escaped(&report.verdict.why().join("; ")));
+        let (kind, message) = (word.name(), escaped(&report.verdict.headline()));
         let text = escaped(&strip_str(&report.brief).to_string());
         format!("<{element} type=\"{kind}\" message=\"{message}\">{text}</{element}>")
     });

@@ -5,6 +5,7 @@ use anstream::adapter::strip_str;
 use super::human::word;
 use super::scenario_report::ScenarioReport;
 use super::suite::SuiteReport;
+use sim_record::verdict::lines::{ListLength, remark_entries};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
 
@@ -13,12 +14,16 @@ const MAX_FAILURES: usize = 50;
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
     let verdict = suite.verdict();
-    let why = verdict.why().join("; ");
+    let why = verdict.headline();
     let mut text = format!("### {}: {why}\n\n{}", word(verdict.kind()).0, suite.size());
     if suite.scenarios > 1 {
         text += &format!("; slowest: {}", suite.slowest().join(", "));
     }
     text.push_str("\n\n");
+    let remarks = remark_entries(verdict.remarks(), ListLength::Bounded);
+    if !remarks.is_empty() {
+        text += &format!("{}\n\n", block(&remarks.join("\n")));
+    }
     for ScenarioReport { path, brief, .. } in suite.failed().take(MAX_FAILURES) {
         text += &format!("#### {}\n\n{}\n\n", code(path), block(&strip_str(brief).to_string()));
     }

@@ -26,7 +26,7 @@ pub fn report(
     let (reason, details) = why.split_once('\n').unwrap_or((&why, ""));
     let verdict =
         Verdict::inconclusive([kind.with_text(reason)].into_iter().chain(found).collect());
-    let lines = details.lines().map(String::from).chain(human::verdict(&verdict));
+    let lines = details.lines().map(String::from).chain(human::verdict(&verdict, false));
     let text: String = lines.map(|line| line + "\n").collect();
     let json = json!({
         "schema": SCHEMA,
@@ -34,6 +34,7 @@ pub fn report(
         "verdict": verdict.kind().name(),
         "why": verdict.why(),
         "reasons": verdict.reasons(),
+        "remarks": verdict.remarks(),
         "exit_code": exit_code,
     });
     ScenarioReport {

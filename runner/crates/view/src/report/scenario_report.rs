@@ -126,11 +126,12 @@ pub fn broken(
                 text,
             }));
         }
-        VerdictKind::Inconclusive | VerdictKind::Interrupted => broken.push(UnmetExpectation {
-            line: line_of(written, "expect", summary.renames()),
-            title: title(),
-            text: report.verdict.why().join("\n"),
-        }),
+        VerdictKind::Inconclusive | VerdictKind::Interrupted => {
+            let mut text = report.verdict.why();
+            text.extend(summary.undecided_seed().map(|seed| session.replay(report, seed)));
+            let line = line_of(written, "expect", summary.renames());
+            broken.push(UnmetExpectation { line, title: title(), text: text.join("\n") });
+        }
     }
     broken
 }

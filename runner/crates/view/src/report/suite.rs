@@ -7,10 +7,11 @@ use sim_core::Duration;
 
 use super::human::{paragraph, verdict, word};
 use super::scenario_report::ScenarioReport;
+use sim_record::verdict::lines::{ListLength, remark_entries, wrapped_entry};
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_text::durations::spent;
 use sim_text::paths::visible;
-use sim_text::words::{WIDTH, many, wrapped};
+use sim_text::words::{WIDTH, many};
 
 /// The results of all scenarios in one invocation of `sim run`.
 pub struct SuiteReport<'a> {
@@ -34,8 +35,10 @@ impl SuiteReport<'_> {
         match self.reports {
             [alone] if self.scenarios == 1 => alone.verdict.clone(),
             reports => {
-                let verdicts: Vec<&Verdict> =
-                    reports.iter().map(|report| &report.verdict).collect();
+                let verdicts: Vec<_> = reports
+                    .iter()
+                    .map(|report| (visible(&report.path).to_string(), &report.verdict))
+                    .collect();
                 Verdict::combine(&verdicts, self.scenarios, "scenario")
             }
         }
@@ -85,13 +88,12 @@ pub(super) fn of_one(report: &ScenarioReport, among: &SuiteReport<'_>) -> String
             let fits = 14 + path.chars().count() + 2 + ran.chars().count() <= WIDTH;
             let gap = if fits { " ".into() } else { format!("\n{:14}", "") };
             let line = format!("{style}{word:12}{style:#}  {path}:{gap}{ran}\n");
-            // Print the full reasons for `Unmet` and `Inconclusive`, because those verdicts alone do not say what went
-            // wrong.
+            // `Unmet` and `Inconclusive` alone do not say what went wrong.
             let notes = match report.verdict.kind() {
-                VerdictKind::Unmet | VerdictKind::Inconclusive => report.verdict.reasons(),
-                _ => report.verdict.caveats(),
+                VerdictKind::Unmet | VerdictKind::Inconclusive => vec![report.verdict.headline()],
+                _ => remark_entries(report.verdict.remarks(), ListLength::Bounded),
             };
-            let notes = notes.iter().flat_map(|note| wrapped(&note.text, WIDTH - 14));
+            let notes = notes.iter().flat_map(|note| wrapped_entry(note, WIDTH - 14));
             notes.fold(line, |text, line| format!("{text}{:14}{line}\n", ""))
         }
     }
@@ -114,6 +116,6 @@ pub(super) fn of_all(suite: &SuiteReport<'_>) -> String {
     if !suite.is_quiet || !text.is_empty() {
         lines.push(String::new());
     }
-    lines.extend(verdict(&suite.verdict()));
+    lines.extend(verdict(&suite.verdict(), suite.is_verbose));
     text + &lines.iter().map(|line| format!("{line}\n")).collect::<String>()
 }

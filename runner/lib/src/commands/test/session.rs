@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
@@ -34,7 +35,7 @@ pub(super) struct TestSession<'a> {
 /// The result of a sweep that stops at its first failure.
 enum TestResult {
     Violated(FailingSeed),
-    Finished { verdict: Verdict, warnings: Vec<String> },
+    Finished { verdict: Verdict, warnings: Vec<String>, undecided_seed: Option<u64> },
 }
 
 #[derive(Clone, Copy)]
@@ -60,7 +61,7 @@ impl TestSession<'_> {
                 TestResult::Violated(failure) => {
                     return Err(self.diagnose_new(source, &**scenario, failure));
                 }
-                TestResult::Finished { verdict, warnings } => {
+                TestResult::Finished { verdict, warnings, undecided_seed } => {
                     // These bypass the harness, which hides the output of a test that passes.
                     let notice =
                         |lines: Vec<String>| print_error(ColorMode::Never, &lines.join("\n"));
@@ -76,7 +77,9 @@ impl TestSession<'_> {
                             notice(vec!["warning: SIM_SEED skips the saved regressions".into()]);
                         }
                     }
-                    require_pass(source, &verdict)?;
+                    let seed = undecided_seed.filter(|_| self.variables.seed.is_none());
+                    require_pass(source, &verdict)
+                        .map_err(|error| with_replay_hint(error, seed))?;
                 }
             }
         }
@@ -165,7 +168,11 @@ impl TestSession<'_> {
                 let property = summary.renames().property(property);
                 TestResult::Violated(FailingSeed { seed, property })
             }
-            None => TestResult::Finished { verdict, warnings: summary.warnings().to_vec() },
+            None => TestResult::Finished {
+                verdict,
+                warnings: summary.warnings().to_vec(),
+                undecided_seed: summary.undecided_seed(),
+            },
         })
     }
 }
@@ -175,8 +182,9 @@ type Configuration = (ScenarioSource, Box<dyn PreparedScenario>);
 /// Prints a passing verdict, or turns any other into an error.
 #[expect(clippy::print_stdout, reason = "the test harness only captures the printing macros")]
 fn require_pass(source: &ScenarioSource, verdict: &Verdict) -> Result<(), TestError> {
-    let text = format!("{}: {}", verdict.kind().name().to_uppercase(), verdict.why().join("; "));
-    let report = format!("{}\n{}", title(source), wrapped(&text, WIDTH).join("\n"));
+    let label = verdict.kind().name().to_uppercase();
+    let lines = verdict.lines(&label, ListLength::Bounded, str::to_owned);
+    let report = format!("{}\n{}", title(source), lines.join("\n"));
     match verdict.kind() {
         VerdictKind::Passed => {
             println!("{report}");
@@ -193,6 +201,13 @@ pub(super) fn title(source: &ScenarioSource) -> String {
         [] => paths::anywhere(&source.path),
         overrides => format!("{} with {}", paths::anywhere(&source.path), overrides.join(", ")),
     }
+}
+
+fn with_replay_hint(mut error: TestError, seed: Option<u64>) -> TestError {
+    error.report.extend(
+        seed.map(|seed| format!("\n\nTo see the run, repeat this test with SIM_SEED={seed}.")),
+    );
+    error
 }
 
 fn in_regression(error: TestError, path: PathBuf) -> TestError {

@@ -9,6 +9,7 @@ use super::TextTrace;
 use super::layout::TracePrinter;
 use crate::run::report::RunReport;
 use crate::trace::line::LineStyle;
+use crate::verdict::lines::{ListLength, remark_entries};
 use sim_text::durations;
 use sim_text::words::{grouped, many};
 
@@ -19,6 +20,11 @@ pub(super) fn write(
     out: &mut dyn io::Write,
 ) -> io::Result<()> {
     let renames = text_trace.environment.renames;
+    if report.violated().is_none() {
+        for entry in remark_entries(&report.remarks(), ListLength::Bounded) {
+            printer.paragraph(out, &entry, LineStyle::Plain)?;
+        }
+    }
     match (&report.violation(), report.undecided()) {
         (Some(violation), _) => violated(text_trace, violation, printer, out),
         (None, None) => {
@@ -46,9 +52,18 @@ pub(super) fn write(
             Ok(())
         }
         (None, Some((property, why))) => {
-            let property = renames.property(property);
-            let text = format!("undecided: {property}: {why} ({})", summary(text_trace, report));
-            text.lines().try_for_each(|line| printer.paragraph(out, line, LineStyle::Warning))
+            let others = report.system_failures().filter(|(other, _)| *other != property);
+            for (_, reason) in others.chain([(property, why)]) {
+                for line in format!("reason: {reason}").lines() {
+                    printer.paragraph(out, line, LineStyle::Plain)?;
+                }
+            }
+            let text = format!(
+                "undecided: {} ({})",
+                renames.property(property),
+                summary(text_trace, report)
+            );
+            printer.paragraph(out, &text, LineStyle::Warning)
         }
     }
 }

@@ -24,7 +24,9 @@ use crate::run::outcome::AvailabilitySamples;
 use crate::run::report::RunReport;
 use crate::run::signature::FailureGroupKey;
 use crate::verdict::VerdictReasonKind;
+use crate::verdict::ending::EndingTally;
 use crate::verdict::evidence::SweepEvidence;
+use crate::verdict::unchecked::UncheckedTally;
 
 /// The serializable summary of one shard.
 #[derive(Serialize, Deserialize)]
@@ -54,8 +56,17 @@ pub struct ShardSummary {
     warnings: Vec<String>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     warning_topics: BTreeMap<String, String>,
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    /// What schema 3 had in place of `unchecked`.
+    #[serde(default, skip_serializing)]
     unchecked_reasons: BTreeMap<InternedName, String>,
+    #[serde(default)]
+    unchecked: UncheckedTally,
+    #[serde(default)]
+    endings: EndingTally,
+    #[serde(default)]
+    met_faults: Vec<bool>,
+    #[serde(skip)]
+    older_runs: u64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     undecided_kinds: BTreeMap<InternedName, VerdictReasonKind>,
 }
@@ -181,16 +192,24 @@ impl ShardSummary {
                 .iter()
                 .map(|((kind, topic), text)| (warning_keys::encode(*kind, topic), text.clone()))
                 .collect(),
-            unchecked_reasons: summary
-                .unchecked_reasons
-                .iter()
-                .map(|(property, why)| (InternedName(property), why.clone()))
-                .collect(),
+            unchecked_reasons: BTreeMap::new(),
+            unchecked: summary.unchecked.clone(),
+            endings: summary.endings.clone(),
+            met_faults: summary.met_faults.clone(),
+            older_runs: summary.older_runs,
             undecided_kinds: summary
                 .undecided_kinds
                 .iter()
                 .map(|(property, kind)| (InternedName(property), *kind))
                 .collect(),
+        }
+    }
+
+    /// Converts the summary of an earlier schema, whose runs had no ending.
+    pub(crate) fn migrate_to_schema_4(&mut self) {
+        self.older_runs = self.ran;
+        for (InternedName(property), why) in std::mem::take(&mut self.unchecked_reasons) {
+            self.unchecked.add_uncounted(property, &why);
         }
     }
 
@@ -248,9 +267,10 @@ impl ShardSummary {
             ));
         }
         summary.drop_refuted_warnings();
-        for (InternedName(property), why) in self.unchecked_reasons {
-            summary.unchecked_reasons.entry(property).or_insert(why);
-        }
+        summary.unchecked.merge(self.unchecked);
+        summary.endings.merge(self.endings);
+        summary.add_met_faults(&self.met_faults);
+        summary.older_runs += self.older_runs;
         for (InternedName(property), (count, lowest)) in self.undecided {
             // Shards of earlier releases have only the text of a reason.
             let kind = self.undecided_kinds.get(&InternedName(property)).copied();
@@ -407,6 +427,7 @@ mod tests {
 
     use super::*;
     use crate::measures::measure::{MeasuredQuantity, MeasuredValue, QuantityKind};
+    use crate::run::ending::EndingRemark;
     use crate::run::outcome::OperationStats;
     use crate::run::report::DetectionPoint;
     use crate::verdict::summary::Expectations;
@@ -436,7 +457,8 @@ mod tests {
                 (Some(Evidence::anomaly(anomaly, message).into()), Some(signature))
             }
             1 => {
-                let kind = [ReasonKind::CheckerBudget, ReasonKind::Unsupported][seed as usize % 2];
+                let kind = [ReasonKind::CheckerBudget, ReasonKind::Unsupported, ReasonKind::Stuck]
+                    [seed as usize % 3];
                 (Some(PropertyResult::not_checked(kind, format!("seed {seed}"))), None)
             }
             _ => (None, None),
@@ -457,8 +479,9 @@ mod tests {
             counters.reached.retain(|(other, _)| *other != point);
             counters.reached.push((point, 1 + draw.below(5)));
         }
-        RunReport {
+        let mut report = RunReport {
             seed,
+            met_faults: vec![seed.is_multiple_of(50), false],
             fingerprint: draw.word(),
             detected,
             culprit: (draw.below(2) == 0).then(|| String::from("B")),
@@ -481,7 +504,9 @@ mod tests {
             ],
             taken: vec![draw.below(2) == 0, false],
             ..RunReport::example(&[property], result.map(|result| (property, result)))
-        }
+        };
+        report.ending.remarks.extend((seed % 7 == 3).then_some(EndingRemark::Overloaded));
+        report
     }
 
     fn expectations() -> Expectations {
@@ -531,6 +556,29 @@ mod tests {
         let mut merged = SweepSummary::new(expectations(), 0..50, 5);
         shard.add_to(&mut merged, (0..50).map(|seed| Ok(PerRunData::of(&outcome(seed))))).unwrap();
         assert_eq!(merged.undecided_kinds["agreement"], VerdictReasonKind::Undecided);
+    }
+
+    #[test]
+    fn a_shard_of_schema_3_keeps_its_reason_and_is_known_to_have_no_endings() {
+        let empty = || {
+            SweepSummary::new(
+                Expectations { always: vec!["a"], ..Expectations::default() },
+                0..1,
+                1,
+            )
+        };
+        let (run, mut written, mut merged) = (RunReport::example(&[], None), empty(), empty());
+        written.add_report(&run);
+        let text = serde_json::to_string(&ShardSummary::of(&written)).unwrap();
+        let text =
+            text.replace(r#""unchecked":"#, r#""unchecked_reasons":{"a":"it was idle"},"other":"#);
+        let mut shard: ShardSummary = serde_json::from_str(&text).unwrap();
+        shard.migrate_to_schema_4();
+        shard.add_to(&mut merged, std::iter::once(Ok(PerRunData::of(&run)))).unwrap();
+        let verdict = merged.conclusion();
+        assert_eq!(verdict.why(), ["a was never checked, because it was idle"]);
+        assert_eq!(verdict.remarks()[0].kind, VerdictReasonKind::OlderShards);
+        assert!(written.conclusion().remarks().is_empty());
     }
 
     #[test]

@@ -8,7 +8,8 @@ interface SweepReport {
 
 interface Verdict {
   word: string;
-  why: string[];
+  headline: string;
+  list: string[];
 }
 
 interface Scenario {
@@ -33,6 +34,7 @@ interface Details {
   p50: number | null;
   p99: number | null;
   violations: Violated[];
+  replay_undecided: string | null;
   properties: Property[];
   over_time: Series | null;
   faults: Counts;
@@ -85,6 +87,7 @@ interface Property {
   result: "held" | "broken" | "unmet" | "not_judged" | "undecided";
   runs: number;
   tally: string | null;
+  unchecked: string[];
 }
 
 interface Series {

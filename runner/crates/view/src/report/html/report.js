@@ -13,7 +13,7 @@ function showReport({ verdict, build, scenarios }) {
   const main = make("main", {},
     make("header", {},
       make("h1", {}, badge(verdict), isAlone ? scenarios[0].path : counted(scenarios.length, "scenario")),
-      make("p", { className: "why" }, verdict.why.join("; "))));
+      make("p", { className: "why" }, verdict.headline)));
   byId("plain").replaceWith(main);
   if (isAlone) showScenario(main, scenarios[0]);
   else main.append(...sorted.map((scenario) => collapsible(scenario, failed.length === 1 && scenario === failed[0])));
@@ -28,19 +28,21 @@ function badge({ word }) {
 /** A collapsible section for one scenario, rendered when it is first opened. @param {Scenario} scenario @param {boolean} open */
 function collapsible(scenario, open) {
   const body = make("div");
-  const summary = make("summary", {}, badge(scenario.verdict), make("b", {}, scenario.path), make("span", { className: "hint" }, scenario.verdict.why.join("; ")));
+  const summary = make("summary", {}, badge(scenario.verdict), make("b", {}, scenario.path), make("span", { className: "hint" }, scenario.verdict.headline));
   const ontoggle = () => body.hasChildNodes() || showScenario(body, scenario);
   return make("details", { className: "scenario", ontoggle, open }, summary, body);
 }
 
 /** @param {HTMLElement} parent @param {Scenario} scenario */
-function showScenario(parent, { ran, elapsed, text, details }) {
+function showScenario(parent, { verdict, ran, elapsed, text, details }) {
   if (!details) return parent.append(make("pre", { className: "text" }, text));
   const { over_time: overTime } = details;
   const charts = make("div", { className: "over-time" });
   const section = (/** @type {string} */ title, /** @type {(Node | null)[]} */ ...inside) => make("section", {}, make("h2", {}, title), ...inside);
   const hint = (/** @type {string} */ words) => make("p", { className: "hint" }, words);
   parent.append(
+    ...(verdict.list.length ? [make("ul", { className: "remarks" }, ...verdict.list.map((entry) => make("li", {}, entry)))] : []),
+    ...(details.replay_undecided ? [make("p", {}, "To see an inconclusive run: ", copyButton(details.replay_undecided))] : []),
     hint([`Protocol ${details.protocol}, ${ran} in ${elapsed}`, ...details.overrides].join(" · ")),
     make("p", { className: "about" }, details.about),
     tiles(headlineFigures(details)),
@@ -94,7 +96,8 @@ function propertyTable({ properties }) {
   const row = (/** @type {Property} */ property) => {
     const sign = { held: "✓", broken: "✗", unmet: "✗", not_judged: "?", undecided: "?" }[property.result];
     return make("tr", { className: property.result },
-      make("td", { className: "hint" }, property.tense), make("th", { scope: "row" }, property.name), make("td", { className: "result" }, sign + " " + resultOf(property)));
+      make("td", { className: "hint" }, property.tense), make("th", { scope: "row" }, property.name), make("td", { className: "result" }, sign + " " + resultOf(property),
+        ...property.unchecked.map((reason) => make("div", { className: "hint" }, reason))));
   };
   return make("table", {}, ...properties.map(row));
 }

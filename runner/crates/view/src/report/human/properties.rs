@@ -11,11 +11,11 @@ use crate::report::SweepReport;
 use crate::report::figures::EstimateReport;
 use crate::terminal::{BAD, DOUBTFUL};
 use sim_record::measures::measure::QuantityKind;
-use sim_record::verdict::VerdictKind;
 use sim_record::verdict::checklist::CheckStatus;
 use sim_record::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::tally::Tally;
+use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, grouped, many};
 
@@ -42,15 +42,16 @@ pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String
             None => own_rows.push(row),
         }
     }
-    let shared = shared.iter().flat_map(|(result, names)| result.describe(names, summary, layout));
+    let shared =
+        shared.into_iter().flat_map(|(result, names)| result.describe(&names, summary, layout));
     shared.chain(table(&own_rows, summary, &invariants)).collect()
 }
 
 /// A result that needs no row of its own, in the order in which the report lists them.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum SharedResult {
-    /// The property held in every run that checked it. `reason` says why the others did not.
-    Held { unchecked: u64, reason: Option<&'static str> },
+    /// The property held in every run that checked it. `reasons` says why the others did not.
+    Held { unchecked: u64, reasons: Vec<String> },
     /// The invariant held in every run until another property failed.
     Unfinished,
     /// Another property failed in every run before this one could be checked.
@@ -70,7 +71,7 @@ impl SharedResult {
         Some(match (row.tense, &row.status) {
             (Always | Eventually, CheckStatus::Held) => Self::Held {
                 unchecked: summary.ran.saturating_sub(row.runs),
-                reason: why_partly_checked(row, summary),
+                reasons: why_partly_checked(row, summary),
             },
             (Always | Eventually, CheckStatus::NotChecked(_) | CheckStatus::Exempt(_))
                 if all_failed =>
@@ -109,14 +110,14 @@ impl SharedResult {
             _ => labelled(label, &format!("{lead}{} {noun} (see --verbose)", names.len())),
         };
         match self {
-            Self::Held { unchecked, reason } => {
+            Self::Held { unchecked, reasons } => {
                 let runs = many(summary.ran - unchecked, "run");
                 let lead = match unchecked {
                     0 => format!("in {runs}: "),
                     _ => format!("in {runs}, not checked in {}: ", grouped(unchecked)),
                 };
                 let mut lines = list_or_count("held", &lead, "properties");
-                lines.extend(reason.map(|reason| format!("{:INDENT$}({reason})", "")));
+                lines.extend(reasons);
                 lines
             }
             Self::Unfinished => list("unfinished", "no violation before the runs stopped: "),
@@ -152,13 +153,13 @@ fn table(
             rows.push([label, name, cell]);
         }
         let note = why_partly_checked(row, summary);
-        if results[index + 1..].iter().all(|later| why_partly_checked(later, summary) != note) {
-            notes.extend(note.map(|note| (rows.len(), note)));
+        if results.get(index + 1).is_none_or(|later| why_partly_checked(later, summary) != note) {
+            notes.extend(note.into_iter().map(|line| (rows.len(), line)));
         }
     }
     let mut lines = aligned(&rows);
     for (line, note) in notes.into_iter().rev() {
-        lines.insert(line, format!("{:INDENT$}({note})", ""));
+        lines.insert(line, note);
     }
     lines.into_iter().flat_map(narrowed).collect()
 }
@@ -186,15 +187,14 @@ fn name_of(row: &ExpectationResult, summary: &SweepSummary) -> String {
     }
 }
 
-/// Explains why some runs of a sweep without violations did not check a property.
-fn why_partly_checked(row: &ExpectationResult, summary: &SweepSummary) -> Option<&'static str> {
-    let why = match row.tense {
-        ExpectationKind::Eventually => "only runs that end in a long fault-free period check this",
-        ExpectationKind::Always => "only complete runs with a reply check the client history",
-        _ => return None,
-    };
-    let is_partly_checked = row.status == CheckStatus::Held && row.runs < summary.ran;
-    (is_partly_checked && summary.broken_runs() == 0).then_some(why)
+/// Formats the reasons why some runs did not check a property that held. Violations have a section of their own.
+fn why_partly_checked(row: &ExpectationResult, summary: &SweepSummary) -> Vec<String> {
+    if row.status != CheckStatus::Held || row.broken > 0 || summary.has_failed() {
+        return Vec::new();
+    }
+    let groups = summary.unchecked_runs(row).into_iter();
+    let groups = groups.filter(|group| group.kind != VerdictReasonKind::OtherViolation);
+    groups.flat_map(|group| labelled("", &format!("({})", group.describe()))).collect()
 }
 
 /// Joins phrases into one cell, or returns a cell for each if they need more than `room` columns.
@@ -228,6 +228,10 @@ fn property_result(
         }
         CheckStatus::NotChecked(_) if row.undecided > 0 => {
             phrases.push(format!("of which {} UNDECIDED", grouped(row.undecided)));
+            DOUBTFUL
+        }
+        CheckStatus::NotChecked(_) if row.runs > 0 => {
+            phrases.push(String::from("NOT CHECKED under faults"));
             DOUBTFUL
         }
         // Every run ended early because a different property was violated. If this property is an invariant, it held

@@ -1,0 +1,203 @@
+//! What the endings of a sweep's runs contribute to its verdict.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use sim_core::check::builtin;
+use sim_core::report::{PropertyResult, Reason};
+use sim_text::words::{grouped, many};
+
+use super::summary::SweepSummary;
+use super::{VerdictReason, VerdictReasonKind};
+use crate::run::ending::EndingRemark;
+use crate::run::report::RunReport;
+
+/// The properties that an ending checks, even if the scenario does not list them.
+pub(super) const PROPERTIES: [&str; 2] = [builtin::STILL_WORKS, builtin::DURABLE];
+
+/// The remarks of the endings of a sweep, by kind. Shard files store this.
+#[derive(Clone, Default, Debug, Serialize, Deserialize)]
+pub(crate) struct EndingTally(BTreeMap<VerdictReasonKind, RemarkCount>);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct RemarkCount {
+    runs: u64,
+    /// The lowest seed with this remark.
+    seed: u64,
+    text: String,
+}
+
+impl EndingTally {
+    /// Adds a run. Runs must be added in seed order.
+    pub(crate) fn add(&mut self, report: &RunReport) {
+        let count =
+            |VerdictReason { kind, text }| (kind, RemarkCount { runs: 1, seed: report.seed, text });
+        self.merge(Self(report.ending.remarks.iter().copied().map(describe).map(count).collect()));
+    }
+
+    /// Adds the tally of later seeds.
+    pub(crate) fn merge(&mut self, later: Self) {
+        for (kind, more) in later.0 {
+            self.0.entry(kind).and_modify(|count| count.runs += more.runs).or_insert(more);
+        }
+    }
+
+    pub(super) fn remarks(&self) -> impl Iterator<Item = VerdictReason> {
+        self.0.iter().map(|(kind, RemarkCount { runs, seed, text })| {
+            kind.with_text(format!("{text} ({}, first on seed {seed})", many(*runs, "run")))
+        })
+    }
+}
+
+fn describe(remark: EndingRemark) -> VerdictReason {
+    match remark {
+        EndingRemark::Overloaded => VerdictReasonKind::Overloaded.with_text(
+            "the system was overloaded even without faults, and answered under a lighter load",
+        ),
+        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(
+            "the system was unavailable under a lasting fault that it need not tolerate",
+        ),
+        EndingRemark::PassiveNodes => VerdictReasonKind::PassiveNodes
+            .with_text("some nodes ignore clients, as they also do without faults"),
+        EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(
+            "requests failed or data was missing after faults had destroyed data on disks",
+        ),
+    }
+}
+
+impl RunReport {
+    /// The remarks to show with the result of this run alone.
+    pub(crate) fn remarks(&self) -> Vec<VerdictReason> {
+        let warnings =
+            self.warnings.iter().map(|it| VerdictReasonKind::Warning.with_text(&it.text));
+        self.ending.remarks.iter().copied().map(describe).chain(warnings).collect()
+    }
+
+    /// The properties that were not checked because the system was stuck or lost data, and the reasons.
+    #[doc(hidden)]
+    pub fn system_failures(&self) -> impl Iterator<Item = (&'static str, &Reason)> {
+        self.results.iter().filter_map(|(property, result)| match result {
+            PropertyResult::NotChecked(reason)
+                if VerdictReasonKind::from(reason.kind).is_system_failure() =>
+            {
+                Some((*property, reason))
+            }
+            _ => None,
+        })
+    }
+}
+
+impl SweepSummary {
+    /// Describes the runs in which the system was stuck or lost data, although that violated no property. Each reason
+    /// comes with its lowest seed.
+    #[doc(hidden)]
+    pub fn system_failures(&self) -> impl Iterator<Item = (u64, VerdictReason)> {
+        self.undecided.keys().flat_map(|property| self.system_failures_of(property))
+    }
+
+    pub(super) fn system_failures_of(
+        &self,
+        property: &str,
+    ) -> impl Iterator<Item = (u64, VerdictReason)> {
+        let name = self.renames().property(property);
+        self.unchecked.of(property).iter().filter_map(move |group| {
+            let what = match group.kind {
+                VerdictReasonKind::Stuck => "was stuck",
+                VerdictReasonKind::DataLoss => "lost data",
+                _ => return None,
+            };
+            let (seed, runs, all) = (group.seed?, grouped(group.runs), many(self.ran, "run"));
+            let text = format!(
+                "the system {what} in {runs} of {all}, first on seed {seed} ({name}): {}",
+                group.text
+            );
+            Some((seed, group.kind.with_text(text)))
+        })
+    }
+
+    /// The seed of the undecided run that is most worth replaying. A failure of the system comes before a limit of `sim`.
+    #[doc(hidden)]
+    pub fn undecided_seed(&self) -> Option<u64> {
+        let lowest = self.undecided.values().filter_map(|runs| Some(runs.lowest.first()?.0));
+        self.system_failures().next().map(|(seed, _)| seed).or_else(|| lowest.min())
+    }
+
+    /// Returns a remark if some runs had no ending because an earlier release ran them.
+    pub(super) fn remark_on_older_shards(&self) -> Option<VerdictReason> {
+        (self.older_runs > 0).then(|| {
+            VerdictReasonKind::OlderShards.with_text(format!(
+                "shards of an earlier release ran {} without an ending; run them again to check that the system \
+                 still works and has its data",
+                many(self.older_runs, "seed")
+            ))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::report::{Evidence, FailureKind, ReasonKind};
+
+    use super::*;
+    use crate::verdict::VerdictKind;
+    use crate::verdict::summary::Expectations;
+
+    /// Returns a sweep of 100 runs in which the properties in `always` hold, except that `change` is applied to seed 7.
+    fn sweep(always: &[&'static str], change: impl Fn(&mut RunReport)) -> SweepSummary {
+        let expectations = Expectations { always: always.to_vec(), ..Expectations::default() };
+        let mut summary = SweepSummary::new(expectations, 0..100, 1);
+        for seed in 0..100 {
+            let mut report = RunReport { seed, ..RunReport::example(always, None) };
+            if seed == 7 {
+                change(&mut report);
+            }
+            summary.add_report(&report);
+        }
+        summary
+    }
+
+    #[test]
+    fn one_run_that_is_stuck_or_loses_data_prevents_a_pass() {
+        for always in [&["a"][..], &["a", builtin::STILL_WORKS, builtin::DURABLE]] {
+            assert_eq!(sweep(always, |_| {}).conclusion().kind(), VerdictKind::Passed);
+            let summary = sweep(always, |report| {
+                report.results.truncate(1);
+                let results = [ReasonKind::Stuck, ReasonKind::DataLoss]
+                    .map(|it| PropertyResult::not_checked(it, "x"));
+                report.results.extend(PROPERTIES.into_iter().zip(results));
+            });
+            let verdict = summary.conclusion();
+            assert_eq!(
+                (verdict.kind(), summary.undecided_seed()),
+                (VerdictKind::Inconclusive, Some(7))
+            );
+            let expected = [
+                VerdictReasonKind::DataLoss.with_text(
+                    "the system lost data in 1 of 100 runs, first on seed 7 (durable): x",
+                ),
+                VerdictReasonKind::Stuck.with_text(
+                    "the system was stuck in 1 of 100 runs, first on seed 7 (still_works): x",
+                ),
+            ];
+            assert_eq!(verdict.reasons(), expected);
+        }
+    }
+
+    #[test]
+    fn a_violation_counts_even_if_the_property_is_not_listed() {
+        let stuck = || (builtin::STILL_WORKS, Evidence::new(FailureKind::Stuck, "x").into());
+        let verdict = sweep(&["a"], |report| report.results.push(stuck())).conclusion();
+        assert_eq!(verdict.kind(), VerdictKind::Failed);
+        assert_eq!(verdict.headline(), "still_works was violated in 1 of 100 runs");
+    }
+
+    #[test]
+    fn a_remark_has_its_own_kind_and_leaves_the_verdict_line_alone() {
+        let verdict = sweep(&["a"], |report| report.ending.remarks.push(EndingRemark::Overloaded))
+            .conclusion();
+        assert_eq!(verdict.headline(), "all expectations met in 100 runs");
+        let [remark] = verdict.remarks() else { panic!("{verdict:?}") };
+        assert_eq!(remark.kind, VerdictReasonKind::Overloaded);
+        assert!(remark.text.ends_with("(1 run, first on seed 7)"), "{remark:?}");
+    }
+}
