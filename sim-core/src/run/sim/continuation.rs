@@ -8,6 +8,7 @@ use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
 use crate::environment::fault::{Fault, FaultKind, FaultOrigin, PlannedFault};
 use crate::environment::network::{EndpointIndex, Link};
+use crate::environment::world::RunLimits;
 use crate::observe::trace::EndingPhase;
 use crate::run::node::Node;
 use crate::values::id::{ClientId, NodeId, RequestId};
@@ -143,6 +144,9 @@ impl RunState {
         self.ending.has_begun = true;
         self.ending.activity.last_message.resize(self.world.nodes as usize, None);
         self.world.until.clear();
+        // A scenario's own limit on events is meant for its scheduled length.
+        let allowed = self.world.limits.events.max(RunLimits::default().events);
+        self.world.limits.events = self.counters.events.saturating_add(allowed);
         self.deadlines.stop();
         self.network.stop_losses();
         self.swap = self.swap.take().filter(|swap| swap.done().is_some());

@@ -28,7 +28,7 @@ pub(super) struct PropertyChecks<'a> {
     scenario: &'a RunnableScenario,
     /// The properties that are checked after every step.
     invariants: Vec<&'static str>,
-    of_history: Vec<&'static str>,
+    pub(super) of_history: Vec<&'static str>,
 }
 
 /// The results of one run.
@@ -49,7 +49,7 @@ pub(super) struct Origin {
 }
 
 impl CheckedRun {
-    fn set(&mut self, property: &'static str, result: PropertyResult) {
+    pub(super) fn set(&mut self, property: &'static str, result: PropertyResult) {
         self.results.retain(|(known, _)| *known != property);
         self.results.push((property, result));
     }

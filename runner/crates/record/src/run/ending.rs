@@ -1,5 +1,259 @@
-//! The ending of a run.
+//! The *ending*: a run continues after its scheduled end until it has shown that the system still works, and still has
+//! its data. `docs/concepts/verdicts.md` has the rules.
+//!
+//! - [`rule`] decides which runs have an ending, and what a failure there means.
+//! - [`survey`] and [`stored`] find what the run has not shown already.
+//! - [`prober`] sends the requests, and [`cluster`] knows which nodes can be expected to answer them.
+//! - [`control`] repeats a seed without faults, where that tells a bug from a design.
+//! - [`problem`] describes what went wrong.
 
+mod cluster;
+mod control;
+mod prober;
+mod problem;
+mod read_back;
 mod report;
+mod results;
+mod rule;
+mod stored;
+mod survey;
 
+use sim_core::engine::{Continuation, ProbeRequest};
+use sim_core::events::EndingPhase;
+use sim_core::subject::Readiness;
+use sim_core::{Duration, NodeId};
+
+use self::cluster::{ClusterState, Sufficiency};
+use self::prober::{Probe, Prober, Route, Stopped};
+use self::problem::{Findings, Problem, Stuck, Symptom};
 pub use self::report::{EndingRemark, EndingReport};
+pub(super) use self::results::RunResults;
+pub(super) use self::rule::EndingRule;
+use self::survey::Survey;
+use super::runnable::RunnableScenario;
+
+/// The results of a run's properties, which the ending can add to.
+trait Results {
+    /// Checks the run again, and returns whether it still has no violation. `panic` is the source location of a panic
+    /// that stopped it.
+    fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool;
+    /// Whether a property of the history is not checked yet, and further reads could change that.
+    fn needs_reads(&self) -> bool;
+}
+
+/// Gives a run that has reached its scheduled end an ending, if it needs one.
+fn run(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+    run: &mut dyn Continuation,
+    results: &mut dyn Results,
+) -> Findings {
+    let cluster = ClusterState::of(run, rule);
+    let survey = Survey::of(run, rule, results.needs_reads());
+    let findings = Findings::new(run, &survey);
+    let prober = Prober::new(run, rule);
+    let mut ending =
+        Ending { scenario, rule, prober, results, survey, findings, trusts_data: true };
+    if let Err(Stopped { panic }) = ending.conduct(&cluster) {
+        // Only the engine's own violations are not among the results yet.
+        if ending.prober.run.violation().is_some() {
+            ending.results.check_again(ending.prober.run, panic);
+        }
+        ending.findings.was_stopped = true;
+    }
+    ending.findings.has_unread_writes = !ending.survey.unread.is_empty();
+    ending.findings.has_continued = ending.prober.has_begun();
+    ending.findings
+}
+
+/// An ending in progress.
+struct Ending<'a> {
+    scenario: &'a RunnableScenario,
+    rule: &'a EndingRule,
+    prober: Prober<'a>,
+    results: &'a mut dyn Results,
+    survey: Survey,
+    findings: Findings,
+    /// Whether the system is still responsible for its data. It is not after the ending has restarted a node of a
+    /// scenario that never does, because such a system may keep everything in memory.
+    trusts_data: bool,
+}
+
+impl Ending<'_> {
+    fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
+        match self.attempt(cluster, self.rule.limit)? {
+            None if self.survey.was_silent && cluster.has_outage() => {
+                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+            }
+            None => self.findings.needs_light_load = self.survey.was_silent,
+            Some(problem) => self.repair_and_retry(cluster, problem)?,
+        }
+        if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {
+            self.check_again()?;
+        }
+        Ok(())
+    }
+
+    fn repair_and_retry(&mut self, faulty: &ClusterState, first: Problem) -> Result<(), Stopped> {
+        let repairs = faulty.repairs(self.prober.run, self.rule);
+        let is_repaired = !repairs.is_empty();
+        if is_repaired {
+            self.trusts_data = self.rule.lists_durable || !faulty.needs_first_restart();
+            self.prober.announce(EndingPhase::Repairs)?;
+            self.prober.take_steps(repairs)?;
+            self.survey.recent = self.prober.run.now();
+        }
+        let cluster = ClusterState::of(self.prober.run, self.rule);
+        let last = match (is_repaired, self.rule.extra_time) {
+            (false, Duration::ZERO) => Some(first.clone()),
+            (_, extra) => self.attempt(&cluster, self.rule.limit.saturating_add(extra))?,
+        };
+        match (first, last) {
+            (_, Some(Problem::Loss(_))) if cluster.is_damaged() && !self.rule.lists_durable => {
+                self.findings.remarks.push(EndingRemark::DamagedDisks);
+            }
+            // The write may be on a node that cannot be brought back.
+            (_, Some(Problem::Loss(_))) if cluster.has_outage() && !self.rule.lists_durable => {
+                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+            }
+            (_, Some(Problem::Loss(loss))) => self.findings.loss = Some(loss),
+            (Problem::Symptom(first), None) if is_repaired => self.blame(first, faulty),
+            (_, Some(Problem::Symptom(symptom))) => {
+                // A node may have halted since the repairs.
+                self.blame(symptom, &ClusterState::of(self.prober.run, self.rule));
+            }
+            (_, None) => self.findings.needs_light_load = self.survey.was_silent && !is_repaired,
+        }
+        Ok(())
+    }
+
+    /// Records a symptom, unless the state that the cluster was in explains it.
+    fn blame(&mut self, symptom: Symptom, cluster: &ClusterState) {
+        match cluster.sufficiency {
+            _ if self.rule.may_be_stuck => {}
+            Sufficiency::Insufficient if cluster.is_damaged() => {
+                self.findings.remarks.push(EndingRemark::DamagedDisks);
+            }
+            Sufficiency::Insufficient if self.prober.run.operation_count() == 0 => {}
+            Sufficiency::Insufficient => {
+                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+            }
+            sufficiency => {
+                let among = cluster.has_outage().then(|| cluster.core.clone());
+                let is_declared = sufficiency == Sufficiency::Sufficient;
+                self.findings.stuck = Some(Stuck { symptom, among, is_declared });
+            }
+        }
+    }
+
+    /// Tries everything that the run has not shown, and returns the first thing that does not work.
+    fn attempt(
+        &mut self,
+        cluster: &ClusterState,
+        limit: Duration,
+    ) -> Result<Option<Problem>, Stopped> {
+        self.prober.limit = limit;
+        if cluster.core.is_empty() {
+            let has_work = self.rule.runs_programs || !self.survey.kinds.is_empty();
+            return Ok(has_work.then_some(Symptom::NoNodeIsUp.into()));
+        }
+        if let Some(symptom) = self.await_readiness(&cluster.core)? {
+            return Ok(Some(symptom.into()));
+        }
+        let mut nodes = cluster.core.clone();
+        nodes.retain(|node| {
+            self.prober.run.node(*node).readiness == Some(Readiness::Ready)
+                && !self.rule.ignored.contains(node)
+        });
+        self.prober.nodes = if nodes.is_empty() { &cluster.core } else { &nodes }.clone();
+        if let Some(problem) = self.read_back()? {
+            return Ok(Some(problem));
+        }
+        if self.rule.may_be_stuck {
+            return Ok(None);
+        }
+        if let Some(symptom) = self.try_requests(cluster)? {
+            return Ok(Some(symptom.into()));
+        }
+        nodes.retain(|node| !cluster.has_damaged_disk(*node));
+        Ok(self.try_nodes(nodes)?.map(Problem::from))
+    }
+
+    fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
+        let mut waiting = nodes.to_vec();
+        waiting.retain(|node| !self.rule.ignored.contains(node));
+        let mut symptom = None;
+        self.prober.wait_until(|run| {
+            symptom = None;
+            waiting.retain(|&node| {
+                let Some(Readiness::Waiting(state)) = run.node(node).readiness else {
+                    return false;
+                };
+                symptom.get_or_insert(Symptom::NotReady { node, state });
+                true
+            });
+            waiting.is_empty()
+        })?;
+        Ok(symptom)
+    }
+
+    fn try_requests(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
+        let Survey { kinds, unproven_kinds, failed, was_silent, .. } = &self.survey;
+        let drawn = unproven_kinds.iter().map(|kind| Probe::drawn(&[*kind], Route::AnyNode));
+        let repeated = failed.iter().map(|index| Probe::fixed(ProbeRequest::Repeat(*index)));
+        let mut probes: Vec<Probe> = drawn.chain(repeated).collect();
+        // An outage may have cut off the workload's clients, or the nodes that they insist on.
+        if *was_silent && !cluster.has_outage() {
+            probes.push(Probe::drawn(kinds, Route::WorkloadClient));
+        }
+        let mut miss = self.prober.send_all(&probes)?.pop();
+        let activity = self.prober.run.activity();
+        if miss.is_none()
+            && self.survey.has_lost_reply
+            && !activity.has_repeated_reply
+            && !cluster.has_outage()
+        {
+            probes = vec![Probe::drawn(kinds, Route::LosingReply)];
+            miss = self.prober.send_all(&probes)?.pop();
+        }
+        Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
+    }
+
+    fn try_nodes(&mut self, mut nodes: Vec<NodeId>) -> Result<Option<Symptom>, Stopped> {
+        let (kinds, recent) = (&self.survey.kinds, Some(self.survey.recent));
+        let responses = &self.prober.run.activity().last_response;
+        nodes.retain(|node| !kinds.is_empty() && responses[node.index()] < recent);
+        let began = Some(self.prober.run.now());
+        let probes: Vec<_> =
+            nodes.iter().map(|it| Probe::drawn(kinds, Route::Pinned(*it))).collect();
+        let mut silent: Vec<NodeId> =
+            self.prober.send_all(&probes)?.iter().map(|miss| nodes[miss.probe]).collect();
+        // A node may have learnt in the meantime that it was removed.
+        silent.retain(|node| {
+            let readiness = self.prober.run.node(*node).readiness;
+            matches!(readiness, None | Some(Readiness::Ready | Readiness::Waiting(_)))
+        });
+        if silent.is_empty() {
+            return Ok(None);
+        }
+        silent.sort_unstable();
+        if !self.rule.runs_programs {
+            // This gives the silent nodes a reason to talk to their peers.
+            let each = kinds.iter().map(|kind| Probe::drawn(&[*kind], Route::AnyNode));
+            self.prober.send_all(&each.collect::<Vec<_>>())?;
+            self.prober.pause(self.rule.timeout)?;
+        }
+        let messages = &self.prober.run.activity().last_message;
+        let talk_to_peers = silent.iter().all(|node| messages[node.index()] >= began);
+        Ok(Some(Symptom::SilentNodes { nodes: silent, talk_to_peers }))
+    }
+
+    fn check_again(&mut self) -> Result<(), Stopped> {
+        self.prober.has_unchecked_replies = false;
+        let has_history = self.prober.run.operation_count() > 0;
+        if (self.trusts_data || !has_history) && !self.results.check_again(self.prober.run, None) {
+            return Err(Stopped { panic: None });
+        }
+        Ok(())
+    }
+}

@@ -15,7 +15,6 @@ use super::seed_runner::SeedRunner;
 use crate::run::chained::chained;
 use crate::run::recording::Recording;
 use crate::run::report::RunReport;
-use crate::run::variation::RunVariation;
 
 /// How to inspect a run.
 #[derive(Clone, Default)]
@@ -33,12 +32,11 @@ pub struct Inspection<'a> {
 impl Inspection<'_> {
     pub(super) fn run(&self, scenario: &RunnableScenario, seed: u64) -> RunReport {
         let _seed_guard = panics::enter_seed(seed);
-        let variation = RunVariation { until: self.until, ..RunVariation::default() };
-        let plan = scenario.plan_variation(seed, &variation);
+        let plan = scenario.plan(seed);
         let tape = self.recording.map(|it| shared(scenario.tape().replaying(&it.decisions)));
         let decider = chained(tape, self.keeps_writes.then(|| shared(KeepWrites)));
         let mut runner = SeedRunner::new(scenario);
-        let simulation = runner.begin_plan(plan, scenario.schedule(), decider);
+        let simulation = runner.begin_plan(plan, self.until, scenario.schedule(), decider);
         let Some(listener) = &self.listener else { return runner.finish(seed) };
 
         let environment = scenario.named_environment(seed);

@@ -33,6 +33,7 @@ pub mod shards;
 #[cfg_attr(target_family = "wasm", expect(dead_code, reason = "a browser has no signals"))]
 pub mod signals;
 pub mod signature;
+mod statistics;
 pub mod stopwatch;
 pub mod variation;
 pub mod watch;

@@ -45,7 +45,7 @@ pub struct RunReport {
     #[doc(hidden)]
     pub ending: EndingReport,
     pub(crate) detected: DetectionPoint,
-    /// What the requests show about whether the system worked. Replays and variations of a run leave this empty.
+    /// What the requests show about whether the system worked.
     pub(crate) evidence: SweepEvidence,
 }
 

@@ -3,31 +3,27 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use sim_core::Time;
 use sim_core::decide::SharedDecider;
 use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
-use sim_core::history::Outcome as OperationOutcome;
 use sim_core::id::MachineId;
 use sim_core::report::{Warning, WarningKind};
 use sim_core::schedule::DecisionSchedule;
 
 use super::caveats;
 use super::checks::{CheckedRun, PropertyChecks};
-use super::fault_windows::{self, FaultWindow};
+use super::ending::{EndingRule, RunResults};
 use super::runnable::RunnableScenario;
-use crate::measures::availability::AvailabilityMeter;
+use super::statistics::Statistics;
 use crate::measures::coverage::CoverageRecorder;
-use crate::measures::round_trips::RoundTripRecorder;
 use crate::run::chained::chained;
-use crate::run::meter::{QuantitySource, RunMeasurements};
-use crate::run::outcome::OperationStats;
 use crate::run::prepared::{SimulationWorker, WorkerOptions};
 use crate::run::recording::{DecisionLog, Recording};
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::signature::{CausalStepRecorder, FailureGroupKey};
 use crate::run::variation::RunVariation;
 use crate::run::{panics, watch};
-use crate::verdict::evidence::{EvidenceRule, SweepEvidence};
 use crate::verdict::summary::over_time::RunTimeSeries;
 
 /// Runs a scenario with one seed at a time, reusing the same buffers for every run.
@@ -38,13 +34,12 @@ pub(crate) struct SeedRunner<'a> {
     schedule: Option<Rc<RefCell<DecisionSchedule>>>,
     /// The source location of the run's panic, if any.
     place: Option<String>,
+    /// The settings for the ending of the current run, if it has one.
+    ending: Option<EndingRule>,
+    /// The time up to which the last run counts for statistics.
+    ended: Time,
     checks: PropertyChecks<'a>,
-    evidence_rule: Option<EvidenceRule>,
-    /// A reader for each quantity that the scenario measures.
-    meters: Vec<QuantitySource>,
-    fault_windows: Vec<FaultWindow>,
-    /// Records round trips if the scenario measures them.
-    round_trips: Rc<RefCell<RoundTripRecorder>>,
+    statistics: Statistics<'a>,
     /// The optional data to collect about each run.
     notes: WorkerOptions,
     /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
@@ -77,22 +72,16 @@ impl SimulationWorker for SeedRunner<'_> {
         let _seed_guard = panics::enter_seed(seed);
         let recorder = || Rc::new(RefCell::new(CoverageRecorder::new(self.runs.facts.messages)));
         let coverage = self.notes.coverage.then(recorder);
-        let round_trips = Rc::clone(&self.round_trips);
         let mut observers: Vec<Box<dyn Observer>> = Vec::new();
         if let Some(coverage) = &coverage {
             observers.push(Box::new(Rc::clone(coverage)));
         }
-        if self.meters.iter().any(|meter| matches!(meter, QuantitySource::RoundTrips)) {
-            round_trips.take();
-            observers.push(Box::new(round_trips));
-        }
+        observers.extend(self.statistics.observer());
         let simulation = self.begin(seed);
         if !observers.is_empty() {
             simulation.follow(Box::new(observers));
         }
         let mut outcome = self.finish(seed);
-        let (names, rule) = (self.runs.facts.operations, self.evidence_rule.as_ref());
-        outcome.evidence = SweepEvidence::of_run(&*self.simulation, seed, names, rule);
         outcome.coverage = coverage.map(|coverage| coverage.borrow_mut().coverage());
         if self.notes.signatures && outcome.violated().is_some() {
             outcome.signature = Some(self.signature(seed, outcome.detected.machine));
@@ -101,7 +90,7 @@ impl SimulationWorker for SeedRunner<'_> {
     }
 
     fn over_time(&self) -> Option<RunTimeSeries> {
-        Some(RunTimeSeries::of(&*self.simulation))
+        Some(RunTimeSeries::of(&*self.simulation, self.ended))
     }
 
     fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
@@ -115,7 +104,7 @@ impl SimulationWorker for SeedRunner<'_> {
         let mut plan = self.runs.plan(seed);
         plan.swaps_a_reply = true;
         let schedule = self.runs.schedule();
-        self.begin_plan(plan, schedule, None);
+        self.begin_plan(plan, None, schedule, None);
         let outcome = self.finish(seed);
         (outcome, self.simulation.swapped().map(str::to_owned))
     }
@@ -124,20 +113,16 @@ impl SimulationWorker for SeedRunner<'_> {
 impl<'a> SeedRunner<'a> {
     pub(crate) fn new(runs: &'a RunnableScenario) -> Self {
         let simulation = runs.simulator();
-        let measure = runs.outline().measure.iter();
-        let meters = measure.map(|name| QuantitySource::of(name, &runs.facts)).collect();
-        let (place, notes, round_trips) = (None, WorkerOptions::default(), Rc::default());
         Self {
             runs,
             simulation,
             schedule: None,
+            ending: None,
+            ended: Time::ZERO,
             checks: PropertyChecks::new(runs),
-            evidence_rule: runs.evidence_rule(),
-            meters,
-            fault_windows: fault_windows::of(runs),
-            round_trips,
-            place,
-            notes,
+            statistics: Statistics::new(runs),
+            place: None,
+            notes: WorkerOptions::default(),
             warnings: runs.warm_up(),
         }
     }
@@ -169,7 +154,7 @@ impl<'a> SeedRunner<'a> {
         tape: Option<Rc<RefCell<DecisionLog>>>,
     ) -> &mut dyn Simulator {
         let tape = tape.map(|tape| tape as SharedDecider);
-        self.begin_plan(self.runs.plan(seed), self.runs.schedule(), tape)
+        self.begin_plan(self.runs.plan(seed), None, self.runs.schedule(), tape)
     }
 
     /// Like `begin`, but applies the changes in `variation`.
@@ -179,61 +164,74 @@ impl<'a> SeedRunner<'a> {
         variation: &RunVariation,
     ) -> &mut dyn Simulator {
         let schedule = self.runs.schedule_with(&variation.chosen);
-        self.begin_plan(self.runs.plan_variation(seed, variation), schedule, None)
+        let mut plan = self.runs.plan(seed);
+        plan.reseeds.clone_from(&variation.reseeds);
+        self.begin_plan(plan, variation.until, schedule, None)
     }
 
     /// Sets up a run from a plan. Each random decision in the run is passed first to `schedule` and then to `decider`,
-    /// either of which may override it.
+    /// either of which may override it. The run, including its ending, stops no later than `until`.
     pub(super) fn begin_plan(
         &mut self,
         mut plan: RunPlan,
+        until: Option<Time>,
         schedule: Option<Rc<RefCell<DecisionSchedule>>>,
         decider: Option<SharedDecider>,
     ) -> &mut dyn Simulator {
         plan.decider = chained(schedule.clone().map(|schedule| schedule as SharedDecider), decider);
         self.schedule = schedule;
+        let cutoff = until.unwrap_or(Time::MAX);
+        self.ending = EndingRule::of(self.runs, &plan, cutoff);
+        plan.world.end = plan.world.end.min(cutoff);
         self.simulation.begin(plan);
         &mut *self.simulation
     }
 
-    /// Runs the simulation that has been set up, and checks it.
+    /// Returns the simulation of the last run.
+    pub(crate) fn simulation(&self) -> &dyn Simulator {
+        &*self.simulation
+    }
+
+    /// Runs the simulation that has been set up, including its ending, and checks it.
     pub(crate) fn finish(&mut self, seed: u64) -> RunReport {
-        let simulation = &mut *self.simulation;
-        let watch::RunDiagnostics { place, mut warnings } = watch::run(simulation);
-        warnings.extend_from_slice(&self.warnings);
-        let operations = operations(simulation);
-        let CheckedRun { results, origin } =
-            self.checks.check(simulation, place, !operations.latencies.is_empty());
-        let detected = DetectionPoint {
+        self.finish_unless(seed, &|| false).expect("the run is never abandoned")
+    }
+
+    /// Like `finish`, but abandons the run if `is_enough` returns true before its scheduled end.
+    pub(crate) fn finish_unless(
+        &mut self,
+        seed: u64,
+        is_enough: &dyn Fn() -> bool,
+    ) -> Option<RunReport> {
+        let (finished, warnings) = watch::session(&mut *self.simulation, |simulation| {
+            let place = watch::resume_until(simulation, is_enough);
+            if is_enough() {
+                return None;
+            }
+            let report = self.statistics.measure(simulation, seed);
+            let has_reply = !report.operations.latencies.is_empty();
+            let mut checked = self.checks.check(simulation, place, has_reply);
+            let results = RunResults { checks: &self.checks, checked: &mut checked };
+            let run = simulation.continuation();
+            let findings =
+                run.and_then(|run| results.conclude(self.runs, self.ending.as_ref(), run));
+            Some((report, checked, findings))
+        });
+        let (mut report, CheckedRun { results, origin }, findings) = finished?;
+        (self.place, self.ended) = (origin.panic, report.ended);
+        report.results = results;
+        report.warnings = [warnings, self.warnings.clone()].concat();
+        if let Some(schedule) = &self.schedule {
+            report.taken = schedule.borrow().taken().to_vec();
+        }
+        if let Some((findings, rule)) = findings.zip(self.ending.as_ref()) {
+            findings.report(self.runs, rule, &mut report);
+        }
+        let simulation = &*self.simulation;
+        report.detected = DetectionPoint {
             time: simulation.now(),
             event: simulation.counters().events,
             machine: origin.machine,
-        };
-        self.place = origin.panic;
-        let meters = self.meters.iter();
-        let round_trips = self.round_trips.borrow().round_trips();
-        let known = RunMeasurements { asked: &operations, round_trips };
-        let readings = meters.map(|meter| meter.read(simulation, &known)).collect();
-        let mut report = RunReport {
-            seed,
-            fingerprint: simulation.fingerprint(),
-            results,
-            warnings,
-            detected,
-            evidence: SweepEvidence::default(),
-            ending: crate::run::ending::EndingReport::default(),
-            culprit: None,
-            signature: None,
-            coverage: None,
-            ended: simulation.now(),
-            counters: simulation.counters().clone(),
-            operations,
-            readings,
-            met_faults: fault_windows::met(&self.fault_windows, simulation),
-            taken: self
-                .schedule
-                .as_ref()
-                .map_or_else(Vec::new, |schedule| schedule.borrow().taken().to_vec()),
         };
         caveats::overrule(&mut report);
         if report.violated().is_none() {
@@ -241,7 +239,7 @@ impl<'a> SeedRunner<'a> {
         }
         let culprit = report.violated().and(origin.machine);
         report.culprit = culprit.map(|machine| self.runs.names().seat(machine, simulation.world()));
-        report
+        Some(report)
     }
 
     /// Computes the key that is used to group the most recent run's failure with similar failures.
@@ -258,30 +256,9 @@ impl<'a> SeedRunner<'a> {
         let recorder = Rc::new(RefCell::new(CausalStepRecorder::new(self.runs.facts.messages)));
         let simulation = self.begin(seed);
         simulation.follow(Box::new(Rc::clone(&recorder)));
-        watch::run(simulation);
+        self.finish(seed);
         recorder.borrow().signature()
     }
-}
-
-/// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
-/// were requested.
-fn operations(simulation: &dyn Simulator) -> OperationStats {
-    let mut operations = OperationStats::default();
-    let mut availability = AvailabilityMeter::default();
-    simulation.operations(&mut |operation| {
-        let ended = operation.ended.map(|ended| ended.time);
-        availability.add(operation.invoked.time, ended, operation.is_answered());
-        match (&operation.outcome, ended) {
-            (OperationOutcome::Ok(_), Some(ended)) => {
-                operations.latencies.push(ended.since(operation.arrived))
-            }
-            (OperationOutcome::Refused, _) => operations.refused += 1,
-            _ => operations.unknown += 1,
-        }
-    });
-    let load_end = simulation.world().clients.until;
-    operations.served = availability.finish(&operations.latencies, load_end, simulation.now());
-    operations
 }
 
 #[cfg(test)]

@@ -64,29 +64,34 @@ impl AdaptiveProgressInterval {
 /// The panic payload used to unwind from a cancelled run.
 struct Cancellation;
 
-/// Extra information about a finished run that the simulator does not store itself.
-pub(crate) struct RunDiagnostics {
-    /// The source location of the panic, if there was one.
-    pub(crate) place: Option<String>,
-    pub(crate) warnings: Vec<Warning>,
+/// Runs a simulation to its scheduled end, and returns its warnings.
+pub(crate) fn run(simulation: &mut dyn Simulator) -> Vec<Warning> {
+    session(simulation, resume).1
 }
 
-/// Runs a simulation to its end.
-pub(crate) fn run(simulation: &mut dyn Simulator) -> RunDiagnostics {
-    run_until(simulation, || false)
-}
-
-/// Like [`run`], but stops early once `is_enough` returns true.
-pub(crate) fn run_until(
+/// Calls `work` on the thread, and with the thread-local state, that the simulation needs. Returns its result and the
+/// warnings of the run. All events of a run must be processed in one session.
+pub(crate) fn session<T>(
     simulation: &mut dyn Simulator,
-    is_enough: impl Fn() -> bool,
-) -> RunDiagnostics {
-    let (watch, pace) = (WATCH.with_borrow(Option::clone), Cell::new(PACE.get()));
-    let (mut place, mut warnings, mut caveats) = (None, Vec::new(), Vec::new());
+    work: impl FnOnce(&mut dyn Simulator) -> T,
+) -> (T, Vec<Warning>) {
+    /// Restores the thread's watcher when dropped.
+    struct WatchGuard(Option<ProgressCallback>);
+
+    impl Drop for WatchGuard {
+        fn drop(&mut self) {
+            WATCH.set(self.0.take());
+        }
+    }
+
+    let (watch, mut pace) = (WATCH.with_borrow(Option::clone), PACE.get());
+    let (mut work, mut done, mut caveats) = (Some(work), None, Vec::new());
     let (is_service, hash_seed) = (simulation.is_service(), simulation.hash_seed());
     let mut run = || {
-        (place, warnings) =
-            collect_warnings(|| run_batches(simulation, watch.as_ref(), &pace, &is_enough));
+        let _outer = WatchGuard(WATCH.replace(watch.clone()));
+        PACE.set(pace);
+        done = work.take().map(|work| collect_warnings(|| work(simulation)));
+        pace = PACE.get();
     };
     if is_service {
         // A simulated service runs on a separate thread, so copy this thread's log capture settings and current seed to
@@ -108,9 +113,10 @@ pub(crate) fn run_until(
     } else {
         run();
     }
-    PACE.set(pace.get());
+    PACE.set(pace);
+    let (result, mut warnings) = done.expect("the work was called once");
     warnings.extend(caveats.iter().map(warning_from_caveat));
-    RunDiagnostics { place, warnings }
+    (result, warnings)
 }
 
 /// Calls `run` on a new thread, because the standard library draws the keys of hash maps once for each thread.
@@ -137,25 +143,34 @@ fn with_seeded_hash_maps(_: u64, _: &mut dyn FnMut()) {
     unreachable!("only `Catalogue::seed_hash_maps` sets a hash seed");
 }
 
-fn run_batches(
+/// Within a [`session`], runs a simulation to its current end. Returns the source location of a panic that stopped it.
+pub(crate) fn resume(simulation: &mut dyn Simulator) -> Option<String> {
+    resume_until(simulation, &|| false)
+}
+
+/// Like [`resume`], but stops early once `is_enough` returns true.
+pub(crate) fn resume_until(
     simulation: &mut dyn Simulator,
-    watch: Option<&ProgressCallback>,
-    pace: &Cell<Option<AdaptiveProgressInterval>>,
-    is_enough: impl Fn() -> bool,
+    is_enough: &dyn Fn() -> bool,
 ) -> Option<String> {
     loop {
-        let timed = pace.get().map(|pace| (pace, Stopwatch::start()));
+        let timed = PACE.get().map(|pace| (pace, Stopwatch::start()));
         let events = timed.map_or(MAX_BATCH, |(pace, _)| pace.0);
         let (goes_on, place) = panics::quietly(|| simulation.run_some(events));
-        pace.set(timed.map(|(pace, clock)| pace.after(clock.elapsed())));
+        PACE.set(timed.map(|(pace, clock)| pace.after(clock.elapsed())));
         if !goes_on || is_enough() {
             return place;
         }
-        let Some(watch) = watch else { continue };
-        let (now, end) = (simulation.now(), simulation.world().end);
-        if watch(RunProgress { now, end, events: simulation.counters().events }).is_break() {
-            resume_unwind(Box::new(Cancellation));
-        }
+        report_progress(simulation);
+    }
+}
+
+/// Calls this thread's watcher, and unwinds if it cancels the run.
+pub(crate) fn report_progress(simulation: &dyn Simulator) {
+    let Some(watch) = WATCH.with_borrow(Option::clone) else { return };
+    let (now, end) = (simulation.now(), simulation.world().end);
+    if watch(RunProgress { now, end, events: simulation.counters().events }).is_break() {
+        resume_unwind(Box::new(Cancellation));
     }
 }
 

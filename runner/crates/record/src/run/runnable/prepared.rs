@@ -167,7 +167,7 @@ impl PreparedScenario for RunnableScenario {
         let simulation = runner.begin_with(seed, Some(Rc::clone(&tape)));
         simulation.follow(Box::new(Rc::clone(&recorder)));
         // There is no need to keep running once the recording is full.
-        watch::run_until(simulation, || !recorder.borrow().is_complete());
+        runner.finish_unless(seed, &|| !recorder.borrow().is_complete());
         let recorder = recorder.borrow();
         let (is_complete, trail) = (recorder.is_complete(), CompactEventLog::of(recorder.events()));
         let decisions = tape.borrow().decisions();
@@ -355,9 +355,9 @@ impl PreparedScenario for RunnableScenario {
     fn history(&self, seed: u64, recording: Option<&Recording>) -> Vec<Operation> {
         let _seed_guard = panics::enter_seed(seed);
         let mut runner = SeedRunner::new(self);
-        let simulation = runner.begin_replay(seed, recording);
-        watch::run(simulation);
-        history::operations_of(simulation, self.names())
+        runner.begin_replay(seed, recording);
+        runner.finish(seed);
+        history::operations_of(runner.simulation(), self.names())
     }
 
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
@@ -386,7 +386,7 @@ impl PreparedScenario for RunnableScenario {
         let mut runner = SeedRunner::new(self);
         let simulation = runner.begin_replay(seed, recording);
         simulation.follow(Box::new(Rc::clone(&recorder)));
-        watch::run(simulation);
+        runner.finish(seed);
         drop(runner);
         Some(Rc::into_inner(recorder).expect("no other reference remains").into_inner().finish())
     }

@@ -61,11 +61,11 @@ pub struct IntervalTotals {
 
 impl RunTimeSeries {
     /// Extracts the requests and faults from a finished run.
-    pub(crate) fn of(run: &dyn Simulator) -> Self {
+    pub(crate) fn of(run: &dyn Simulator, end: Time) -> Self {
         let mut requests = Vec::new();
         run.operations(&mut |operation| {
             // Skip pending requests, which would otherwise look like an outage at the end of every run.
-            let Some(ended) = operation.ended else { return };
+            let Some(ended) = operation.ended.filter(|it| it.time < end) else { return };
             let outcome = match operation.outcome {
                 Outcome::Ok(_) => Outcome::Ok(ended.time.since(operation.arrived)),
                 Outcome::Refused => Outcome::Refused,
@@ -73,7 +73,7 @@ impl RunTimeSeries {
             };
             requests.push((operation.arrived, outcome));
         });
-        Self { ended: run.now(), requests, faults: periods(&run.world().faults, run.now()) }
+        Self { ended: end, requests, faults: periods(&run.world().faults, end) }
     }
 }
 

@@ -1,0 +1,208 @@
+//! Determines which nodes are up and connected, whether they should be enough, and how to bring back the others.
+
+use sim_core::chance::Probability;
+use sim_core::check::builtin::FILE_DAMAGED;
+use sim_core::engine::{Continuation, EndingStep, NodeView, Simulator};
+use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
+use sim_core::subject::Readiness;
+use sim_core::{MachineId, NodeId, ProcessStatus};
+
+use super::rule::{EndingRule, Needs};
+use crate::verdict::summary::over_time::is_ended_by;
+
+/// Whether a group of nodes has to serve requests.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Sufficiency {
+    Insufficient,
+    /// The group is a majority, but nothing says whether that is enough.
+    Undeclared,
+    Sufficient,
+}
+
+/// The nodes and links at one moment.
+pub(super) struct ClusterState {
+    nodes: Vec<NodeView>,
+    /// For each node, whether a fault may have destroyed data on its disk.
+    damaged: Vec<bool>,
+    has_cut_links: bool,
+    /// The best group of working nodes that can all reach each other.
+    pub(super) core: Vec<NodeId>,
+    pub(super) sufficiency: Sufficiency,
+}
+
+impl ClusterState {
+    pub(super) fn of(run: &dyn Continuation, rule: &EndingRule) -> Self {
+        let ids = (0..run.world().nodes).map(NodeId);
+        let mut state = Self {
+            nodes: ids.clone().map(|node| run.node(node)).collect(),
+            damaged: damaged_disks(run),
+            has_cut_links: active_faults(run).any(|(_, fault)| cuts_links(&fault.kind)),
+            core: Vec::new(),
+            sufficiency: Sufficiency::Insufficient,
+        };
+        let working: Vec<NodeId> =
+            ids.filter(|node| is_working(&state.nodes[node.index()])).collect();
+        let groups = match state.has_cut_links || !run.world().network.overrides.is_empty() {
+            true => connected_groups(&working, |from, to| run.delivers(from, to)),
+            false => vec![working],
+        };
+        let rated = groups.into_iter().map(|group| (state.sufficiency_of(&group, rule), group));
+        if let Some(best) = rated.max_by_key(|(sufficiency, group)| (*sufficiency, group.len())) {
+            (state.sufficiency, state.core) = best;
+        }
+        state
+    }
+
+    fn sufficiency_of(&self, group: &[NodeId], rule: &EndingRule) -> Sufficiency {
+        let intact = || group.iter().filter(|node| !self.has_damaged_disk(**node));
+        let started = self.nodes.iter().filter(|node| node.status != ProcessStatus::Absent).count();
+        if intact().count() == self.nodes.len() {
+            return Sufficiency::Sufficient;
+        }
+        let is_member =
+            |node: &&NodeId| self.nodes[node.index()].readiness != Some(Readiness::Removed);
+        let members: Vec<NodeId> = intact().filter(is_member).copied().collect();
+        match &rule.needs {
+            _ if members.len() < rule.quorum.max(1) => Sufficiency::Insufficient,
+            Needs::Nodes { count, named }
+                if members.len() >= *count && named.iter().all(|node| members.contains(node)) =>
+            {
+                Sufficiency::Sufficient
+            }
+            Needs::Undeclared if members.len() > started / 2 && !self.is_damaged() => {
+                Sufficiency::Undeclared
+            }
+            _ => Sufficiency::Insufficient,
+        }
+    }
+
+    /// Whether a node is not working, or a link is cut.
+    pub(super) fn has_outage(&self) -> bool {
+        self.has_cut_links || self.core.len() < self.nodes.len()
+    }
+
+    pub(super) fn has_damaged_disk(&self, node: NodeId) -> bool {
+        self.damaged[node.index()]
+    }
+
+    pub(super) fn is_damaged(&self) -> bool {
+        self.damaged.contains(&true)
+    }
+
+    /// Whether a node is down in a run that has not restarted any.
+    pub(super) fn needs_first_restart(&self) -> bool {
+        self.nodes.iter().all(|node| node.restarts == 0)
+            && self.nodes.iter().any(|node| node.status == ProcessStatus::Down)
+    }
+
+    /// Returns the steps that end the crashes, pauses and outages.
+    pub(super) fn repairs(&self, run: &dyn Continuation, rule: &EndingRule) -> Vec<EndingStep> {
+        let with_status = |status: ProcessStatus| {
+            let machines = (0..run.world().nodes).map(MachineId);
+            let found: Vec<_> = machines.filter(|machine| run.status(*machine) == status).collect();
+            Some(found).filter(|found| !found.is_empty())
+        };
+        let restarts = with_status(ProcessStatus::Down).filter(|_| rule.tolerates_restarts);
+        let injected = [
+            self.has_cut_links.then_some(FaultKind::Heal),
+            with_status(ProcessStatus::Paused).map(|seats| FaultKind::Resume { seats }),
+            restarts.map(|seats| FaultKind::Restart { seats }),
+        ];
+        let disks = active_faults(run).filter(
+            |(_, fault)| matches!(fault.kind, FaultKind::Disk { ails, .. } if ails.may_refuse()),
+        );
+        let ended = disks.map(|(index, _)| EndingStep::EndFault(index));
+        ended.chain(injected.into_iter().flatten().map(EndingStep::Inject)).collect()
+    }
+}
+
+fn is_working(node: &NodeView) -> bool {
+    node.status == ProcessStatus::Up
+        && !(node.is_byzantine || node.is_disk_failing || node.is_clock_stopped)
+        && node.readiness != Some(Readiness::Halted)
+}
+
+fn damaged_disks(run: &dyn Simulator) -> Vec<bool> {
+    // The engine does not know on which node an operator's action damaged a file.
+    let is_anywhere = run.counters().reached.iter().any(|(point, _)| *point == FILE_DAMAGED);
+    let mut damaged = vec![is_anywhere; run.world().seats() as usize];
+    for fault in run.world().faults.iter().filter(|fault| fault.at <= run.now()) {
+        if let FaultKind::Disk { seats, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
+            &fault.kind
+        {
+            seats.iter().for_each(|machine| damaged[machine.index()] = true);
+        }
+    }
+    damaged
+}
+
+/// Returns the faults that have begun and that nothing has ended, with their indexes.
+pub(super) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &Fault)> {
+    let (faults, now) = (&run.world().faults, run.now());
+    (0..).zip(faults).filter(move |&(index, fault): &(u32, &Fault)| {
+        let ends_it = |(other, later): (u32, &Fault)| {
+            (later.at, other) > (fault.at, index)
+                && later.at <= now
+                && is_ended_by(&fault.kind, &later.kind)
+        };
+        fault.at <= now
+            && fault.until.is_none_or(|until| until > now)
+            && fault.kind.has_an_end()
+            && !(0..).zip(faults).any(ends_it)
+    })
+}
+
+/// Whether a fault only makes the system slower, or loses some of its messages.
+pub(super) fn is_degradation(kind: &FaultKind) -> bool {
+    match kind {
+        FaultKind::Link { link, .. } => link.loss != Probability::ALWAYS,
+        FaultKind::Disk { ails: DiskFault::Slow { .. }, .. } | FaultKind::Buggify { .. } => true,
+        _ => false,
+    }
+}
+
+fn cuts_links(kind: &FaultKind) -> bool {
+    matches!(kind.targets(), FaultTargets::Sides(_) | FaultTargets::Link { .. })
+        && !is_degradation(kind)
+}
+
+/// Covers `nodes` with groups in which every node can reach every other. Finding the largest such group is NP-hard, so
+/// each is grown greedily. This is exact for partitions. Otherwise it may miss a group, which never blames a system.
+fn connected_groups(
+    nodes: &[NodeId],
+    delivers: impl Fn(NodeId, NodeId) -> bool,
+) -> Vec<Vec<NodeId>> {
+    let mut groups: Vec<Vec<NodeId>> = Vec::new();
+    for &first in nodes {
+        if groups.iter().any(|group| group.binary_search(&first).is_ok()) {
+            continue;
+        }
+        let mut group = vec![first];
+        for &node in nodes.iter().filter(|node| **node != first) {
+            if group.iter().all(|&member| delivers(member, node) && delivers(node, member)) {
+                group.push(node);
+            }
+        }
+        group.sort_unstable();
+        groups.push(group);
+    }
+    groups
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn groups(cut: &[(u32, u32)]) -> Vec<Vec<u32>> {
+        let nodes = [0, 1, 2].map(NodeId);
+        let found = connected_groups(&nodes, |from, to| !cut.contains(&(from.0, to.0)));
+        found.iter().map(|group| group.iter().map(|node| node.0).collect()).collect()
+    }
+
+    #[test]
+    fn a_link_that_is_cut_in_one_direction_separates_its_ends() {
+        assert_eq!(groups(&[]), [[0, 1, 2]]);
+        assert_eq!(groups(&[(0, 1), (0, 2)]), [vec![0], vec![1, 2]]);
+        assert_eq!(groups(&[(2, 0)]), [[0, 1], [1, 2]]);
+    }
+}

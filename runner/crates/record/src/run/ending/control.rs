@@ -1,0 +1,94 @@
+//! Control runs, which repeat a seed without its faults to show how the system behaves by design.
+
+use sim_core::engine::{Continuation, RunPlan};
+use sim_core::fault::{Fault, FaultCategory};
+use tracing::dispatcher::{self, Dispatch};
+
+use super::cluster::active_faults;
+use super::problem::Symptom;
+use super::{EndingRule, Results, survey};
+use crate::run::runnable::RunnableScenario;
+use crate::run::watch;
+
+/// Returns the faults whose effects the system still had to bear at the end, or `None` if it had no others.
+pub(super) fn lasting_faults(run: &dyn Continuation) -> Option<Vec<Fault>> {
+    let active = active_faults(run).map(|(_, fault)| fault);
+    let changes = run.world().faults.iter().filter(|fault| changes_cluster(fault));
+    let lasting: Vec<Fault> =
+        active.filter(|fault| !changes_cluster(fault)).chain(changes).cloned().collect();
+    // Crashes in the middle of a step, and tampered messages, are not in the list.
+    let has_others = lasting.len() < run.world().faults.len() || !run.world().traps.is_empty();
+    has_others.then_some(lasting)
+}
+
+const fn changes_cluster(fault: &Fault) -> bool {
+    matches!(fault.kind.family(), FaultCategory::Start | FaultCategory::Upgrade)
+}
+
+/// Whether the system keeps serving its workload if it only has the given faults.
+pub(super) fn serves_workload(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+    faults: &[Fault],
+) -> bool {
+    let mut plan = plan_without_faults(scenario, rule);
+    plan.world.faults = faults.to_vec();
+    // A control run that does not finish excuses nothing.
+    run(scenario, plan, |run| !survey::was_silent(run, rule)).unwrap_or(true)
+}
+
+/// If a new cluster has nodes that ignore clients, returns their number and whether they talk to their peers.
+pub(super) fn passive_nodes(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+) -> Option<(usize, bool)> {
+    let mut plan = plan_without_faults(scenario, rule);
+    plan.world.late.clear();
+    plan.world.end = plan.world.clients.from.min(plan.world.end);
+    match run(scenario, plan, |run| super::run(scenario, rule, run, &mut NoResults))?.stuck?.symptom
+    {
+        Symptom::SilentNodes { nodes, talk_to_peers } => Some((nodes.len(), talk_to_peers)),
+        _ => None,
+    }
+}
+
+fn plan_without_faults(scenario: &RunnableScenario, rule: &EndingRule) -> RunPlan {
+    let mut plan = scenario.plan(rule.seed);
+    (plan.faults, plan.reply_within) = (None, None);
+    plan.world.faults.clear();
+    plan.world.traps.clear();
+    plan.demands.clear();
+    plan.script.iter_mut().for_each(|line| line.expect = None);
+    plan
+}
+
+/// Runs a plan, and examines the run if it reaches its end. Nothing of it appears in a trace.
+fn run<T>(
+    scenario: &RunnableScenario,
+    plan: RunPlan,
+    examine: impl FnOnce(&mut dyn Continuation) -> T,
+) -> Option<T> {
+    let control = || {
+        let mut simulation = scenario.simulator();
+        simulation.begin(plan);
+        let (result, _) = watch::session(&mut *simulation, |simulation| {
+            watch::resume(simulation);
+            simulation.continuation().filter(|run| run.violation().is_none()).map(examine)
+        });
+        result
+    };
+    dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(control))
+}
+
+/// A control run checks no property.
+struct NoResults;
+
+impl Results for NoResults {
+    fn check_again(&mut self, _: &mut dyn Continuation, _: Option<String>) -> bool {
+        true
+    }
+
+    fn needs_reads(&self) -> bool {
+        false
+    }
+}

@@ -1,0 +1,387 @@
+//! Advances a run during its ending, and sends each probe until it succeeds or its time is up.
+
+use std::collections::BTreeMap;
+
+use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
+use sim_core::events::EndingPhase;
+use sim_core::id::ClientId;
+use sim_core::rng::RngKey;
+use sim_core::{Duration, NodeId, Time};
+
+use super::cluster::{active_faults, is_degradation};
+use super::rule::EndingRule;
+use crate::run::watch;
+
+/// The *light load*: no more probes than this are in progress at once.
+const CONCURRENCY: usize = 4;
+
+/// Once its time is up, a probe gets a last attempt through each node, but no more attempts than this.
+const LAST_ATTEMPTS: usize = 9;
+
+/// How many closing tasks a client may try in a row. They can fail forever if its node is down.
+const CLOSING_TASKS: u32 = 8;
+
+/// The shortest pause between rounds of attempts is the limit divided by this. Conditions are polled as often.
+const TICKS: u64 = 128;
+
+/// The run cannot continue, because a property was violated or the simulator reached a limit.
+pub(super) struct Stopped {
+    /// The source location of a panic.
+    pub(super) panic: Option<String>,
+}
+
+/// A request that must succeed once.
+pub(super) struct Probe {
+    request: Request,
+    pub(super) route: Route,
+}
+
+enum Request {
+    Fixed(ProbeRequest),
+    /// Each attempt draws a request of the next of these kinds.
+    Drawn(Vec<usize>),
+}
+
+/// How a probe reaches the system.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Route {
+    /// Each attempt comes from a client beside the next node.
+    AnyNode,
+    /// The client is beside this node, and does not retry elsewhere. Any response of the node is enough.
+    Pinned(NodeId),
+    /// Like `AnyNode`, but the first reply is lost.
+    LosingReply,
+    /// Each attempt comes from the next of the workload's own clients.
+    WorkloadClient,
+}
+
+impl Probe {
+    pub(super) const fn fixed(request: ProbeRequest) -> Self {
+        Self { request: Request::Fixed(request), route: Route::AnyNode }
+    }
+
+    pub(super) fn drawn(kinds: &[usize], route: Route) -> Self {
+        Self { request: Request::Drawn(kinds.to_vec()), route }
+    }
+}
+
+/// A probe that never succeeded.
+pub(super) struct Miss {
+    /// The index of the probe.
+    pub(super) probe: usize,
+    pub(super) attempts: usize,
+    pub(super) duration: Duration,
+    /// The last of its operations that completed.
+    pub(super) operation: Option<usize>,
+}
+
+/// Decides whether a probe, given by its index, is satisfied by a successful operation.
+type Accept<'a> = &'a mut dyn FnMut(&dyn Continuation, usize, usize) -> bool;
+
+/// A probe in progress.
+struct Pursuit {
+    probe: usize,
+    began: Time,
+    deadline: Time,
+    attempts: usize,
+    /// How many attempts may still begin after the deadline.
+    last_attempts: usize,
+    operation: Option<usize>,
+    attempt: Option<Attempt>,
+    /// When the current attempt is abandoned, or else when the next one begins.
+    wakes: Time,
+}
+
+/// One operation of a probe. The positions are the lengths of the engine's logs when it began.
+#[derive(Clone, Copy)]
+struct Attempt {
+    client: ClientId,
+    first_request: usize,
+    first_completion: usize,
+}
+
+/// Drives the run during its ending.
+pub(super) struct Prober<'a> {
+    pub(super) run: &'a mut dyn Continuation,
+    /// The nodes that probes go through.
+    pub(super) nodes: Vec<NodeId>,
+    pub(super) limit: Duration,
+    /// Whether the history has replies that its checkers should see.
+    pub(super) has_unchecked_replies: bool,
+    timeout: Duration,
+    cutoff: Time,
+    random: RngKey,
+    phase: Option<EndingPhase>,
+    /// The ending's own clients, by their node and whether they are pinned to it.
+    clients: BTreeMap<(NodeId, bool), Vec<ClientId>>,
+    /// The clients that may still hold something, each with the number of closing tasks that it may try.
+    closing: BTreeMap<ClientId, u32>,
+}
+
+impl<'a> Prober<'a> {
+    pub(super) fn new(run: &'a mut dyn Continuation, rule: &EndingRule) -> Self {
+        Self {
+            run,
+            nodes: Vec::new(),
+            limit: rule.limit,
+            has_unchecked_replies: false,
+            timeout: rule.timeout,
+            cutoff: rule.cutoff,
+            random: RngKey::new(rule.seed),
+            phase: None,
+            clients: BTreeMap::new(),
+            closing: BTreeMap::new(),
+        }
+    }
+
+    pub(super) const fn has_begun(&self) -> bool {
+        self.phase.is_some()
+    }
+
+    /// Stops the load, and lets the clients finish what they are doing.
+    fn begin(&mut self) -> Result<(), Stopped> {
+        if self.has_begun() {
+            return Ok(());
+        }
+        self.phase = Some(EndingPhase::Begins);
+        let mut steps = vec![EndingStep::Phase(EndingPhase::Begins)];
+        let degradations = active_faults(self.run).filter(|(_, it)| is_degradation(&it.kind));
+        steps.extend(degradations.map(|(index, _)| EndingStep::EndFault(index)));
+        self.take_steps(steps)?;
+        self.closing =
+            (0..self.run.client_count()).map(|it| (ClientId(it), CLOSING_TASKS)).collect();
+        self.close_clients();
+        let deadline = self.run.now().saturating_add(self.timeout);
+        while !self.closing.is_empty() && self.run.now() < deadline {
+            self.advance(deadline)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn announce(&mut self, phase: EndingPhase) -> Result<(), Stopped> {
+        self.begin()?;
+        if self.phase.replace(phase) != Some(phase) {
+            self.run.queue_step(EndingStep::Phase(phase));
+        }
+        Ok(())
+    }
+
+    pub(super) fn take_steps(&mut self, steps: Vec<EndingStep>) -> Result<(), Stopped> {
+        steps.into_iter().for_each(|step| self.run.queue_step(step));
+        self.advance(self.run.now())
+    }
+
+    /// Continues the run until `time`, or until something happens to a client.
+    fn advance(&mut self, time: Time) -> Result<(), Stopped> {
+        if self.run.now() >= self.cutoff && time > self.cutoff {
+            return Err(Stopped { panic: None });
+        }
+        self.run.set_end(time.min(self.cutoff));
+        let panic = watch::resume(self.run);
+        if self.run.violation().is_some() {
+            return Err(Stopped { panic });
+        }
+        watch::report_progress(self.run);
+        self.close_clients();
+        Ok(())
+    }
+
+    fn close_clients(&mut self) {
+        self.closing.retain(|&client, tasks| {
+            self.run.is_busy(client) || {
+                *tasks -= 1;
+                *tasks > 0 && self.run.send(client, &ProbeRequest::Closing)
+            }
+        });
+    }
+
+    pub(super) fn pause(&mut self, length: Duration) -> Result<(), Stopped> {
+        self.begin()?;
+        let end = self.run.now().saturating_add(length);
+        while self.run.now() < end {
+            self.advance(end)?;
+        }
+        Ok(())
+    }
+
+    /// Continues the run until a condition holds, or the limit and a timeout have passed.
+    pub(super) fn wait_until(
+        &mut self,
+        mut condition: impl FnMut(&dyn Continuation) -> bool,
+    ) -> Result<(), Stopped> {
+        let deadline = self.run.now().saturating_add(self.limit).saturating_add(self.timeout);
+        while !condition(self.run) && self.run.now() < deadline {
+            self.pause(self.ticks(1))?;
+        }
+        Ok(())
+    }
+
+    fn ticks(&self, count: u64) -> Duration {
+        Duration::from_nanos((self.limit.max(self.timeout).as_nanos() / TICKS).max(1) * count)
+    }
+
+    /// Like [`send`](Self::send), for probes that any success satisfies.
+    pub(super) fn send_all(&mut self, probes: &[Probe]) -> Result<Vec<Miss>, Stopped> {
+        let mut has_replies = false;
+        let misses = self.send(EndingPhase::Probes, probes, &mut |_, _, _| {
+            has_replies = true;
+            true
+        });
+        self.has_unchecked_replies |= has_replies;
+        misses
+    }
+
+    /// Sends each probe until it is satisfied. Returns the first that never is or, of pinned probes, all of those.
+    pub(super) fn send(
+        &mut self,
+        phase: EndingPhase,
+        probes: &[Probe],
+        accept: Accept<'_>,
+    ) -> Result<Vec<Miss>, Stopped> {
+        let (mut misses, mut pursuits, mut waiting) = (Vec::new(), Vec::new(), 0..probes.len());
+        if !probes.is_empty() {
+            self.announce(phase)?;
+        }
+        loop {
+            let free = CONCURRENCY - pursuits.len();
+            pursuits.extend(
+                waiting.by_ref().take(free).map(|index| self.pursue(index, &probes[index])),
+            );
+            for pursuit in &mut pursuits {
+                if pursuit.attempt.is_none() && pursuit.wakes <= self.run.now() {
+                    self.start_attempt(pursuit, &probes[pursuit.probe]);
+                }
+            }
+            let Some(next) = pursuits.iter().map(|it| it.wakes).min() else { return Ok(misses) };
+            self.advance(next)?;
+            pursuits.retain_mut(|it| !self.is_satisfied(it, probes[it.probe].route, accept));
+            let is_over = |it: &mut Pursuit| it.attempt.is_none() && it.last_attempts == 0;
+            for Pursuit { probe, attempts, began, operation, .. } in
+                pursuits.extract_if(.., is_over)
+            {
+                misses.push(Miss {
+                    probe,
+                    attempts,
+                    duration: self.run.now().since(began),
+                    operation,
+                });
+            }
+            if misses.iter().any(|miss| !matches!(probes[miss.probe].route, Route::Pinned(_))) {
+                let clients = pursuits.iter().filter_map(|it| Some(it.attempt?.client));
+                self.closing.extend(clients.map(|client| (client, CLOSING_TASKS)));
+                return Ok(misses);
+            }
+        }
+    }
+
+    fn pursue(&self, index: usize, probe: &Probe) -> Pursuit {
+        let now = self.run.now();
+        Pursuit {
+            probe: index,
+            began: now,
+            // The load is not light until the queues of the workload are gone.
+            deadline: now.max(self.run.backlog_ends()).saturating_add(self.limit),
+            attempts: 0,
+            last_attempts: self.round(probe.route).min(LAST_ATTEMPTS),
+            operation: None,
+            attempt: None,
+            wakes: now,
+        }
+    }
+
+    /// Returns the number of attempts after which a probe has taken each of its ways.
+    fn round(&self, route: Route) -> usize {
+        match route {
+            Route::Pinned(_) => 1,
+            Route::AnyNode | Route::LosingReply => self.nodes.len(),
+            Route::WorkloadClient => self.run.world().clients.count as usize,
+        }
+    }
+
+    fn start_attempt(&mut self, pursuit: &mut Pursuit, probe: &Probe) {
+        let (now, turn) =
+            (self.run.now(), (pursuit.probe + pursuit.attempts) % self.round(probe.route));
+        let client = match probe.route {
+            Route::Pinned(node) => self.idle_client(node, true),
+            Route::AnyNode | Route::LosingReply => self.idle_client(self.nodes[turn], false),
+            Route::WorkloadClient => ClientId(turn as u32),
+        };
+        if probe.route == Route::LosingReply {
+            self.run.queue_step(EndingStep::LoseReply(client));
+        }
+        self.random = self.random.about(1);
+        let request = match &probe.request {
+            Request::Fixed(request) => request,
+            Request::Drawn(kinds) => {
+                &ProbeRequest::Drawn(kinds[pursuit.attempts % kinds.len()], self.random)
+            }
+        };
+        assert!(self.run.send(client, request), "the protocol has the request {request:?}");
+        let activity = self.run.activity();
+        let (first_request, first_completion) = (activity.requests.len(), activity.completed.len());
+        pursuit.attempt = Some(Attempt { client, first_request, first_completion });
+        pursuit.attempts += 1;
+        pursuit.last_attempts -= usize::from(now >= pursuit.deadline);
+        // Not every client gives up by itself.
+        pursuit.wakes = now.saturating_add(self.limit).saturating_add(self.timeout);
+    }
+
+    fn idle_client(&mut self, node: NodeId, is_pinned: bool) -> ClientId {
+        let clients = self.clients.entry((node, is_pinned)).or_default();
+        if let Some(idle) = clients.iter().find(|client| !self.run.is_busy(**client)) {
+            return *idle;
+        }
+        // A longer timeout must not make clients retry if the scenario's clients never do.
+        let usual = &self.run.world().clients;
+        let retry =
+            if is_pinned || usual.retry >= usual.timeout { self.timeout } else { usual.retry };
+        let client = self.run.add_client(node, self.timeout, retry);
+        clients.push(client);
+        client
+    }
+
+    /// Looks at the current attempt of a probe, and ends it if it is over.
+    fn is_satisfied(&mut self, pursuit: &mut Pursuit, route: Route, accept: Accept<'_>) -> bool {
+        let Some(Attempt { client, first_request, first_completion }) = pursuit.attempt else {
+            return false;
+        };
+        let (run, activity) = (&*self.run, self.run.activity());
+        let mut completed = activity.completed[first_completion..].iter().copied();
+        let operation = completed.find(|index| run.operation(*index).id.client == client);
+        let has_succeeded = operation
+            .is_some_and(|it| run.operation(it).is_success() && accept(run, pursuit.probe, it));
+        let requests = activity.requests[first_request..].iter();
+        let mut receivers = requests.filter(|(from, _)| *from == client).map(|(_, to)| *to);
+        let is_satisfied = match route {
+            // The node may also have had another one reply, or be one that clients never send to.
+            Route::Pinned(node) => {
+                activity.last_response[node.index()] >= Some(pursuit.began)
+                    || has_succeeded && receivers.clone().all(|to| to == node)
+                    || operation.is_some() && receivers.all(|to| to != node)
+            }
+            // A client that does not retry cannot get a second reply.
+            Route::LosingReply => has_succeeded || operation.is_some() && receivers.count() <= 1,
+            Route::AnyNode | Route::WorkloadClient => has_succeeded,
+        };
+        if is_satisfied || operation.is_some() || run.now() >= pursuit.wakes {
+            (pursuit.attempt, pursuit.operation) = (None, operation.or(pursuit.operation));
+            pursuit.wakes = run.now().saturating_add(self.backoff(pursuit, route));
+            self.closing.insert(client, CLOSING_TASKS);
+            self.close_clients();
+        }
+        is_satisfied
+    }
+
+    /// Returns the pause before the next attempt. It is random, so that probes do not keep aborting each other.
+    fn backoff(&self, pursuit: &Pursuit, route: Route) -> Duration {
+        let round = self.round(route);
+        if !pursuit.attempts.is_multiple_of(round) {
+            return Duration::ZERO;
+        }
+        let ticks = 1 << (pursuit.attempts / round - 1).min(4);
+        self.random
+            .about(pursuit.probe as u64)
+            .draw()
+            .between(self.ticks(ticks), self.ticks(2 * ticks))
+    }
+}

@@ -1,0 +1,120 @@
+//! Reads back the acknowledged writes that the run has not read itself.
+
+use std::collections::BTreeMap;
+
+use sim_core::Duration;
+use sim_core::engine::{Continuation, ProbeRequest};
+use sim_core::events::EndingPhase;
+use sim_core::history::Value;
+use sim_core::rng::RngKey;
+use sim_core::subject::{DataAccess, DataEffect};
+
+use super::Ending;
+use super::prober::{Probe, Route, Stopped};
+use super::problem::Problem;
+use super::stored::{Contents, Unread};
+
+/// How many requests of each kind are drawn for each key, in search of reads. If a kind reads one key, this misses a given
+/// one with a probability of e⁻²⁰.
+const DRAWS_PER_KEY: u64 = 20;
+const MAX_DRAWS: u64 = 100_000;
+
+impl Ending<'_> {
+    pub(super) fn read_back(&mut self) -> Result<Option<Problem>, Stopped> {
+        if !self.trusts_data {
+            return Ok(None);
+        }
+        let probes = self.find_reads();
+        if probes.is_empty() {
+            return Ok(None);
+        }
+        // A checker only takes a read as final if the nodes have had time to converge.
+        for pause in [Duration::ZERO, self.prober.limit] {
+            self.prober.pause(pause)?;
+            let problem = self.read_each(&probes)?;
+            if problem.is_some() {
+                return Ok(problem);
+            }
+            if self.results.needs_reads() || self.has_unassessed_reads() {
+                self.check_again()?;
+            }
+            if !self.results.needs_reads() {
+                break;
+            }
+        }
+        self.survey.unread.clear();
+        Ok(None)
+    }
+
+    /// Whether a checker has to see the reads before later writes can hide what they show.
+    fn has_unassessed_reads(&self) -> bool {
+        self.survey.unread.iter().any(|unread| matches!(unread.contents, Contents::Unknown))
+    }
+
+    fn read_each(&mut self, probes: &[Probe]) -> Result<Option<Problem>, Stopped> {
+        let unread = &mut self.survey.unread;
+        // For each object, a write that is missing, and the last read that lacks it.
+        let mut missing: Vec<Option<(usize, usize)>> = vec![None; probes.len()];
+        let mut is_plain = true;
+        let mut accept = |run: &dyn Continuation, probe: usize, read: usize| {
+            let Unread { object, contents, .. } = &mut unread[probe];
+            let found = value_read(run.data_accesses(read), object);
+            is_plain &= found.as_ref().is_some_and(|found| contents.is_plainly(found));
+            let write = found.and_then(|found| contents.missing_after(&found));
+            missing[probe] = write.map(|write| (write, read));
+            write.is_none()
+        };
+        let miss = self.prober.send(EndingPhase::ReadBack, probes, &mut accept)?.pop();
+        self.prober.has_unchecked_replies |= !is_plain;
+        Ok(miss.map(|miss| match missing[miss.probe] {
+            Some((write, read)) => Problem::Loss(self.lost_write(write, read)),
+            None => self.failed_request(&miss, Route::AnyNode).into(),
+        }))
+    }
+
+    /// Returns a read of each unread object, and forgets the objects that no request reads.
+    fn find_reads(&mut self) -> Vec<Probe> {
+        let (run, kinds) = (&*self.prober.run, &self.survey.kinds);
+        let (mut probes, mut sampled) = (Vec::new(), None);
+        self.survey.unread.retain(|Unread { object, reader, .. }| {
+            let declared = Some(ProbeRequest::Read(object.clone()));
+            let repeated = || {
+                reader.map(ProbeRequest::Repeat).filter(|it| objects_read(run, it).contains(object))
+            };
+            let drawn =
+                || sampled.get_or_insert_with(|| sample_reads(run, kinds)).get(object).cloned();
+            let read =
+                declared.filter(|it| run.preview(it).is_some()).or_else(repeated).or_else(drawn);
+            self.findings.has_unreadable_writes |= read.is_none();
+            read.map(|read| probes.push(Probe::fixed(read))).is_some()
+        });
+        probes
+    }
+}
+
+fn value_read(accesses: Vec<DataAccess>, object: &Value) -> Option<Value> {
+    accesses.into_iter().find_map(|access| match access.effect {
+        DataEffect::Reads(found) if access.object == *object => found,
+        _ => None,
+    })
+}
+
+/// Returns the objects that a request reads, or none if it also writes.
+fn objects_read(run: &dyn Continuation, request: &ProbeRequest) -> Vec<Value> {
+    let accesses = run.preview(request).filter(|all| all.iter().all(DataAccess::is_read));
+    accesses.into_iter().flatten().map(|access| access.object).collect()
+}
+
+fn sample_reads(run: &dyn Continuation, kinds: &[usize]) -> BTreeMap<Value, ProbeRequest> {
+    let draws = (u64::from(run.world().clients.keys) * DRAWS_PER_KEY).min(MAX_DRAWS);
+    let mut reads = BTreeMap::new();
+    for &kind in kinds {
+        for request in (0..draws).map(|draw| ProbeRequest::Drawn(kind, RngKey::new(0).about(draw)))
+        {
+            for object in objects_read(run, &request) {
+                reads.entry(object).or_insert_with(|| request.clone());
+            }
+        }
+    }
+    reads
+}

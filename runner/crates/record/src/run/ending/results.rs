@@ -1,0 +1,80 @@
+//! Adds what the ending shows to the results of a run. It never takes a result back.
+
+use sim_core::check::builtin;
+use sim_core::engine::Continuation;
+use sim_core::report::{Evidence, PropertyResult, ReasonKind};
+
+use super::stored::name_lost_write;
+use super::{EndingRule, Findings, Results};
+use crate::run::checks::{CheckedRun, PropertyChecks};
+use crate::run::runnable::RunnableScenario;
+
+/// The results at the scheduled end, with the means to check the run again.
+pub(in crate::run) struct RunResults<'a> {
+    pub(in crate::run) checks: &'a PropertyChecks<'a>,
+    pub(in crate::run) checked: &'a mut CheckedRun,
+}
+
+impl RunResults<'_> {
+    /// Gives the run its ending, if it has a `rule` for one and has reached its scheduled end without a violation.
+    pub(in crate::run) fn conclude(
+        mut self,
+        scenario: &RunnableScenario,
+        rule: Option<&EndingRule>,
+        run: &mut dyn Continuation,
+    ) -> Option<Findings> {
+        let is_complete = run.violation().is_none() && self.violation().is_none();
+        let rule = rule.filter(|rule| is_complete && run.now() == rule.end);
+        let findings = rule.map(|rule| super::run(scenario, rule, run, &mut self));
+        if let Some(evidence) = self.violation() {
+            name_lost_write(run, evidence);
+        }
+        findings
+    }
+
+    fn violation(&mut self) -> Option<&mut Evidence> {
+        self.checked.results.iter_mut().rev().find_map(|(_, result)| match result {
+            PropertyResult::Violated(evidence) => Some(evidence),
+            _ => None,
+        })
+    }
+
+    /// Whether the requests of the ending count for a property. Time limits only apply to the scenario's own.
+    fn covers_ending(&self, property: &str) -> bool {
+        self.checks.of_history.contains(&property) && property != builtin::ANSWERED_WITHIN
+    }
+}
+
+impl Results for RunResults<'_> {
+    fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool {
+        let has_reply = (0..run.operation_count()).any(|index| run.operation(index).is_answered());
+        let later = self.checks.check(run, panic, has_reply);
+        let stopped_by = run.violation().map(|stop| stop.property);
+        let mut failure = None;
+        for (property, result) in later.results {
+            match result {
+                _ if property == builtin::ANSWERED_WITHIN => {}
+                PropertyResult::Violated(_) => failure = Some((property, result)),
+                _ if stopped_by == Some(property) => failure = Some((property, result)),
+                PropertyResult::Held
+                    if self.covers_ending(property) || property == builtin::ASSERTIONS =>
+                {
+                    self.checked.set(property, result);
+                }
+                _ => {}
+            }
+        }
+        let Some((property, result)) = failure else { return true };
+        self.checked.set(property, result);
+        self.checked.origin = later.origin;
+        false
+    }
+
+    fn needs_reads(&self) -> bool {
+        self.checked.results.iter().any(|(property, result)| {
+            use ReasonKind::{NoProgress, NothingToCheck, Precondition};
+            matches!(result, PropertyResult::NotChecked(reason) if matches!(reason.kind, NoProgress | NothingToCheck | Precondition))
+                && self.covers_ending(property)
+        })
+    }
+}

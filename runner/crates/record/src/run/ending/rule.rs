@@ -1,0 +1,152 @@
+//! Decides which runs have an ending, how long it waits, and whether its failures are violations.
+
+use sim_core::check::builtin;
+use sim_core::engine::{PropertyKind, RunPlan};
+use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, RequiredNodes};
+use sim_core::{Duration, NodeId, Time};
+use sim_scenario::ending::NeededNodes;
+
+use crate::run::runnable::RunnableScenario;
+
+/// The property of real servers that, like `reply`, says that the system must keep working.
+const STAYS_UP: &str = "stays_up";
+
+/// The settings of one run's ending.
+pub(in crate::run) struct EndingRule {
+    pub(super) seed: u64,
+    /// The scheduled end. A run that `run.until` stops earlier is short by design.
+    pub(super) end: Time,
+    /// The time after which a command is no longer interested in the run.
+    pub(super) cutoff: Time,
+    /// How long a request that fails is sent again.
+    pub(super) limit: Duration,
+    /// What the last attempt gets in addition, if the protocol's timers are too slow for the default limit.
+    pub(super) extra_time: Duration,
+    /// The timeout of the ending's clients.
+    pub(super) timeout: Duration,
+    /// The kinds of requests that must succeed, as indexes into the protocol's operations.
+    pub(super) kinds: Vec<usize>,
+    pub(super) ignored: Vec<NodeId>,
+    pub(super) needs: Needs,
+    /// With fewer nodes than this, no request has to succeed.
+    pub(super) quorum: usize,
+    pub(super) tolerates_restarts: bool,
+    pub(super) runs_programs: bool,
+    pub(super) checks_history: bool,
+    pub(super) reads_back: bool,
+    pub(super) lists_durable: bool,
+    pub(super) lists_still_works: bool,
+    /// Whether the run only has an ending because `durable` is listed.
+    pub(super) may_be_stuck: bool,
+    /// Whether a failure is a violation even if the scenario does not list its property.
+    pub(super) is_strict: bool,
+}
+
+/// The nodes that are declared to be enough for every request.
+pub(super) enum Needs {
+    Undeclared,
+    /// At least `count` nodes, including all of `named`.
+    Nodes {
+        count: usize,
+        named: Vec<NodeId>,
+    },
+}
+
+impl EndingRule {
+    /// Returns the rule for a run, or `None` if it has no ending.
+    pub(in crate::run) fn of(
+        scenario: &RunnableScenario,
+        plan: &RunPlan,
+        cutoff: Time,
+    ) -> Option<Self> {
+        let (settings, outline) = (&scenario.scenario.ending, scenario.outline());
+        let (expect, facts) = (&outline.expect, &scenario.facts);
+        let is_own = |name: &str| facts.properties.iter().any(|property| property.name == name);
+        let lists = |name: &str| expect.judges(name) && !is_own(name);
+        let (lists_durable, lists_still_works) =
+            (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
+        let is_listed = lists_durable || lists_still_works;
+        let is_requested = is_listed || settings.is_written;
+        let is_particular_run = !expect.violated.is_empty()
+            || !outline.schedule.is_empty()
+            || !scenario.scenario.asks.is_empty();
+        let is_optional = scenario.scenario.is_evidence_optional
+            || plan.world.safety_only && !facts.runs_programs;
+        if settings.is_disabled
+            || cutoff <= plan.world.end
+            || is_optional && !is_listed
+            || is_particular_run && !is_requested
+        {
+            return None;
+        }
+
+        let model = scenario.terms.fault_model(&plan.cluster).unwrap_or(facts.fault_model);
+        let reply = expect.within(builtin::REPLY);
+        let recovery = reply.unwrap_or_else(|| model.recovery_or_default());
+        let startup = settings.startup.unwrap_or(model.startup);
+        let limit = settings.limit.unwrap_or_else(|| recovery.saturating_add(startup));
+        let two_rounds = model.slowest_timer.saturating_add(model.slowest_timer);
+        let needs_more = settings.limit.is_none() && two_rounds > limit;
+        let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
+        let may_lose_data = settings.allows_data_loss
+            || model.unguaranteed.contains(&builtin::DURABLE)
+            || is_own(builtin::DURABLE);
+        let generates = plan.world.clients.count > 0 || settings.is_written;
+        Some(Self {
+            seed: plan.seed,
+            end: plan.world.end,
+            cutoff,
+            limit,
+            extra_time: if needs_more { two_rounds } else { Duration::ZERO },
+            timeout: plan.world.clients.timeout.max(model.timeout_or_default()),
+            kinds: if generates { required_kinds(scenario, plan, &model) } else { Vec::new() },
+            ignored: settings.ignore.clone(),
+            needs: Needs::of(settings.needs.as_ref(), &model, plan.world.nodes),
+            quorum: if settings.needs.is_some() { 0 } else { scenario.terms.quorum(&plan.cluster) },
+            tolerates_restarts: model.tolerates(FaultClass::Restarts),
+            runs_programs: facts.runs_programs,
+            checks_history,
+            reads_back: lists_durable || checks_history && generates && !may_lose_data,
+            lists_durable,
+            lists_still_works,
+            may_be_stuck: is_optional && !lists_still_works,
+            is_strict: settings.is_strict || reply.is_some() || expect.judges(STAYS_UP),
+        })
+    }
+}
+
+/// Returns the kinds of requests in a run's workload, except those that are administrative or may go unanswered.
+fn required_kinds(scenario: &RunnableScenario, plan: &RunPlan, model: &FaultModel) -> Vec<usize> {
+    let facts = &scenario.facts;
+    // Without a default workload, the operations that are not in it are ordinary ones.
+    let ordinary = if model.needs_workload { usize::MAX } else { facts.usual_operations };
+    let mix = facts.operations.iter().zip(&plan.world.clients.mix).take(ordinary).enumerate();
+    let required = mix.filter(|(_, (name, weight))| {
+        **weight > 0 && !model.unanswered.contains(name) && !model.unsupported.contains(name)
+    });
+    required.map(|(kind, _)| kind).collect()
+}
+
+impl Needs {
+    fn of(written: Option<&NeededNodes>, model: &FaultModel, nodes: u32) -> Self {
+        let any = |count: u32| Self::Nodes { count: count as usize, named: Vec::new() };
+        let named = |named: Vec<NodeId>| Self::Nodes { count: 0, named };
+        let majority = nodes / 2 + 1;
+        match (written, model.required, model.deaths) {
+            (Some(NeededNodes::Majority), ..)
+            | (None, Some(RequiredNodes::Majority), _)
+            | (None, None, PermanentCrashTolerance::Minority) => any(majority),
+            (Some(&NeededNodes::AtLeast(count)), ..)
+            | (None, Some(RequiredNodes::AtLeast(count)), _) => any(count),
+            (Some(NeededNodes::Nodes(nodes)), ..) => named(nodes.clone()),
+            (None, Some(RequiredNodes::Nodes(nodes)), _) => {
+                named(nodes.iter().copied().map(NodeId).collect())
+            }
+            (None, None, PermanentCrashTolerance::OneAfter(first)) if nodes >= first + 2 => {
+                Self::Nodes { count: nodes as usize - 1, named: (0..first).map(NodeId).collect() }
+            }
+            (None, None, _) if !model.declares_deaths => Self::Undeclared,
+            _ => any(nodes),
+        }
+    }
+}

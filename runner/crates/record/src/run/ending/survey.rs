@@ -1,0 +1,139 @@
+//! Finds what the requests of a run have not shown by its scheduled end.
+
+use std::collections::BTreeSet;
+
+use sim_core::Time;
+use sim_core::engine::{Continuation, OperationView, ProbeRequest};
+use sim_core::subject::DataAccess;
+
+use super::rule::EndingRule;
+use super::stored::{StoredData, Unread};
+
+/// Only the last of this many parts of a run counts as evidence that the system *still* works. The value only affects how
+/// often the ending sends requests of its own.
+const PARTS: u64 = 10;
+
+/// How many of the last failed requests are repeated if the protocol does not say which objects they concern.
+const REPEATS_WITHOUT_KEYS: usize = 8;
+
+/// On a network that loses messages, fewer consecutive failures than this can be bad luck.
+const FAILURES_BEYOND_CHANCE: usize = 10;
+
+/// What the ending has to try.
+pub(super) struct Survey {
+    /// The time from which a response shows that a node is still alive.
+    pub(super) recent: Time,
+    /// The kinds of requests that must succeed.
+    pub(super) kinds: Vec<usize>,
+    /// Those of them whose last request failed, or was not recent.
+    pub(super) unproven_kinds: Vec<usize>,
+    /// The failed operations that no later success has made up for.
+    pub(super) failed: Vec<usize>,
+    pub(super) unread: Vec<Unread>,
+    /// Whether any write was acknowledged.
+    pub(super) has_writes: bool,
+    pub(super) was_silent: bool,
+    /// Whether a client that retries timed out although a node had replied to it.
+    pub(super) has_lost_reply: bool,
+}
+
+impl Survey {
+    /// With `reads_all`, objects are read back even if the run has read them already.
+    pub(super) fn of(run: &dyn Continuation, rule: &EndingRule, reads_all: bool) -> Self {
+        let (end, clients) = (run.now().as_nanos(), &run.world().clients);
+        let recent = Time::from_nanos(end - end / PARTS).max(run.last_fault());
+        let mut survey = Self {
+            recent,
+            kinds: rule.kinds.clone(),
+            unproven_kinds: unproven_kinds(run, rule, recent),
+            failed: failed_final_reads(run, rule),
+            unread: Vec::new(),
+            has_writes: false,
+            was_silent: !rule.may_be_stuck && was_silent(run, rule),
+            has_lost_reply: run.activity().has_lost_reply
+                && clients.retry < clients.timeout
+                && !rule.runs_programs
+                && !rule.kinds.is_empty(),
+        };
+        if rule.reads_back || !rule.kinds.is_empty() {
+            let stored = survey.scan_objects(run, rule);
+            survey.has_writes = stored.has_writes();
+            survey.unread = stored.into_unread(run, rule, reads_all);
+        }
+        survey
+    }
+
+    /// Goes through the history backwards, so that the first request it meets for each object is the last one sent.
+    fn scan_objects(&mut self, run: &dyn Continuation, rule: &EndingRule) -> StoredData {
+        let (mut stored, mut requested) = (StoredData::default(), BTreeSet::new());
+        let mut without_keys = 0;
+        for index in (0..run.operation_count()).rev() {
+            let (operation, accesses) = (run.operation(index), run.data_accesses(index));
+            if is_required(&operation, rule) && !is_in_progress(&operation, self.recent) {
+                let mut is_last = false;
+                for access in &accesses {
+                    is_last |= requested.insert((operation.kind, access.object.clone()));
+                }
+                if !operation.is_success() {
+                    without_keys += usize::from(accesses.is_empty());
+                    if is_last || accesses.is_empty() && without_keys <= REPEATS_WITHOUT_KEYS {
+                        self.failed.push(index);
+                    }
+                }
+            }
+            if rule.reads_back {
+                stored.add_earlier(index, &operation, accesses, is_required(&operation, rule));
+            }
+        }
+        stored
+    }
+}
+
+fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
+    operation.kind.is_some_and(|kind| rule.kinds.contains(&kind))
+}
+
+fn is_in_progress(operation: &OperationView<'_>, recent: Time) -> bool {
+    operation.ended.is_none() && operation.invoked.time >= recent
+}
+
+fn newest_first(run: &dyn Continuation) -> impl Iterator<Item = (usize, OperationView<'_>)> {
+    (0..run.operation_count()).rev().map(|index| (index, run.operation(index)))
+}
+
+fn unproven_kinds(run: &dyn Continuation, rule: &EndingRule, recent: Time) -> Vec<usize> {
+    let is_proven = |kind: usize| {
+        let operations = newest_first(run).map(|(_, operation)| operation);
+        let mut operations = operations.take_while(|it| it.invoked.time >= recent);
+        let last = operations.find(|it| it.kind == Some(kind) && it.ended.is_some());
+        last.is_some_and(|last| last.is_success())
+    };
+    rule.kinds.iter().copied().filter(|kind| !is_proven(*kind)).collect()
+}
+
+/// Returns the scripted reads that follow all faults and generated requests, expect no particular outcome, and failed.
+fn failed_final_reads(run: &dyn Continuation, rule: &EndingRule) -> Vec<usize> {
+    let is_read = |accesses: Vec<DataAccess>| accesses.iter().any(DataAccess::is_read);
+    let last = newest_first(run).take_while(|(_, operation)| {
+        rule.checks_history
+            && operation.kind.is_none()
+            && operation.invoked.time >= run.last_fault()
+    });
+    let failed = last.filter(|(_, operation)| !operation.is_success()).map(|(index, _)| index);
+    failed.filter(|index| run.preview(&ProbeRequest::Repeat(*index)).is_some_and(is_read)).collect()
+}
+
+/// Whether the workload, after the last fault, ended with nothing but failures for longer than a recovery may take.
+pub(super) fn was_silent(run: &dyn Continuation, rule: &EndingRule) -> bool {
+    let (mut failures, mut first, mut last) = (0, Time::MAX, Time::ZERO);
+    for (_, operation) in newest_first(run).filter(|(_, it)| is_required(it, rule)) {
+        if operation.is_success() || operation.invoked.time < run.last_fault() {
+            break;
+        }
+        if let Some(ended) = operation.ended {
+            (failures, first, last) = (failures + 1, operation.invoked.time, last.max(ended.time));
+        }
+    }
+    let needed = if run.counters().lost > 0 { FAILURES_BEYOND_CHANCE } else { 1 };
+    failures >= needed && last >= first.saturating_add(rule.limit).saturating_add(rule.extra_time)
+}
