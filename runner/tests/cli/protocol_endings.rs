@@ -53,8 +53,8 @@ fn a_protocol_may_be_unavailable_until_a_needed_node_returns() {
 #[test]
 fn replies_that_only_report_failures_do_not_pass() {
     assert_exits(3, "two_phase_commit", &["--set=config.refuse=100%"]);
-    // No round trip is this fast, so every call times out.
-    assert_exits(3, "circuit_breaker", &["--set=config.timeout=1ms"]);
+    // Every call times out before the service has finished its work.
+    assert_exits(3, "circuit_breaker", &["--set=config.work=300ms"]);
 }
 
 #[test]
@@ -64,8 +64,11 @@ fn a_saga_that_is_sold_out_still_works() {
 
 #[test]
 fn idle_clients_release_their_locks() {
-    let flags =
-        ["--set=config.lease=1h", "--set=clients.mix={ acquire: 1 }", "--set=clients.keys=1"];
+    let flags = [
+        "--set=config.lease=1h",
+        "--set=clients={ count: 1, think: 1s, timeout: 2s, until: 3s, keys: 1, mix: { acquire: 1 } }",
+        "--set=run.ending.limit=2s",
+    ];
     assert_exits(0, "lock_service", &flags);
 }
 
@@ -73,4 +76,20 @@ fn idle_clients_release_their_locks() {
 fn operations_that_the_drawn_data_type_refuses_are_not_an_outage() {
     let swarm = "--set=swarm={ enable_chance: 100%, config: { type: [pn_counter] } }";
     assert_exits(0, "crdt", &[swarm, "--set=run={ chaos: 1s, calm: 4s, seeds: 0..2 }"]);
+}
+
+#[test]
+fn a_replica_that_changes_its_view_alone_is_not_stuck() {
+    let flags = [
+        "--set=faults=[{ partition: 'E | A,B,C,D', at: 1s, until: 2500ms }]",
+        "--set=script=[{ at: 1100ms, through: E, do: put x 2 }]",
+    ];
+    assert_exits(0, "pbft", &flags);
+}
+
+#[test]
+fn a_drawn_timeout_that_is_shorter_than_a_round_trip_is_not_a_violation() {
+    let sandbox = Sandbox::new();
+    sandbox.write("s.yaml", "protocol: saga\nswarm: all\nconfig: { retry: 20ms, attempts: 1 }\n");
+    sandbox.sim(&["run", "s.yaml", "--seeds=100"]).assert_code(0);
 }

@@ -69,6 +69,7 @@ impl Subject for CircuitBreakerSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model
+                .times_out_after(config.timeout)
                 .waits_for(config.work)
                 .waits_for(config.timeout)
                 .waits_for(config.pause)

@@ -95,6 +95,12 @@ impl Subject for PbftSubject {
         })
     }
 
+    /// A replica that has asked for a view change on its own serves no client until the others join it, which they
+    /// need never do. If too many replicas are in that state, the ending's requests fail.
+    fn readiness(node: &Pbft<Kv>) -> Readiness {
+        if node.entered { Readiness::Ready } else { Readiness::TakesNoRequests }
+    }
+
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object)
     }

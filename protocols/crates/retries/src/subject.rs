@@ -43,7 +43,11 @@ impl Subject for RetriesSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.base).waits_for(config.jitter).waits_for(config.timeout)
+            model
+                .times_out_after(config.timeout)
+                .waits_for(config.base)
+                .waits_for(config.jitter)
+                .waits_for(config.timeout)
         })
     }
 

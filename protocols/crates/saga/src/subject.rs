@@ -115,10 +115,11 @@ impl Subject for NamedSagaSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster
-            .configs()
-            .iter()
-            .fold(Self::FAULT_MODEL, |model, config| model.waits_for(config.retry))
+        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+            // The coordinator gives up on a trip if a service has not replied by the end of the last attempt.
+            let patience = config.retry.as_nanos().saturating_mul(config.attempts.max(1).into());
+            model.times_out_after(Duration::from_nanos(patience)).waits_for(config.retry)
+        })
     }
 
     fn is_failure(reply: &Reply) -> bool {

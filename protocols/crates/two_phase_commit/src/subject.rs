@@ -47,7 +47,10 @@ impl Subject for TwoPhaseCommitSubject {
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
-            model.waits_for(config.vote_timeout).waits_for(config.retry)
+            model
+                .times_out_after(config.vote_timeout)
+                .waits_for(config.vote_timeout)
+                .waits_for(config.retry)
         })
     }
 
