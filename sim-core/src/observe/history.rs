@@ -1,9 +1,12 @@
 //! The history of client operations and their results, which is the input to consistency checkers.
 
 mod data_flow;
+mod deliveries;
 mod reading;
 
 pub use data_flow::DataFlow;
+#[doc(hidden)]
+pub use deliveries::RequestDelivery;
 #[doc(hidden)]
 pub use reading::Reading;
 pub use reading::{Access, GenericOperation, Value};
@@ -85,6 +88,7 @@ pub struct History<O, R> {
     operations: Vec<Operation<O, R>>,
     /// The index of each client's pending operation, if any. A client has at most one operation in progress.
     open: Vec<Option<usize>>,
+    pub(crate) deliveries: deliveries::DeliveryLog,
     moments: u64,
     faults_ended: Option<Time>,
 }
@@ -94,6 +98,7 @@ impl<O, R> Default for History<O, R> {
         Self {
             operations: Vec::new(),
             open: Vec::new(),
+            deliveries: deliveries::DeliveryLog::default(),
             moments: 0,
             faults_ended: Some(Time::ZERO),
         }
@@ -117,6 +122,13 @@ impl<O, R> History<O, R> {
 
     pub(crate) const fn set_faults_ended(&mut self, time: Option<Time>) {
         self.faults_ended = time;
+    }
+
+    /// Returns when a process received a request, or `None` if none did. This is only recorded for nodes with files.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn delivery(&self, id: RequestId) -> Option<RequestDelivery> {
+        self.deliveries.get(id)
     }
 
     /// Returns the operation that `client` has in progress, if any.
@@ -174,6 +186,7 @@ impl<O, R> History<O, R> {
     pub fn clear(&mut self) {
         self.operations.clear();
         self.open.clear();
+        self.deliveries = deliveries::DeliveryLog::default();
         self.moments = 0;
     }
 

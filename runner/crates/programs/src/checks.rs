@@ -132,7 +132,9 @@ pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] = with_workloads![
     Property::of_the_history(
         "no_lost_messages",
         "every acknowledged element is dequeued or drained (for `enqueue` requests)",
-        || final_state(queue::no_lost_messages)
+        || checker(
+            |it| queue::no_lost_messages(it.operations(), it.faults_ended(), &|id| it.delivery(id))
+        )
     ),
     Property::invariant::<NoUnexpectedExit>(),
     Property::invariant::<ReportedAssertions>(),
