@@ -20,7 +20,8 @@ Body = dict[str, Any]
 
 # Maelstrom's error codes. After UNKNOWN, the request may have taken effect or may still do so.
 UNAVAILABLE, UNKNOWN, NO_SUCH_KEY, MISMATCH = 11, 13, 20, 22
-CONFLICT = 30
+# Unlike UNAVAILABLE and UNKNOWN, these show that the server itself has answered.
+REJECTED, CONFLICT = 14, 30
 
 # Standard output carries the replies, so `serve` sends whatever else is printed to the log.
 _output = sys.stdout
@@ -45,9 +46,9 @@ def violation(name: str, text: str | None = None) -> None:
 
 
 class Refused(Exception):
-    """The request has had no effect, and never will. If in doubt, raise anything else."""
+    """The server has rejected the request, which never takes effect. If in doubt, do not use it."""
 
-    def __init__(self, text: str, code: int = UNAVAILABLE) -> None:
+    def __init__(self, text: str, code: int = REJECTED) -> None:
         super().__init__(text)
         self.code = code
 

@@ -48,4 +48,4 @@ script:
   - { at: 8s, through: n2, do: replace, expect: ok }
   - { at: 18s, through: n2, do: write 9 1, expect: ok }
 run: { for: 20s, seeds: 0..2 }
-expect: { always: [well_formed, linearizable, stays_up], sometimes: [replace] }
+expect: { always: [well_formed, linearizable, durable, stays_up], sometimes: [replace] }

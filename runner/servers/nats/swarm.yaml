@@ -7,7 +7,7 @@ nodes: [n0, n1, n2]
 config:
   package: nats-server
   command: nats-server --config /etc/nats.conf
-  # NATS 2.10 and later accept "sync_interval: always" here.
+  # With NATS 2.10 or later, try `--set 'config.vars.jetstream="sync_interval: always"'`.
   vars: { jetstream: "" }
   files:
     /etc/nats.conf: |

@@ -20,6 +20,6 @@ swarm:
   disk: { torn_write: ~ }
 run: { calm: 8s, seeds: 0..20 }
 expect:
-  always: [well_formed, linearizable, stays_up]
+  always: [well_formed, linearizable, durable, stays_up]
   # After the last fault, the servers have this long to recover.
   eventually: { reply: 4s }

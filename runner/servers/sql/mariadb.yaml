@@ -35,4 +35,4 @@ swarm:
     crash: { every: 1s..4s, lasting: 10ms..100ms, at_most: any, kill: 25% }
     actions: { flush: { every: 500ms..2s } }
 run: { chaos: 4s, calm: 2s, seeds: 0..20 }
-expect: { always: [well_formed, snapshot_isolation, balanced, stays_up] }
+expect: { always: [well_formed, snapshot_isolation, balanced, durable, stays_up] }

@@ -1,6 +1,7 @@
 about: >
   Transactions on lists and bank accounts in PostgreSQL; mariadb.yaml has the same for MariaDB. With
-  `--set 'config.env.ISOLATION=READ COMMITTED'`, they are not serializable, and money is lost.
+  `--set 'config.env.ISOLATION=READ COMMITTED'`, they are not serializable, and money is lost. With
+  `--set config.vars.synchronous_commit=off`, a power cut loses committed transactions.
 protocol: linux
 nodes: [n0]
 config:
@@ -8,6 +9,7 @@ config:
   path: [/usr/lib/postgresql/*/bin]
   # PAUSES is the share of statements that wait for up to 100 ms, so that transactions overlap.
   env: { DATABASE: postgres, ISOLATION: SERIALIZABLE, PAUSES: "0.2" }
+  vars: { synchronous_commit: "on" }
   # Recovery syncs each file, so leave out those of the two template databases.
   setup: |
     initdb --pgdata pg --no-sync --no-locale
@@ -25,6 +27,7 @@ config:
       shared_buffers = 16MB
       deadlock_timeout = 20ms
       log_min_messages = log
+      synchronous_commit = {{ synchronous_commit }}
     /etc/pg_hba.conf: |
       host all all all trust
   ready: ready to accept connections
@@ -41,4 +44,4 @@ swarm:
     crash: { every: 1s..4s, lasting: 10ms..100ms, at_most: any, kill: 25% }
     actions: { checkpoint: { every: 500ms..2s } }
 run: { chaos: 4s, calm: 2s, seeds: 0..20 }
-expect: { always: [well_formed, serializable, balanced, stays_up] }
+expect: { always: [well_formed, serializable, balanced, durable, stays_up] }

@@ -356,6 +356,19 @@ fn a_crash_test_passes_only_if_its_check_did_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_recovery_or_check_that_outlasts_the_run_must_still_end_under_ptrace() {
+    let sandbox = &sandbox(&CRASH_TEST.replace("1min", "3s").replace("no_panic", "stays_up"));
+    expect(sandbox, "run", &["config.check=sleep 25"], 0, &[]);
+    expect(sandbox, "run", &["config.check=sleep 99"], 1, &["did not end within 30s"]);
+    let recovers_in = |seconds: u32| {
+        format!("config.command=sh -c '[ ! -e file ] || sleep {seconds}; echo up; exec sleep 9999'")
+    };
+    expect(sandbox, "run", &[&recovers_in(2), "config.ready=up"], 0, &[]);
+    expect(sandbox, "run", &[&recovers_in(9999), "config.ready=up"], 1, &["FAILED: still_works"]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn faults_can_aim_at_replies_and_syncs_under_ptrace() {
     let sandbox = &sandbox(SERVICE);
     let replay = |point: &str, parts: &[&str]| {

@@ -64,6 +64,8 @@ pub struct FaultModel {
     pub longest_chaos: Duration,
     /// The roles in which a running node counts as down. Set by [`counts_as_down`](Self::counts_as_down).
     pub down_roles: &'static [&'static str],
+    /// The time that a run's ending adds to its limit. Set by [`may_be_busy_for`](Self::may_be_busy_for).
+    pub longest_task: Duration,
 }
 
 /// A kind of fault that a protocol may tolerate.
@@ -161,6 +163,7 @@ impl FaultModel {
         shortest_timeout: Duration::MAX,
         longest_chaos: Duration::MAX,
         down_roles: &[],
+        longest_task: Duration::ZERO,
     };
 
     /// Whether the protocol keeps its guarantees under this kind of fault.
@@ -308,6 +311,13 @@ impl FaultModel {
         Self { startup: time, ..self }
     }
 
+    /// Declares a task with a time limit of its own, such as a consistency check, that keeps a node from being
+    /// [ready](super::Subject::readiness). The ending of a run waits this much longer. Swarms are not affected.
+    #[must_use]
+    pub const fn may_be_busy_for(self, time: Duration) -> Self {
+        Self { longest_task: longer(self.longest_task, time), ..self }
+    }
+
     /// Declares that any one configuration supports only some of the protocol's operations and properties, as when the
     /// nodes are external programs. `swarm: all` then requires the scenario to choose them, instead of using them all.
     #[must_use]
@@ -340,6 +350,7 @@ impl FaultModel {
             recovery: Some(self.recovery_or_default().max(other.recovery_or_default())),
             timeout: Some(self.timeout_or_default().max(other.timeout_or_default())),
             startup: self.startup.max(other.startup),
+            longest_task: self.longest_task.max(other.longest_task),
             slowest_timer: self.slowest_timer.max(other.slowest_timer),
             settling: self.settling.max(other.settling),
             shortest_timeout: self.shortest_timeout.min(other.shortest_timeout),

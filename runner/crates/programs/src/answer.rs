@@ -40,12 +40,32 @@ const NO_SUCH_KEY: u64 = 20;
 /// The error codes for an unmet condition: the key is missing, already exists, or has another value.
 const UNMET_CONDITION: [u64; 3] = [NO_SUCH_KEY, 21, 22];
 
+/// The error codes that a server's client also sends if it got no answer: timeout, node not found, temporarily
+/// unavailable, and crash. Every release's `adapter.py` uses 11 for a failed connection and 13 for a broken one.
+const NO_ANSWER: [u64; 4] = [0, 1, 11, 13];
+
+/// The error codes for a refusal without a specific reason: temporarily unavailable, and abort.
+const REFUSAL: [u64; 2] = [11, 14];
+
+/// What the meaning of an error code depends on, besides the request.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct ReplyContext {
+    /// Whether the reply comes from a client program, and not from the system under test.
+    pub(crate) is_from_adapter: bool,
+    /// Whether the client has ever acquired the lock.
+    pub(crate) has_token: bool,
+}
+
 /// The fields that every reply may have.
 const ENVELOPE: [&str; 3] = ["type", "in_reply_to", "msg_id"];
 
 impl OperationResult {
     /// Parses the body of the reply to a request.
-    pub(crate) fn parse_reply(operation: &Operation, body: &str) -> ReplyOutcome {
+    pub(crate) fn parse_reply(
+        operation: &Operation,
+        body: &str,
+        context: ReplyContext,
+    ) -> ReplyOutcome {
         let malformed = |why: &str| ReplyOutcome::Done(Self::Malformed(format!("{why}: {body}")));
         let Ok(Value::Object(mut fields)) = wide::parse(body) else {
             return malformed("the body is no object");
@@ -62,7 +82,8 @@ impl OperationResult {
                 return ReplyOutcome::Done(Self::Value(Value::Null));
             }
             let is_definite = DEFINITE.contains(&code) || operation.is_read();
-            let error = error_reply(operation, code, fields.get("text").and_then(Value::as_str));
+            let error =
+                error_reply(operation, code, fields.get("text").and_then(Value::as_str), context);
             return if is_definite {
                 ReplyOutcome::Refused(error)
             } else {
@@ -140,7 +161,12 @@ impl OperationResult {
 }
 
 /// Distinguishes an unmet condition, which is a regular answer to a conditional request, from a failure.
-fn error_reply(operation: &Operation, code: u64, text: Option<&str>) -> ErrorReply {
+fn error_reply(
+    operation: &Operation,
+    code: u64,
+    text: Option<&str>,
+    context: ReplyContext,
+) -> ErrorReply {
     let is_conditional = matches!(
         operation,
         Operation::Cas(..)
@@ -154,10 +180,17 @@ fn error_reply(operation: &Operation, code: u64, text: Option<&str>) -> ErrorRep
             )
             | Operation::Release
     );
-    match text {
-        _ if is_conditional && UNMET_CONDITION.contains(&code) => ErrorReply::Declined,
-        Some(text) => ErrorReply::Failed(format!("error {code}: {text}")),
-        None => ErrorReply::Failed(format!("error {code}")),
+    let releases_nothing = *operation == Operation::Release && !context.has_token;
+    let message =
+        || text.map_or_else(|| format!("error {code}"), |it| format!("error {code}: {it}"));
+    if context.is_from_adapter && NO_ANSWER.contains(&code) {
+        ErrorReply::Unreachable(message())
+    } else if is_conditional && UNMET_CONDITION.contains(&code)
+        || releases_nothing && REFUSAL.contains(&code)
+    {
+        ErrorReply::Declined
+    } else {
+        ErrorReply::Failed(message())
     }
 }
 
@@ -220,7 +253,7 @@ mod tests {
     use crate::operation::ReadPhase;
 
     fn meaning(operation: &Operation, body: &str) -> String {
-        match OperationResult::parse_reply(operation, body) {
+        match OperationResult::parse_reply(operation, body, ReplyContext::default()) {
             ReplyOutcome::Done(answer) => format!("{answer:?}"),
             ReplyOutcome::Refused(ErrorReply::Declined) => "declined".into(),
             ReplyOutcome::Refused(_) => "refused".into(),
@@ -257,6 +290,28 @@ mod tests {
         assert!(both.starts_with("the reply should have no `value`: "), "{both}");
         let get = r#"{"type":"get_ok","values":[1],"context":[2]}"#;
         assert_eq!(meaning(&Operation::Get(0, ReadPhase::Finally), get), "[1]");
+    }
+
+    #[test]
+    fn only_an_answer_of_the_server_shows_that_it_is_alive() {
+        let error = |code, is_from_adapter| {
+            let context = ReplyContext { is_from_adapter, has_token: false };
+            error_reply(&Operation::Read(0), code, None, context)
+        };
+        for code in [0, 11, 13] {
+            assert!(matches!(error(code, true), ErrorReply::Unreachable(_)));
+            assert!(matches!(error(code, false), ErrorReply::Failed(_)));
+        }
+        assert!(matches!(error(14, true), ErrorReply::Failed(_)));
+    }
+
+    #[test]
+    fn a_release_without_a_token_may_be_refused() {
+        let is_declined = |code, has_token| {
+            let context = ReplyContext { is_from_adapter: false, has_token };
+            error_reply(&Operation::Release, code, None, context) == ErrorReply::Declined
+        };
+        assert!(is_declined(11, false) && !is_declined(11, true) && !is_declined(10, false));
     }
 
     #[test]

@@ -7,7 +7,7 @@ use sim_core::client::{self, Client, ClientContext, ClientSetup};
 use sim_core::history::Outcome;
 use sim_core::{NodeId, Protocol, RequestId};
 
-use crate::answer::{OperationResult, ReplyOutcome};
+use crate::answer::{OperationResult, ReplyContext, ReplyOutcome};
 use crate::node::{Node, Request};
 use crate::operation::Operation;
 use crate::servers::Server;
@@ -25,7 +25,9 @@ pub struct WorkloadClient {
     /// The messages collected so far by the current `drain`.
     drained: BTreeMap<String, Vec<Value>>,
     /// The fencing token from the most recent `acquire`.
-    token: u64,
+    token: Option<u64>,
+    /// Whether the client has acquired the lock, and not tried to release it since.
+    holds_lock: bool,
     /// The causal context returned by the most recent `get` of each key. It is sent with later `put` requests for that
     /// key.
     contexts: BTreeMap<u32, Value>,
@@ -45,16 +47,24 @@ impl From<WorkloadClient> for ServerWorkloadClient {
 /// A node type that can serve the requests of Maelstrom's workloads.
 trait WorkloadNode: Protocol<Request = Request, Reply = Request> {
     type Client: Client<Self, Asked = Operation, Told = OperationResult>;
+    /// Whether a client program replies on behalf of the system under test.
+    const HAS_ADAPTER: bool;
+}
+
+impl WorkloadNode for Node {
+    type Client = WorkloadClient;
+    const HAS_ADAPTER: bool = false;
+}
+
+impl WorkloadNode for Server {
+    type Client = ServerWorkloadClient;
+    const HAS_ADAPTER: bool = true;
 }
 
 /// Implements `Client` for a node type. If the client type wraps a [`WorkloadClient`], the third argument names that
 /// field.
 macro_rules! impl_client {
     ($node:ty, $client:ty $(, $field:tt)?) => {
-        impl WorkloadNode for $node {
-            type Client = $client;
-        }
-
         impl Client<$node> for $client {
             type Task = Operation;
             type Asked = Operation;
@@ -84,6 +94,10 @@ macro_rules! impl_client {
             fn on_timer(&mut self, cx: &mut ClientContext<$node, Self>) {
                 self$(.$field)?.time_out(cx);
             }
+
+            fn closing_task(&self) -> Option<Operation> {
+                self$(.$field)?.holds_lock.then_some(Operation::Release)
+            }
         }
     };
 }
@@ -95,7 +109,17 @@ impl WorkloadClient {
     fn at_start(setup: &ClientSetup) -> Self {
         let node = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
         let (offsets, processed, drained, contexts) = Default::default();
-        Self { node, requests: 0, pending: None, offsets, processed, drained, token: 0, contexts }
+        Self {
+            node,
+            requests: 0,
+            pending: None,
+            offsets,
+            processed,
+            drained,
+            token: None,
+            holds_lock: false,
+            contexts,
+        }
     }
 
     fn begin<P: WorkloadNode>(
@@ -105,7 +129,25 @@ impl WorkloadClient {
     ) {
         let id = RequestId { client: cx.setup().me, number: self.requests + 1 };
         cx.invoke(id, operation.clone());
+        self.holds_lock &= operation != Operation::Release;
+        self.prepare_offsets(&operation);
         self.send_request(cx, operation);
+    }
+
+    /// Keeps earlier operations of this client from hiding messages, which the checker would report as lost.
+    fn prepare_offsets(&mut self, operation: &Operation) {
+        // A drain that failed halfway has no result in the history, so its messages must be polled again.
+        let unreported = std::mem::take(&mut self.drained).into_iter();
+        self.offsets.extend(unreported.filter_map(|(key, messages)| {
+            Some((key.parse::<u32>().ok()?, messages.first()?[0].as_u64()?))
+        }));
+        if let Operation::Drain(keys) = *operation
+            && !self.offsets.is_empty()
+        {
+            for key in 0..keys {
+                self.offsets.entry(key).or_default();
+            }
+        }
     }
 
     fn receive<P: WorkloadNode>(
@@ -127,7 +169,11 @@ impl WorkloadClient {
             }
             client::NodeResponse::Reply(reply) => {
                 cx.cancel_timer();
-                match OperationResult::parse_reply(&operation, reply.body()) {
+                let context = ReplyContext {
+                    is_from_adapter: P::HAS_ADAPTER,
+                    has_token: self.token.is_some(),
+                };
+                match OperationResult::parse_reply(&operation, reply.body(), context) {
                     ReplyOutcome::Done(answer) => {
                         self.update_offsets(&operation, &answer);
                         self.save_reply_state(&operation, &answer, &reply);
@@ -194,7 +240,7 @@ impl WorkloadClient {
                 let names = self.processed.iter().map(|(key, offset)| (key.to_string(), *offset));
                 body["offsets"] = json!(names.collect::<BTreeMap<_, _>>());
             }
-            Operation::Release => body["token"] = self.token.into(),
+            Operation::Release => body["token"] = self.token.unwrap_or(0).into(),
             Operation::Put(key, _) => body["context"] = json!(self.contexts.get(key)),
             _ => {}
         }
@@ -210,7 +256,8 @@ impl WorkloadClient {
     ) {
         match (operation, answer) {
             (Operation::Acquire, OperationResult::Value(token)) => {
-                self.token = token.as_u64().unwrap_or_default()
+                self.token = token.as_u64();
+                self.holds_lock = true;
             }
             (Operation::Get(key, _), OperationResult::Value(_)) => {
                 self.contexts.insert(*key, reply.value()["context"].take());
@@ -243,5 +290,25 @@ impl WorkloadClient {
             }
             _ => {}
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use sim_core::Duration;
+    use sim_core::id::ClientId;
+
+    use super::*;
+
+    #[test]
+    fn a_drain_covers_further_logs_and_the_messages_of_a_failed_drain() {
+        let (timeout, retry) = (Duration::ZERO, Duration::ZERO);
+        let setup = ClientSetup { me: ClientId(0), nodes: 1, beside: None, timeout, retry };
+        let mut client = WorkloadClient::at_start(&setup);
+        let polled = OperationResult::Value(json!({ "0": [[4, 7], [5, 8]] }));
+        client.update_offsets(&Operation::Drain(1), &polled);
+        assert_eq!(client.drain(&Operation::Drain(1), polled), None);
+        client.prepare_offsets(&Operation::Drain(2));
+        assert_eq!(client.body(&Operation::Drain(2))["offsets"], json!({ "0": 4, "1": 0 }));
     }
 }

@@ -76,6 +76,11 @@ impl Handshake {
         Ok(())
     }
 
+    /// Returns the type of the next message that the program must answer, or `None` if the handshake is complete.
+    pub(crate) fn awaited(&self) -> Option<&str> {
+        self.unanswered.front()?["type"].as_str()
+    }
+
     /// Returns the time by which the program must reply to the current handshake message, or `None` if no reply is
     /// outstanding.
     pub(crate) fn deadline(&self) -> Option<Time> {

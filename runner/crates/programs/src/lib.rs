@@ -15,6 +15,7 @@
 //! - `operation`, `answer` and `client` implement the workloads, and `checks` defines the properties that each workload
 //!   must satisfy.
 //! - `limits` defines resource limits, `readings` converts operations for export, and `data_flow` classifies them.
+//! - `read_back` tells the ending of a run how to read what the workloads wrote.
 //! - `envelope` validates message envelopes, and `wide` handles JSON integers beyond 64 bits.
 //!
 //! A program is isolated from the real machine, so a run depends only on the program, the scenario and the seed.
@@ -41,6 +42,7 @@ mod operation;
 mod packed;
 mod program;
 mod published;
+mod read_back;
 mod readings;
 mod reference;
 mod renames;
@@ -57,8 +59,8 @@ use sim_core::RequestId;
 use sim_core::engine::{self, Engine};
 use sim_core::history::DataFlow;
 use sim_core::subject::{
-    self, ConfigDiagnosticKind, ConfigDiagnostics, CoveragePoint, FaultModel, OperationsOf,
-    Property, Subject,
+    self, ConfigDiagnosticKind, ConfigDiagnostics, CoveragePoint, DataAccess, FaultModel,
+    OperationsOf, Property, Readiness, Subject,
 };
 
 pub use self::answer::OperationResult;
@@ -123,6 +125,22 @@ impl Subject for MaelstromSubject {
         result: Option<&OperationResult>,
     ) -> DataFlow {
         data_flow::of(operation, result)
+    }
+
+    fn readiness(node: &Node) -> Readiness {
+        node.readiness()
+    }
+
+    fn data_accesses(
+        _: RequestId,
+        operation: &Operation,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        read_back::accesses(operation, result)
+    }
+
+    fn read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::request(object)
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {

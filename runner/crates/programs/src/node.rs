@@ -9,6 +9,7 @@ use sim_core::check::fail_node;
 use sim_core::files::{FileOperation, RecoveredFiles};
 use sim_core::protocol::{RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Reason, ReasonKind, stop_run};
+use sim_core::subject::Readiness;
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Disk, Effect, SyncTicket};
 use sim_probe::Probe;
@@ -263,6 +264,14 @@ impl Node {
 
     pub(crate) const fn is_service(&self) -> bool {
         self.config.service.is_some()
+    }
+
+    pub(crate) fn readiness(&self) -> Readiness {
+        match self.handshake.awaited() {
+            Some(kind) => Readiness::Waiting(format!("has not replied to `{kind}`")),
+            None if self.is_service() => Readiness::TakesNoRequests,
+            None => Readiness::Ready,
+        }
     }
 
     fn node(&self, name: &str) -> Option<NodeId> {

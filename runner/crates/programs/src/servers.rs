@@ -14,10 +14,10 @@ mod node;
 use sim_core::check::{Invariant, Step, Subscription};
 use sim_core::history::DataFlow;
 use sim_core::subject::{
-    ConfigDiagnostics, CoveragePoint, Described, Extension, FaultClass, FaultModel, OperationsOf,
-    Property, Subject,
+    ConfigDiagnostics, CoveragePoint, DataAccess, Described, Extension, FaultClass, FaultModel,
+    OperationsOf, Property, Readiness, Subject,
 };
-use sim_core::{Duration, RequestId};
+use sim_core::{Cluster, Duration, NodeId, RequestId};
 use sim_os::net::Packet;
 
 use self::config::Config;
@@ -26,7 +26,7 @@ pub(crate) use self::extension::parse;
 pub(crate) use self::node::Server;
 use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
-use crate::{OperationResult, checks, data_flow, published};
+use crate::{OperationResult, checks, data_flow, published, read_back};
 
 const READY: &str = "ready";
 const EXITED: &str = "exited";
@@ -83,6 +83,27 @@ impl Subject for RealServerSubject {
         result: Option<&OperationResult>,
     ) -> DataFlow {
         data_flow::of(operation, result)
+    }
+
+    fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
+        let waits = (0..cluster.size()).map(|node| cluster.config(NodeId(node)).longest_wait());
+        Self::FAULT_MODEL.may_be_busy_for(waits.max().unwrap_or_default())
+    }
+
+    fn readiness(node: &Server) -> Readiness {
+        node.readiness()
+    }
+
+    fn data_accesses(
+        _: RequestId,
+        operation: &Operation,
+        result: Option<&OperationResult>,
+    ) -> Vec<DataAccess> {
+        read_back::accesses(operation, result)
+    }
+
+    fn read_request(object: &sim_core::history::Value) -> Option<Operation> {
+        read_back::request(object)
     }
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {

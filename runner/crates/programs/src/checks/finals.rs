@@ -3,6 +3,8 @@
 //! An eventually consistent program may return stale data. A stale read is therefore only a violation if it began after
 //! all writes and faults had ended, and after the nodes had time to converge.
 
+use std::collections::BTreeMap;
+
 use sim_core::history::Outcome;
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_core::{Duration, Time};
@@ -82,14 +84,22 @@ pub(super) fn check(
     }
     // The reads began before the nodes had enough time to converge, so fall back to the reads that followed the last
     // write. If these reads are up to date, the check passes. If they are stale, the result is inconclusive, because
-    // the nodes might have converged later.
+    // the nodes might have converged later. The ending repeats its reads until they have, so each one replaces the
+    // same client's previous one.
+    let reader = |read: &HistoryEntry| match read.asked {
+        Operation::Get(key, _) => (read.id.client, key),
+        _ => (read.id.client, 0),
+    };
+    let latest: BTreeMap<_, _> = reads().map(|read| (reader(read), read.id)).collect();
     let is_late = |read: &HistoryEntry| {
         is_read(read)
-            && (declared.is_empty() || is_declared(&read.asked))
+            && (declared.is_empty() && latest[&reader(read)] == read.id || is_declared(&read.asked))
             && unfinished(read).is_none()
     };
     let fix = format!("send `{example}` at least {PAUSE} after all writes and faults");
     if !reads().any(is_late) {
+        let was_sent = operations.iter().any(|entry| is_declared(&entry.asked));
+        let fix = if was_sent { "the replay shows how the nodes replied" } else { &fix };
         return PropertyResult::not_checked(
             ReasonKind::NoProgress,
             format!("no final read succeeded; {fix}"),
@@ -122,4 +132,24 @@ fn is_meant_as_final(read: &HistoryEntry, writes: &[&HistoryEntry]) -> bool {
 fn has_had_time(write: &HistoryEntry, read: &HistoryEntry) -> bool {
     let acknowledged = write.ended.filter(|_| result(write).is_some());
     acknowledged.unwrap_or(write.invoked).time + PAUSE <= read.invoked.time
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::tests::{NO_FAULTS, history};
+    use super::super::workloads::right_sum;
+
+    #[test]
+    fn the_requests_of_an_ending_neither_cause_nor_hide_a_stale_read() {
+        for (rest, expected) in [
+            ("2 2 3 count => 0; 2 500 501 count => 2", "Held"),
+            ("2 2 3 count => 0; 3 500 501 count => 2", "NotChecked"),
+            ("2 2 3 count finally => 0; 2 500 501 count => 2", "NotChecked"),
+            ("2 2000 2001 count finally => 2; 3 2002 2003 add 1 => null", "NotChecked"),
+            ("3 2000 2001 add 1 => null; 2 2002 2003 count finally => 2", "NotChecked"),
+        ] {
+            let found = right_sum(&history(&format!("1 0 1 add 2 => null; {rest}")), NO_FAULTS);
+            assert!(format!("{found:?}").starts_with(expected), "{rest}: {found:?}");
+        }
+    }
 }

@@ -10,6 +10,9 @@ use sim_text::intern::intern;
 use crate::config::FsyncSemantics;
 use crate::operation::ACTION;
 
+/// How long a check may take before it counts as stuck.
+pub(super) const CHECK_LIMIT: Duration = Duration::from_secs(30);
+
 /// The settings of a node. Commands, scripts, patterns and the values of `files` and `env` are Jinja templates.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -54,6 +57,15 @@ pub(crate) struct Config {
     pub(super) fsync: FsyncSemantics,
     /// Whether to add system calls to the trace.
     pub(super) strace: bool,
+}
+
+impl Config {
+    /// Returns how long an action and a crash test's check can keep a correct node from being ready.
+    pub(super) fn longest_wait(&self) -> Duration {
+        let outage = self.actions.values().map(ActionConfig::longest_outage).max();
+        let check = if self.check.is_some() { CHECK_LIMIT } else { Duration::ZERO };
+        outage.unwrap_or_default().saturating_add(check)
+    }
 }
 
 /// The name of an operation or an action.

@@ -16,7 +16,7 @@ use sim_core::hash;
 use sim_core::protocol::{MessageKindId, RecoveredRecords, StorageFormat, SyncOutcome, Tag};
 use sim_core::report::{Reason, ReasonKind, Warning, stop_run, warn};
 use sim_core::rng::RngKey;
-use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SyncTicket};
@@ -92,6 +92,8 @@ pub(crate) struct Server {
     wake_time: Option<Time>,
     action_key: RngKey,
     has_disk_error: bool,
+    /// How often the server has failed after a fault of its disk.
+    excused_failures: u32,
     unexpected_exit: Option<String>,
 }
 
@@ -115,6 +117,7 @@ impl Protocol for Server {
             wake_time: None,
             action_key: RngKey::new(cluster.seed(me)),
             has_disk_error: false,
+            excused_failures: 0,
             unexpected_exit: None,
         }
     }
@@ -199,6 +202,15 @@ impl Server {
         self.unexpected_exit.as_deref()
     }
 
+    pub(super) fn readiness(&self) -> Readiness {
+        match &self.host {
+            // After a single failure, the restart may still succeed.
+            Some(host) if self.excused_failures > 1 && !host.is_ready() => Readiness::Halted,
+            Some(host) => host.readiness(),
+            None => Readiness::Waiting("has not started".into()),
+        }
+    }
+
     fn step(&mut self, cx: &mut Context<Self>, input: HostInput) {
         let host = self.host.as_mut().expect("a node starts before it gets other input");
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
@@ -234,6 +246,7 @@ impl Server {
 
     fn on_failure(&mut self, report: String) {
         if self.has_disk_error {
+            self.excused_failures += 1;
             let text = "a server ended after a fault of its disk, which `stays_up` allows even if it never recovers";
             warn(Warning::new("excused exit", text));
         } else {

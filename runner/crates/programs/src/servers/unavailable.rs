@@ -1,7 +1,7 @@
 //! A stub that replaces `node.rs` on platforms that cannot run Linux programs.
 
 use sim_core::protocol::Never;
-use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, NodeId, Protocol};
 
 use super::Config;
@@ -13,6 +13,10 @@ use crate::node::Request;
 pub(crate) enum Server {}
 
 impl Server {
+    pub(super) const fn readiness(&self) -> Readiness {
+        match *self {}
+    }
+
     pub(super) const fn unexpected_exit(&self) -> Option<&str> {
         match *self {}
     }

@@ -81,11 +81,11 @@ fn write(descriptor: u32, at: u64, length: u64) -> String {
     format!("(call $write (i32.const {descriptor}) (i32.const {at}) (i32.const {length}))")
 }
 
-/// Runs a test program in each runtime.
+/// Runs a test program in each runtime. It never replies to `init`, so the run must not have an ending.
 fn sweeps(main: &str) -> impl Iterator<Item = SweepSummary> {
     RUNTIMES.iter().map(move |runtime| {
         let scenario = format!(
-            "config: {{ runtime: {runtime} }}\nrun: {{ for: 4s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}"
+            "config: {{ runtime: {runtime} }}\nrun: {{ for: 4s, seeds: 0..1 }}\nexpect: {{ always: [no_panic], evidence: optional }}"
         );
 sweep(&[program(main)], &scenario)
 })

@@ -38,7 +38,10 @@ pub(super) fn ending(
     let reply = expect.within(builtin::REPLY);
     let recovery = preset.map_or_else(|| model.recovery_or_default(), |preset| preset.recovery);
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
-    let default_limit = reply.unwrap_or(recovery).saturating_add(startup.unwrap_or_default());
+    let default_limit = reply
+        .unwrap_or(recovery)
+        .saturating_add(startup.unwrap_or_default())
+        .saturating_add(model.longest_task);
 
     let must_be_strict = preset.is_some() || reply.is_some() || expect.judges(STAYS_UP);
     if let Some(at) = spec.strict.as_ref().filter(|at| must_be_strict && at.value == Some(false)) {

@@ -14,6 +14,7 @@ use rand_chacha::ChaCha8Rng;
 use regex_lite::Regex;
 use sim_core::files::FileOperation;
 use sim_core::report::Evidence;
+use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_linux::{Command, Guest, JobExit, JobId, Notice, Termination};
 use sim_os::net::Packet;
@@ -253,6 +254,21 @@ impl Host {
 
     pub(super) const fn is_ready(&self) -> bool {
         matches!(self.phase, ServerPhase::Ready(_))
+    }
+
+    /// A crash test's workload and a script beside the server may run forever, so neither is waited for.
+    pub(super) fn readiness(&self) -> Readiness {
+        let waiting = |text: &str| Readiness::Waiting(text.into());
+        match self.phase {
+            _ if self.is_stopped_by_action() => waiting("is still stopped by an action"),
+            ServerPhase::Starting(_) => waiting("has not logged its `ready` line"),
+            _ if !self.is_ready() => waiting("has a server that exited"),
+            _ if matches!(self.crash_test, CrashTestPhase::Checking { .. }) => {
+                waiting("is still running its `check`")
+            }
+            _ if self.plan.client.is_none() => Readiness::TakesNoRequests,
+            _ => Readiness::Ready,
+        }
     }
 
     pub(super) const fn is_stopped_by_action(&self) -> bool {

@@ -4,21 +4,19 @@
 //! A crash can cut a step short after the workload has printed a line. The check still gets that line, which is sound:
 //! the step's dropped writes were unsynced, because a sync only completes at the start of a step.
 
-use sim_core::{Duration, Time};
+use sim_core::Time;
 use sim_linux::{JobId, Termination};
 use sim_os::BuiltinFsEntry;
 
 use super::assertions::warn_unless_reached;
 use super::{ConfigError, Host, HostOutput, cannot_run};
 use crate::log::clipped;
+use crate::servers::config::CHECK_LIMIT;
 use crate::servers::node::plan::PRINTED_FILE;
 use crate::servers::{CHECKED, FINISHED, PRINTED};
 
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
-
-/// How long a check may take before it counts as stuck.
-const CHECK_LIMIT: Duration = Duration::from_secs(30);
 
 /// The progress of a crash test since the machine started.
 #[derive(Clone, Copy, PartialEq, Eq)]
