@@ -18,6 +18,7 @@ check_sql() {
     released_starter_passes sql
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 2
     violates balanced swarm.yaml --set 'config.env.ISOLATION=READ COMMITTED'
+    loses_commits
 }
 
 check_sdks() {

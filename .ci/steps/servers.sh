@@ -91,6 +91,24 @@ check_postgres() {
     violates linearizable swarm.yaml --set config.vars.synchronous_commit=off
 }
 
+# Runs in the starter `sql`. Without synchronous commits, most power cuts must be reported as a lost write.
+loses_commits() {
+    local seed losses=0
+    local sweep=(run swarm.yaml --out lost --set 'swarm=~' --set 'run={ for: 4s, seeds: 1 }')
+    expect_sim 0 '^PASSED' "${sweep[@]}" --set 'faults=[{ crash: n0, at: 2s, until: 2300ms }]'
+    # PostgreSQL flushes its log every 200 ms, so the power cuts are spread over one such period.
+    for seed in 0 1 2 3 4; do
+        if "$sim" "${sweep[@]}" --set config.vars.synchronous_commit=off --seeds "$seed..$((seed + 1))" \
+            --set "faults=[{ crash: n0, at: $((2000 + 40 * seed))ms, until: 2300ms }]" >"$scratch/report"; then
+            continue
+        fi
+        if grep -q '^FAILED' "$scratch/report" && grep -q 'lost write' "$scratch/report"; then
+            losses=$((losses + 1))
+        fi
+    done
+    show test "$losses" -ge 3
+}
+
 check_nats() {
     # Debian has no package of its library.
     local PATH=$clients/bin:$PATH
@@ -104,6 +122,7 @@ step_servers() {
     has_client_libraries || { skip "real servers: the libraries of their clients cannot be installed"; return; }
     lint_clients
     runs_linux_programs || { skip "real servers: this machine cannot run Linux programs"; return; }
+    sabotage_own_server
     with_server redis redis-server python3-redis
     is_nightly || return 0
     with_server etcd etcd-server python3

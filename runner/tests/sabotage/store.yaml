@@ -1,5 +1,5 @@
 about: >
-  Checks only safety, so it is up to the evidence rule to notice a store that does nothing.
+  Checks only safety, so it is up to the ending to notice a store that does nothing.
 protocol: maelstrom
 nodes: [n0]
 network: { latency: 1ms..5ms }
