@@ -108,12 +108,14 @@ fn a_passing_ending_is_brief_and_its_clients_can_be_selected() {
 #[test]
 fn the_scenario_of_a_seed_has_the_same_ending() {
     let sandbox = Sandbox::new();
-    sandbox.write(
-        "swarm.yaml",
-        "protocol: raft\nswarm: { extends: all, startup: 1s }\nrun: { chaos: 2s }\n",
-    );
-    // Only the first of these seeds checks liveness.
-    for (seed, section) in [("0", "startup: 1s, strict: true"), ("1", "enabled: false")] {
+    let swarm = "protocol: raft\nswarm: { extends: all, startup: 1s }\nrun: { chaos: 2s }\n";
+    // Seed 0 checks liveness, and seed 1 only safety.
+    for (seed, always, section) in [
+        ("0", "all", "startup: 1s, strict: true"),
+        ("1", "all", "enabled: false"),
+        ("1", "[all, durable]", "evidence: optional"),
+    ] {
+        sandbox.write("swarm.yaml", &format!("{swarm}expect: {{ always: {always} }}\n"));
         let replay = |file, option| sandbox.sim(&["replay", file, "--seed", seed, option]).out;
         let plan = replay("swarm.yaml", "--as-scenario");
         assert!(plan.contains(section), "{plan}");

@@ -28,6 +28,8 @@ pub fn is_not_durable(entry: &str) -> bool {
 pub struct EndingSettings {
     /// Whether the scenario has `run.ending`, which gives an ending even to runs that could go without one.
     pub is_written: bool,
+    /// Whether the scenario lists a property of the ending. Then every run that reaches its scheduled end has one.
+    pub is_listed: bool,
     /// Whether runs have no ending, because `run.ending.enabled` is `false`.
     pub is_disabled: bool,
     /// Whether a failure of the ending is a violation even if its property is not listed. This follows from
@@ -60,16 +62,15 @@ pub enum NeededNodes {
 }
 
 impl CompiledScenario {
-    /// Whether any run can have an ending. Those that `run.until` cuts short and the safety runs of in-process nodes
-    /// never do.
+    /// Whether any run can have an ending. Those that `run.until` cuts short never do, and the safety runs of
+    /// in-process nodes only do if it [is listed](EndingSettings::is_listed).
     pub fn has_ending(&self) -> bool {
         let (outline, expect) = (&self.outline, &self.outline.expect);
-        let is_requested =
-            self.ending.is_written || PROPERTIES.iter().any(|[name, _]| expect.judges(name));
+        let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
         // Such a scenario describes one particular run, whose requests may well be meant to fail.
         let is_exact =
             !expect.violated.is_empty() || !outline.schedule.is_empty() || !self.asks.is_empty();
-        !self.ending.is_disabled && !self.is_evidence_optional && (is_requested || !is_exact)
+        !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
     }
 
     /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or

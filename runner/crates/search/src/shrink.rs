@@ -516,6 +516,9 @@ fn expect_only_the_property(search: &mut Shrinker<'_>) {
         None => map([("always", list(vec![scalar(property)]))]),
     };
     alone.set("schedule", expect.get("schedule").cloned());
+    if search.oracle.preconditions.keeps_ending {
+        alone.set("evidence", expect.get("evidence").cloned());
+    }
     let mut alone = search.best.with("expect", Some(alone));
     // Remove the expected results from the script, because they may depend on a request that the shrinker removes
     // later. There are two exceptions. Keep them if the failure is itself an unexpected result. Also keep them for

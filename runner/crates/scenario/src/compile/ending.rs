@@ -14,6 +14,7 @@ use crate::ending::{EndingSettings, NeededNodes, is_ending_property, is_not_dura
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
+use crate::vocabulary::ProtocolVocabulary;
 
 /// The invariant that no server ends by itself.
 const STAYS_UP: &str = "stays_up";
@@ -21,7 +22,7 @@ const STAYS_UP: &str = "stays_up";
 /// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
 pub(super) fn ending(
     diagnostics: &mut Diagnostics<'_>,
-    topology: &Topology,
+    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     document: &ScenarioDocument,
     expect: &ExpectedProperties,
     (model, preset): (&FaultModel, Option<&Preset>),
@@ -50,6 +51,7 @@ pub(super) fn ending(
     }
     EndingSettings {
         is_written: written.is_some(),
+        is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
         is_disabled: given(&spec.enabled) == Some(false),
         is_strict: must_be_strict || given(&spec.strict) == Some(true),
         allows_data_loss: listed_properties(document).any(is_not_durable)

@@ -60,9 +60,10 @@ pub(super) fn reduced_always(expect: &Node, property: &str) -> Node {
         let always = expect.get("always").or_else(|| expect.get("violated"));
         return always.cloned().unwrap_or_else(|| scalar("all"));
     }
-    let exception =
-        listed.into_iter().find(|it| property != builtin::DURABLE && is_not_durable(it));
-    list([property].into_iter().chain(exception).map(scalar).collect())
+    // Either entry decides whether the ending reads the data back.
+    let is_about_data = |entry: &&str| *entry == builtin::DURABLE || is_not_durable(entry);
+    let kept = listed.into_iter().find(is_about_data).filter(|_| property != builtin::DURABLE);
+    list([property].into_iter().chain(kept).map(scalar).collect())
 }
 
 /// Rewrites an `expect` section to expect a violation of `property` in the ending.
@@ -95,6 +96,7 @@ mod tests {
         assert_eq!(reduced("always: [all, durable]", "durable"), "[durable]");
         assert_eq!(reduced("always: [causal]", "durable"), "[causal]");
         assert_eq!(reduced("always: [all, not durable]", "causal"), "[causal, not durable]");
+        assert_eq!(reduced("always: [all, durable]", "causal"), "[causal, durable]");
         assert_eq!(reduced("always: all", "still_works"), "[still_works]");
     }
 }
