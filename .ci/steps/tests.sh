@@ -97,6 +97,11 @@ step_starters() {
     with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 
+# Every broken in-process system, with every workload and schedule. `tests` runs a sample.
+step_sabotage() {
+    with_oldest_rust cargo test --workspace --test sabotage -- --ignored --nocapture
+}
+
 # The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
 step_tokio() {
     # The starters and the tutorial have the same profile, and many of the same dependencies.

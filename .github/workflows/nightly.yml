@@ -33,6 +33,7 @@ jobs:
           - { step: learn }
           - { step: loader }
           - { step: starters }
+          - { step: sabotage }
           - { step: instructions }
           - { step: peers }
           - { step: tokio }

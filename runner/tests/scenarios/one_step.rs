@@ -6,6 +6,7 @@
 #![expect(clippy::disallowed_methods, reason = "CI selects the cases through the environment")]
 #![expect(clippy::print_stdout, reason = "the log of CI lists the cases that did not pass")]
 
+mod common_steps;
 mod steps;
 
 use std::collections::BTreeSet;
@@ -96,12 +97,8 @@ impl Case<'_> {
         let run = |arguments: &[&str]| -> Output {
             let mut command = sim();
             command.current_dir(&folder).args(arguments).arg("all.yaml");
-            for step in &self.steps {
-                command.arg(format!("--set={step}"));
-                if let Some(Ok(size)) = step.strip_prefix("nodes=").map(str::parse::<u32>) {
-                    command.arg(format!("--set=swarm.node_count=[{size}]"));
-                }
-            }
+            let overrides = self.steps.iter().flat_map(|step| common_steps::overrides(step));
+            command.args(overrides.map(|it| format!("--set={it}")));
             command.output().expect("sim runs")
         };
         let output = run(&["run", "--seeds", SEEDS, "--fail-fast", "--jobs=1", "--out=out"]);

@@ -4,17 +4,14 @@ use std::fs;
 
 use serde_json::Value;
 use sim_core::engine::ProtocolMetadata;
-use sim_core::subject::{FaultClass, NameKind};
+use sim_core::subject::NameKind;
 use sim_core::time::Duration;
+
+use super::common_steps::{self, scaled};
 
 /// Returns each step as an override of the form `key=value`.
 pub(super) fn of(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
-    let sizes = [1, 2, 4, 9].map(|size| format!("nodes={size}"));
-    sizes.into_iter().chain(settings(facts, schema)).chain(common_keys(facts)).collect()
-}
-
-fn scaled(time: Duration, percent: u64) -> Duration {
-    Duration::from_nanos(time.as_nanos() / 100 * percent)
+    [common_steps::of(facts), settings(facts, schema)].concat()
 }
 
 fn settings(facts: &ProtocolMetadata, schema: &Value) -> Vec<String> {
@@ -71,60 +68,4 @@ fn values(key: &str, shape: &Value, default: &str) -> Vec<String> {
         }
     };
     pair.map(String::from).into()
-}
-
-/// Returns the steps that apply to any protocol, without the faults that this one does not claim to tolerate.
-fn common_keys(facts: &ProtocolMetadata) -> Vec<String> {
-    let model = &facts.fault_model;
-    // These are milliseconds under the default fault model.
-    let time = |percent| scaled(model.latency, percent);
-    let mut steps = vec![
-        format!("network.latency={}", time(1)),
-        format!("network.latency={}..{}", time(20), time(40)),
-        format!("network.latency={}..{}", time(200), time(400)),
-        format!("run.chaos={}", time(2_000)),
-        format!("run.chaos={}", time(20_000)),
-        format!("run.calm={}", time(1_000)),
-        format!("run.calm={}", scaled(model.recovery_or_default(), 800)),
-    ];
-    let fixed = [
-        "network.loss=0%",
-        "network.duplicate=0%",
-        "network.reorder=0%",
-        "network.ordered=true",
-        "disk.fsync=0s",
-        "disk.fsync=15ms",
-        "disk.fsync=300ms",
-        "disk.lose_unsynced=100%",
-        "disk.torn_write=0%",
-        "clock.skew=0s",
-        "clock.drift=0ppm",
-        "expect.always=all",
-    ];
-    steps.extend(fixed.map(String::from));
-    let faults = [
-        (FaultClass::MessageLoss, "network.loss=1%"),
-        (FaultClass::Duplication, "network.duplicate=10%"),
-        (FaultClass::Reordering, "network.reorder=30%"),
-        (FaultClass::Restarts, "disk.torn_write=100%"),
-    ];
-    steps.extend(faults.iter().filter(|it| model.tolerates(it.0)).map(|it| it.1.to_owned()));
-    if facts.operations.is_empty() {
-        return steps;
-    }
-    let rate = if model.latency > Duration::from_secs(1) { "20/h" } else { "20/s" };
-    steps.extend(["count=1", "count=12", "keys=1", "keys=100"].map(|it| format!("clients.{it}")));
-    steps.extend([
-        format!("clients.rate={rate}"),
-        format!("clients.think={}", time(10)),
-        format!("clients.think={}", time(500)),
-        format!("clients.timeout={}", scaled(model.timeout_or_default(), 400)),
-        format!("clients.retry={}", time(600)),
-        format!("clients.from={}", time(2_000)),
-        format!("clients.until={}", time(28_000)),
-    ]);
-    if !model.unguaranteed.contains(&"reply") {
-        steps.push(format!("expect.eventually.reply={}", scaled(model.recovery_or_default(), 500)));
-    }
-    steps
 }
