@@ -1,7 +1,7 @@
 //! Breaks the systems that `sim new` generates, and tests that their own scenarios notice.
 //!
 //! `.ci/steps/sabotage.sh` does the same for programs and real servers, and `runner/tokio/examples/tests/sabotage.rs` for
-//! the tokio starter.
+//! the tokio starter. `protocols/workloads/tests/sabotage` tries more sabotages and faults without building a crate.
 
 use std::fs;
 use std::path::Path;
@@ -65,12 +65,14 @@ impl Starter {
         CommandOutput::run(&mut command)
     }
 
+    /// `stuck_code` is the exit code for a system that does not answer. Losing data is always a violation.
     #[track_caller]
-    fn passes_only_intact(&self, arguments: &[&str], sabotages: &[&str]) {
+    fn passes_only_intact(&self, arguments: &[&str], sabotages: &[&str], stuck_code: i32) {
         self.sweep("intact", arguments).assert_code(0);
         for sabotage in sabotages {
             let output = self.sweep(sabotage, arguments);
-            assert!(matches!(output.code, Some(1 | 3)), "{sabotage}: {}", output.out);
+            let code = if *sabotage == "forgets" { 1 } else { stuck_code };
+            assert_eq!(output.code, Some(code), "{sabotage}: {}", output.out);
         }
     }
 }
@@ -88,8 +90,8 @@ fn a_broken_state_machine_does_not_pass() {
         ),
     ];
     let starter = Starter::build("broken_bank", &[], "bank.rs", &insertions);
-    starter.passes_only_intact(&["lossy"], &SABOTAGES);
-    starter.passes_only_intact(&["swarm"], &SABOTAGES);
+    starter.passes_only_intact(&["lossy"], &SABOTAGES, 1);
+    starter.passes_only_intact(&["swarm"], &SABOTAGES, 1);
 }
 
 #[test]
@@ -105,8 +107,8 @@ fn a_broken_async_node_does_not_pass() {
         ),
     ];
     let starter = Starter::build("broken_async_bank", &["--async"], "bank.rs", &insertions);
-    starter.passes_only_intact(&["lossy"], &SABOTAGES);
-    starter.passes_only_intact(&["swarm"], &SABOTAGES);
+    starter.passes_only_intact(&["lossy"], &SABOTAGES, 1);
+    starter.passes_only_intact(&["swarm"], &SABOTAGES, 1);
 }
 
 #[test]
@@ -123,11 +125,11 @@ fn a_broken_register_does_not_pass_even_if_only_safety_is_checked() {
     let starter =
         Starter::build("broken_register", &["--workload=register"], "main.rs", &insertions);
     let sabotages = [&SABOTAGES[..], &["reads_fail"]].concat();
-    starter.passes_only_intact(&["swarm"], &sabotages);
+    starter.passes_only_intact(&["swarm"], &sabotages, 1);
     starter.sandbox.write(
         "broken_register/safety.yaml",
         "protocol: broken_register\nnodes: [A, B]\nnetwork: { latency: 5ms }\nclients: { count: 2, think: 100ms }\n\
          faults: [{ crash: A, at: 1s, until: 2s }]\nrun: { for: 9s }\nexpect: { always: [linearizable] }\n",
     );
-    starter.passes_only_intact(&["safety.yaml"], &sabotages);
+    starter.passes_only_intact(&["safety.yaml"], &sabotages, 3);
 }

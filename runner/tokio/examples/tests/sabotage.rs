@@ -5,6 +5,7 @@ mod client;
 #[path = "../../../examples/service/service.rs"]
 mod service;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::pending;
 use std::io;
 use std::panic::catch_unwind;
@@ -15,13 +16,14 @@ use sim_core::files::FileOperation;
 use sim_core::process::{Node, Process, Program};
 use sim_core::protocol::StorageFormat;
 use sim_core::subject::{OperationsOf, Property, Subject};
-use sim_core::{Duration, NodeId};
-use sim_protocol_parts::kv::{self, Command, Kv, Output};
+use sim_core::{Duration, NodeId, RequestId};
+use sim_protocol_parts::kv::{self, Command, Key, Kv, Output};
 use sim_runner::Catalogue;
 use sim_tokio::{Packet, clients};
 use tokio::fs;
 
 const CLIENT: NodeId = NodeId(1);
+const SPARE: NodeId = NodeId(2);
 
 #[derive(Clone, Copy, Default, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -33,6 +35,16 @@ enum Sabotage {
     HangsAfterRestart,
     StopsHalfway,
     Forgets,
+    /// A third node never responds, while the service itself works.
+    DeadNode,
+    DeadKey,
+    /// The service hangs after one restart in twenty.
+    HangsRarely,
+    /// Each request gets a key of its own, so it sees no other request's write.
+    StoresNothing,
+    /// Recovery drops the last write of one key.
+    DropsCommit,
+    IgnoresRetries,
 }
 
 #[derive(Clone, Default, Debug, Deserialize)]
@@ -48,9 +60,41 @@ async fn serve(node: &Node<SabotagedService>) -> io::Result<()> {
         Sabotage::WritesFail => fs::create_dir_all("values.new").await?,
         Sabotage::HangsAfterRestart if node.has_crashed() => pending().await,
         Sabotage::Forgets => drop(fs::remove_file("values").await),
+        Sabotage::HangsRarely if node.has_crashed() && node.choose(20) == 0 => pending().await,
+        Sabotage::DropsCommit if node.has_crashed() => {
+            let mut values: BTreeMap<String, u64> =
+                serde_json::from_slice(&fs::read("values").await?)?;
+            values.pop_first();
+            fs::write("values", serde_json::to_vec(&values)?).await?;
+        }
         _ => {}
     }
     service::serve(None).await
+}
+
+fn with_private_key(id: RequestId, mut command: Command) -> Command {
+    let (Command::Get { key }
+    | Command::Put { key, .. }
+    | Command::Delete { key }
+    | Command::CompareAndSet { key, .. }) = &mut command;
+    *key = Key(id.client.0 * 10_000 + id.number);
+    command
+}
+
+/// Replaces `clients::answer`, which would answer a retry with the stored reply.
+async fn answer_only_once(node: &Node<SabotagedService>) -> io::Result<()> {
+    let (http, mut seen) = (reqwest::Client::new(), BTreeSet::new());
+    loop {
+        let (id, command) = node.request().await;
+        if seen.insert(id) {
+            let (node, reply) = (node.clone(), client::send(http.clone(), command));
+            sim_tokio::task::spawn_local(async move {
+                if let Some(reply) = reply.await {
+                    node.reply(id, reply);
+                }
+            });
+        }
+    }
 }
 
 impl Program for SabotagedService {
@@ -64,12 +108,22 @@ impl Program for SabotagedService {
 
     async fn run(node: Node<Self>) {
         let program = async {
+            match (node.config().sabotage, node.me()) {
+                (Sabotage::DeadNode, SPARE) => return pending().await,
+                (Sabotage::IgnoresRetries, CLIENT) => return answer_only_once(&node).await,
+                _ => {}
+            }
             let (http, this) = (reqwest::Client::new(), node.clone());
             let started = node.wall();
-            let send = move |_, command| {
+            let send = move |id, command| {
+                let command = match this.config().sabotage {
+                    Sabotage::StoresNothing => with_private_key(id, command),
+                    _ => command,
+                };
                 let is_lost = match this.config().sabotage {
                     Sabotage::ReadsFail => matches!(command, Command::Get { .. }),
                     Sabotage::StopsHalfway => this.wall().since(started) > Duration::from_secs(5),
+                    Sabotage::DeadKey => command.key() == Key(0),
                     _ => false,
                 };
                 let reply = client::send(http.clone(), command);
@@ -78,7 +132,8 @@ impl Program for SabotagedService {
             clients::answer(&node, |_| CLIENT, send);
             if node.me() == CLIENT { pending().await } else { serve(&node).await }
         };
-        sim_tokio::run(node.clone(), &["service", "client"], program).await.unwrap();
+        let hosts = &["service", "client", "spare"][..=node.peers().len()];
+        sim_tokio::run(node.clone(), hosts, program).await.unwrap();
     }
 }
 
@@ -93,9 +148,9 @@ impl Subject for SabotagedService {
         &[Property::of_the_history("linearizable", Self::PROMISE, Kv::linearizable)];
 }
 
-/// Asserts that a scenario of the starter passes only with the intact service. `verdict` is how the report begins for a
-/// service that does not answer.
-fn passes_only_intact(scenario: &str, overrides: &[&str], verdict: &str) {
+/// Asserts that a scenario of the starter passes with the intact service. Each sabotage is paired with a text that its
+/// report must contain instead.
+fn passes_only_intact(scenario: &str, overrides: &[&str], sabotages: &[(&str, &str)]) {
     let sweep = |sabotage: &str| {
         sim_runner::assert_passes(
             &Catalogue::empty().with::<SabotagedService>(),
@@ -104,30 +159,76 @@ fn passes_only_intact(scenario: &str, overrides: &[&str], verdict: &str) {
         );
     };
     sweep("intact");
-    for (sabotage, verdict) in [
-        ("writes_fail", verdict),
-        ("reads_fail", verdict),
-        ("hangs_after_restart", verdict),
-        ("stops_halfway", verdict),
-        ("forgets", "FAILED: linearizable"),
-    ] {
+    for (sabotage, verdict) in sabotages {
         let panic = catch_unwind(|| sweep(sabotage)).expect_err(sabotage);
         let report = panic.downcast_ref::<String>().unwrap();
         assert!(report.contains(verdict), "{sabotage}: {report}");
     }
 }
 
+/// Returns the sabotages that any of the starter's scenarios exposes. `stuck` is the verdict for a service that does
+/// not answer.
+fn common_sabotages(stuck: &str) -> [(&str, &str); 7] {
+    [
+        ("writes_fail", stuck),
+        ("reads_fail", stuck),
+        ("hangs_after_restart", stuck),
+        ("stops_halfway", stuck),
+        ("dead_key", stuck),
+        ("forgets", LOSES_DATA),
+        ("stores_nothing", LOSES_DATA),
+    ]
+}
+
+const LOSES_DATA: &str = "FAILED: linearizable";
+const ONLY_SAFETY: &str = "expect={ always: [linearizable] }";
+
 #[test]
 fn a_broken_service_fails_under_planned_faults() {
-    passes_only_intact("faults", &["run.seeds=0..2"], "FAILED: reply");
+    passes_only_intact("faults", &["run.seeds=0..2"], &common_sabotages("FAILED: reply"));
 }
 
 #[test]
 fn a_broken_service_fails_under_random_faults() {
-    passes_only_intact("swarm", &["run.seeds=0..6"], "FAILED: reply");
+    passes_only_intact("swarm", &["run.seeds=0..6"], &common_sabotages("FAILED: reply"));
 }
 
 #[test]
 fn a_broken_service_does_not_pass_if_only_safety_is_checked() {
-    passes_only_intact("faults", &["run.seeds=0..2", "expect.eventually=~"], "INCONCLUSIVE");
+    passes_only_intact(
+        "faults",
+        &["run.seeds=0..2", ONLY_SAFETY],
+        &common_sabotages("INCONCLUSIVE"),
+    );
+}
+
+#[test]
+fn a_dead_node_among_live_ones_fails() {
+    let overrides = ["run.seeds=0..1", "nodes=[service, client, spare]"];
+    passes_only_intact("faults", &overrides, &[("dead_node", "FAILED")]);
+}
+
+#[test]
+fn a_service_that_ignores_retries_does_not_pass() {
+    let overrides =
+        ["run.seeds=0..1", ONLY_SAFETY, "faults=[{ link: all, loss: 10%, at: 1s, until: 4s }]"];
+    passes_only_intact("faults", &overrides, &[("ignores_retries", "INCONCLUSIVE")]);
+}
+
+#[test]
+fn a_bad_recovery_after_the_last_request_does_not_pass() {
+    let overrides = |seeds| {
+        [
+            seeds,
+            ONLY_SAFETY,
+            "clients.until=400ms",
+            "faults=[{ crash: service, at: 4s, until: 5s }]",
+        ]
+    };
+    passes_only_intact("faults", &overrides("run.seeds=0..2"), &[("drops_commit", LOSES_DATA)]);
+    passes_only_intact(
+        "faults",
+        &overrides("run.seeds=0..80"),
+        &[("hangs_rarely", "INCONCLUSIVE")],
+    );
 }
