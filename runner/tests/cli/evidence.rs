@@ -43,24 +43,10 @@ fn reads_must_observe_writes() {
 }
 
 #[test]
-fn answers_are_required_only_while_a_quorum_remains_and_clients_send() {
-    assert_lacks(&[A_DIES], 0, &[]);
-    assert_lacks(&[A_DIES, ONE_CANDIDATE], 3, &["stopped_answering"]);
-    assert_lacks(&[A_DIES, ONE_CANDIDATE, "--set=clients.until=2s"], 0, &["recovery_not_tested"]);
-    assert_lacks(&["--set=faults=[{ crash: 'A,B', at: 3s }]"], 0, &["recovery_not_tested"]);
-}
-
-#[test]
 fn runs_in_which_the_nodes_only_start_do_not_pass() {
     let flags = ["--set=clients=~", "--set=expect.always=[one_leader_per_term]", "--for=1ms"];
     let output = run(&Sandbox::new(), &flags).assert_code(3);
     assert!(output.words().contains("make the runs longer"), "{}", output.out);
-}
-
-#[test]
-fn an_overloaded_system_may_stop_answering() {
-    let load = ["--set=clients.rate=60/s", "--set=clients.keys=1", "--set=disk.fsync=20ms"];
-    assert_lacks(&load, 0, &["overloaded"]);
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod backups;
 mod budgets;
 mod checks;
 mod checks_in_depth;
+mod ending;
 mod ending_scenarios;
 mod evidence;
 mod explains;
