@@ -248,8 +248,12 @@ impl SweepSummary {
                 "{name} was never checked, because no run reached the coverage point `{point}`"
             )));
         }
-        let no_occasion = self.unchecked.why_no_occasion(property);
-        let lacks_ending = ending::PROPERTIES.contains(&property) && no_occasion.is_none();
+        let is_of_ending = ending::PROPERTIES.contains(&property);
+        let no_occasion = match is_of_ending {
+            true => self.unchecked.first_without_violation(property).map(|group| &*group.text),
+            false => self.unchecked.why_no_occasion(property),
+        };
+        let lacks_ending = is_of_ending && no_occasion.is_none();
         CheckStatus::NotChecked(match kind {
             ExpectationKind::Sometimes if self.has_only_failed_attempts(property) => {
                 NoProgress.with_text(format!("`{name}` was not tested"))

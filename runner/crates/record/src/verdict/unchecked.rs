@@ -111,6 +111,11 @@ impl UncheckedTally {
         self.reasons.get(property).map_or(&[], Vec::as_slice)
     }
 
+    /// The first runs that did not check `property` although they had no violation.
+    pub(crate) fn first_without_violation(&self, property: &str) -> Option<&UncheckedRuns> {
+        self.of(property).iter().find(|group| group.kind != OtherViolation)
+    }
+
     /// Why the first run that gave no occasion to check `property` did not.
     pub(crate) fn why_no_occasion(&self, property: &str) -> Option<&str> {
         Some(&self.of(property).iter().find(|group| group.kind == NothingToCheck)?.text)
@@ -184,7 +189,7 @@ impl SweepSummary {
         {
             return CheckStatus::Held;
         }
-        let first = self.unchecked.of(property).iter().find(|group| group.kind != OtherViolation);
+        let first = self.unchecked.first_without_violation(property);
         CheckStatus::NotChecked(NotCheckedUnderFaults.with_text(format!(
             "{} was checked in no run with a fault; leave more time and requests after the faults, or run more seeds{}",
             self.renames().property(property),
