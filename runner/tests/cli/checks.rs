@@ -71,7 +71,8 @@ fn a_history_is_the_same_in_every_notation() {
     let found = check(STALE, &["--json"]).assert_code(1);
     let found: Value = serde_json::from_str(&found.out).expect("the output is valid JSON");
     assert_eq!((&found["verdict"], &found["keeps"]), (&"violated".into(), &"sequential".into()));
-    assert_eq!(found["violating"][1]["line"], 6);
+    assert_eq!(found["violating"][0]["line"], 1);
+    assert_eq!(found["violating"][2]["line"], 6);
     assert!(check(STALE, &["--consistency", "sequential"]).assert_code(0).err.is_empty());
 }
 

@@ -6,7 +6,7 @@ use super::sandbox::Sandbox;
 
 /// Checks calls that run one after another. Each is written as `PROCESS FUNCTION VALUE > TYPE`, where more fields may
 /// follow the type.
-fn check(calls: &str, arguments: &[&str]) -> Value {
+pub(crate) fn check(calls: &str, arguments: &[&str]) -> Value {
     let mut text = String::new();
     for call in calls.split_terminator("; ") {
         let (call, end) = call.split_once(" > ").unwrap_or((call, "ok"));
@@ -18,8 +18,13 @@ fn check(calls: &str, arguments: &[&str]) -> Value {
                 &format!("{{:process {process} :f :{function} :value {value} :type :{kind}}}\n");
         }
     }
+    check_text(&text, arguments)
+}
+
+/// Returns the JSON report on a file that contains `text`.
+pub(crate) fn check_text(text: &str, arguments: &[&str]) -> Value {
     let sandbox = Sandbox::new();
-    sandbox.write("history.edn", &text);
+    sandbox.write("history.edn", text);
     let output = sandbox.sim(&[&["check", "history.edn", "--json"], arguments].concat());
     serde_json::from_str(&output.out).expect("the output is JSON")
 }

@@ -18,6 +18,7 @@ const ONE_CANDIDATE: &str = "--set=nodes=[A, { name: B, config: { election_timeo
                              { name: C, config: { election_timeout: 90s..99s } }]";
 const A_DIES: &str = "--set=faults=[{ crash: A, at: 3s }]";
 const TOO_MANY_KEYS: &str = "--set=clients.keys=1_000_000";
+const NO_ENDING: &str = "--set=run.ending={ enabled: false }";
 
 fn run(sandbox: &Sandbox, flags: &[&str]) -> CommandOutput {
     sandbox.write("s.yaml", SCENARIO);
@@ -37,9 +38,10 @@ fn assert_lacks(flags: &[&str], code: i32, expected: &[&str]) {
 #[test]
 fn reads_must_observe_writes() {
     assert_lacks(&[], 0, &[]);
-    assert_lacks(&[TOO_MANY_KEYS], 3, &["no_write_observed"]);
+    assert_lacks(&[TOO_MANY_KEYS], 0, &[]);
+    assert_lacks(&[TOO_MANY_KEYS, NO_ENDING], 3, &["no_write_observed"]);
     assert_lacks(&["--set=clients.mix={ cas: 1, get: 1 }"], 3, &["no_write_succeeded"]);
-    assert_lacks(&["--set=clients.mix={ put: 1 }"], 0, &["only_writes"]);
+    assert_lacks(&["--set=clients.mix={ put: 1 }", NO_ENDING], 0, &["only_writes"]);
 }
 
 #[test]
@@ -133,7 +135,12 @@ fn nodes_without_clients_must_communicate() {
     let run = |flags: &[&str]| sandbox.sim(&[&["run", "s.yaml"], flags].concat());
     run(&[swarm]).assert_code(0);
     let lost = "--set=network.links={ 'A -> B': { loss: 100% }, 'B -> A': { loss: 100% } }";
-    assert!(run(&[swarm, lost]).assert_code(3).words().contains("no message was delivered"));
+    assert!(
+        run(&[swarm, lost])
+            .assert_code(3)
+            .words()
+            .contains("no message between nodes was delivered")
+    );
     assert_eq!(
         sandbox.json("results/s/summary.json")["missing_evidence"][0]["kind"],
         "no_message_delivered"
@@ -142,9 +149,18 @@ fn nodes_without_clients_must_communicate() {
         run(&[lost, "--set=run={ for: 6s, seeds: 4 }"])
             .assert_code(0)
             .words()
-            .contains("no message was delivered")
+            .contains("no message between nodes was delivered")
     );
     run(&[swarm, lost, "--set=expect.evidence=optional"]).assert_code(0);
     let idle = "--set=config.election_timeout=90s..99s";
     assert!(run(&[swarm, idle]).assert_code(3).words().contains("no node sent a message"));
+}
+
+#[test]
+fn a_sweep_reports_what_it_verified() {
+    let sandbox = Sandbox::new();
+    let output = run(&sandbox, &[]).assert_code(0);
+    assert!(output.words().contains("verified linearizable: at least "), "{}", output.out);
+    let summary = sandbox.json("results/s/summary.json");
+    assert!(summary["verified"]["linearizable"]["observed_writes"].as_u64() > Some(4), "{summary}");
 }

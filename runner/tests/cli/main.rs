@@ -6,6 +6,7 @@ mod anywhere;
 mod applications;
 mod backups;
 mod budgets;
+mod check_evidence;
 mod checks;
 mod checks_in_depth;
 mod ending;

@@ -1,6 +1,6 @@
 //! Tests the algorithms that the checker uses for a model that describes its operations as register accesses.
 
-use sim_core::check::linearizable::RegisterAccess;
+use sim_core::check::linearizable::{RegisterAccess, judge};
 
 use super::randomised::{HistoryParameters, XorShiftRng, random_with};
 use super::*;
@@ -186,4 +186,24 @@ fn pending_operations_do_not_fill_the_explanation() {
     let verdict = Checker::<DescribedRegister>::new(1_000).check(&history);
     let Verdict::Violated(found) = verdict else { panic!("{verdict:?}") };
     assert!(found.window.len() <= 4 && found.window.contains(&found.stuck), "{found}");
+}
+
+#[test]
+fn a_write_counts_once_if_another_operation_observes_it() {
+    for (text, expected) in [
+        ("1..2 c1 put x 1 ok\n3..4 c1 put x 2 ok\n5..6 c2 get x 2\n7..8 c2 get x 2", 1),
+        ("1..2 c1 put x 1 ok\n3..4 c1 delete x ok\n5..6 c2 get x nil", 0),
+        ("1..2 c1 put x 1 ok\n3..4 c2 get y nil", 0),
+    ] {
+        let (mut checker, history) = (judge::<DescribedRegister>(), history(text));
+        checker.evaluate(&history);
+        assert_eq!(checker.verified(&history).unwrap().observed_writes, expected, "{text}");
+    }
+}
+
+#[test]
+fn the_evidence_of_a_stale_read_includes_the_write_that_it_returned() {
+    let history = history("1..2 c1 put x 1 ok\n3..4 c1 put x 2 ok\n5..6 c2 get x 1");
+    let result = judge::<DescribedRegister>().evaluate(&history);
+    assert!(format!("{result:?}").contains("3 operations conflict"), "{result:?}");
 }

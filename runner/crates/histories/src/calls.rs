@@ -179,6 +179,11 @@ impl Call {
         self.outcome == Outcome::Ok
     }
 
+    /// Whether the call succeeded, and its condition, if it has one, was met.
+    pub(crate) fn took_effect(&self) -> bool {
+        self.is_ok() && !matches!(self.body, CallBody::One { result: CallResult::Declined, .. })
+    }
+
     pub(crate) const fn fate(&self) -> CommitStatus {
         match self.outcome {
             Outcome::Ok => CommitStatus::Committed,

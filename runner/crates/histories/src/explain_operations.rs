@@ -2,6 +2,7 @@
 
 use sim_core::check::linearizable::Counterexample;
 
+use super::explain_register::{EarlierWrites, precedes};
 use super::model::Model;
 use super::symbols::Symbol;
 use super::verdict::ViolationExplanation;
@@ -17,6 +18,7 @@ impl ViolationExplanation {
         proof: Option<Vec<usize>>,
     ) -> Self {
         let window = || found.window.iter().map(|entry| entry.id.number as usize).collect();
+        let is_subset = proof.is_some();
         let mut indexes: Vec<usize> = proof.unwrap_or_else(window);
         indexes.dedup();
         let stuck = found.stuck.id.number as usize;
@@ -25,14 +27,34 @@ impl ViolationExplanation {
         states.sort();
         states.dedup();
         let call = &history.calls[stuck];
+        let writes =
+            (model == Model::CasRegister).then(|| EarlierWrites::of(history, stuck)).flatten();
+        if let Some(source) = writes.as_ref().and_then(EarlierWrites::source)
+            && let Err(place) = indexes.binary_search(&source)
+        {
+            indexes.insert(place, source);
+        }
+        // The search only reports a sample of the states. A lock has just one state in which a call is impossible.
+        let mut is_complete = model == Model::Mutex || history.is_sequential_until(call, name);
+        if let Some(values) = writes.as_ref().and_then(EarlierWrites::possible_values)
+            && (1..=LISTED_VALUES).contains(&values.len())
+        {
+            states = values.into_iter().map(|value| history.symbols.show(value)).collect();
+            is_complete = true;
+        } else if is_subset && model != Model::Mutex {
+            // These states lack the elements that were left out of the proof.
+            states.clear();
+        }
+        let is_stale = history.function(call) != "cas" && writes.is_some_and(|it| it.is_stale());
+        let anomaly = if is_stale { "stale read" } else { "these operations fit in no order" };
         let because = format!(
             "`{}` ({}) is impossible: {}",
             history.describe(call, &indexes),
             history.returned_at(call),
-            history.possible_states(call, (model, name), &states)
+            history.possible_states(call, (model, name), &states, is_complete)
         );
         let stuck = indexes.iter().position(|it| *it == stuck);
-        history.explanation("these operations fit in no order", name, indexes, stuck, because)
+        history.explanation(anomaly, name, indexes, stuck, because)
     }
 
     /// Explains a read that returned a value which was either never written, or written only by a failed operation.
@@ -113,13 +135,23 @@ impl RecordedHistory {
         self.location(call.last_line())
     }
 
+    /// Whether the calls on `object` that began before `last` returned have only one possible order and outcome.
+    fn is_sequential_until(&self, last: &Call, object: Symbol) -> bool {
+        let earlier = self.calls.iter().take_while(|call| call.invoked < last.open().end);
+        earlier
+            .filter(|call| call.outcome != Outcome::Failed)
+            .filter(|call| self.decode_single(call).is_ok_and(|single| single.object == object))
+            .is_sorted_by(|first, second| precedes(first, second))
+    }
+
     /// Describes the states that the object could have been in. If a state is too long to print, describes only how it
-    /// differs from the call's result.
+    /// differs from the call's result. Unless the list of states is complete, the first serves as an example.
     fn possible_states(
         &self,
         call: &Call,
         (model, name): (Model, Symbol),
         states: &[String],
+        is_complete: bool,
     ) -> String {
         let (kind, verb) = match model {
             Model::CasRegister => ("register", "held"),
@@ -137,9 +169,12 @@ impl RecordedHistory {
             Ok(CallResult::Value(found)) => found,
             _ => Symbol::NIL,
         };
-        if states.is_empty() {
-            return format!("no order of the earlier operations on {object} allows it");
-        }
+        let no_order = format!("no order of the earlier operations on {object} allows it");
+        let (object, states) = match states {
+            [] => return no_order,
+            _ if is_complete => (object, states),
+            _ => (format!("{no_order}; in one such order, the {kind}"), &states[..1]),
+        };
         if let [state] = states
             && state.chars().count() > LONG
         {
@@ -156,9 +191,13 @@ impl RecordedHistory {
             }
         }
         let states: Vec<String> = states.iter().map(|state| clipped(state)).collect();
-        format!("{object} must have {verb} {} at that point", states.join(" or "))
+        let mood = if is_complete { "must" } else { "would" };
+        format!("{object} {mood} have {verb} {} at that point", states.join(" or "))
     }
 }
+
+/// The maximum number of possible values of a register to list.
+const LISTED_VALUES: usize = 8;
 
 /// Strings up to this length are shown in full.
 const LONG: usize = 120;

@@ -25,6 +25,7 @@ struct EventFields {
     index: Option<usize>,
     time: Option<usize>,
     error: Option<usize>,
+    node: Option<usize>,
     check: Option<usize>,
     mark: Option<CallAnnotation>,
 }
@@ -67,6 +68,11 @@ impl JepsenParser {
         // Skip the events of Jepsen's fault injector (the "nemesis"), because they are not client operations.
         if named.is_some_and(|node| is_nemesis(&text[form.span(node)])) {
             self.builder.has_faults = true;
+            if let Some(function) = fields.function {
+                let time = fields.time.and_then(|node| self.time(form, node, text).ok());
+                let function = String::from_utf8_lossy(word(&text[form.span(function)]));
+                self.builder.faults.apply(&function, time);
+            }
             return Ok(());
         }
         let process = named.map(|node| ProcessName {
@@ -109,7 +115,8 @@ impl JepsenParser {
             fields.error.is_some_and(|node| is_missing_key(&text[form.span(node)]));
         let mark = fields.mark.unwrap_or(CallAnnotation::None);
         let error = fields.error.map_or(Symbol::NIL, |it| self.builder.symbols.of(form, it, text));
-        let event = Event { process, kind, line, index, time, mark, error, body };
+        let node = fields.node.map_or(Symbol::NIL, |it| self.builder.symbols.of(form, it, text));
+        let event = Event { process, kind, line, index, time, mark, error, node, body };
         let add = self.builder.add(event);
         add.map_err(|(what, help)| ParseError::at(form.span(0), what, help))
     }
@@ -150,6 +157,7 @@ fn fields(form: &SyntaxTree, text: &[u8]) -> EventFields {
             b"key" => fields.key = value,
             b"index" => fields.index = value,
             b"error" => fields.error = value,
+            b"node" => fields.node = value,
             b"time" => fields.time = value,
             b"sim-check" => fields.check = value,
             b"final?" if value.is_some_and(|node| &text[form.span(node)] == b"true") => {

@@ -205,6 +205,8 @@ impl JsonLinesParser {
             outcome,
             mark,
             error: Symbol::NIL,
+            node: Symbol::NIL,
+            meets_fault: false,
             body,
         });
         self.moments.push([Some(invoked), ended]);

@@ -20,6 +20,7 @@
 //! - `unique_values`: detects repeated values, for the checkers that cannot handle them.
 //! - `verdict`: the result and its evidence. `explain_operations` and `explain_transactions` write the explanations.
 //! - `checking`: implements `sim check`, and reports the assumptions that it makes about an incomplete file.
+//! - `verified`: counts what a check verified. `answers`, `outages` and `nemesis` find the requests that stopped working.
 //! - `exported`: reads the metadata that `sim replay --export` adds to a history to specify how it should be checked.
 //!
 //! ```
@@ -35,16 +36,17 @@
 //! let mut history = sim_histories::read(file.as_bytes(), None).expect("a valid Jepsen history");
 //! let request = CheckRequest::about(&history).expect("reads and writes are known");
 //! let Verdict::Violated(found) = history.judge(&request).expect("the check applies") else { panic!() };
-//! assert_eq!(found.operations.len(), 2);
+//! assert_eq!(found.operations.len(), 3);
 //! ```
 
 #![forbid(unsafe_code)]
 
 mod accesses;
-mod activity;
+mod answers;
 mod calls;
 mod checking;
 mod explain_operations;
+mod explain_register;
 mod explain_transactions;
 mod exported;
 mod initial;
@@ -54,13 +56,16 @@ mod linearizability;
 mod log;
 mod minimise;
 mod model;
+mod nemesis;
 mod notation;
 mod objects;
 mod operations;
 mod order;
+mod outages;
 mod pairing;
 #[doc(hidden)]
 pub mod recorder;
+mod released;
 mod sessions;
 mod specification;
 mod stream;
@@ -71,13 +76,13 @@ mod transactions;
 mod unique_values;
 mod unsupported;
 mod verdict;
+mod verified;
 mod workloads;
 
 use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
-pub use self::activity::CallActivity;
 pub use self::checking::{
     Assumption, CheckReport, CheckSettings, ConsistencyGuarantee, inapplicable,
 };
@@ -86,6 +91,8 @@ pub use self::exported::NO_CHECK;
 use self::jepsen::JepsenParser;
 pub use self::model::Model;
 use self::notation::Notation;
+pub use self::outages::Outage;
+pub use self::released::CallActivity;
 #[doc(hidden)]
 pub use self::specification::Specified;
 pub use self::specification::{ErasedSpecification, Specification, Value};
@@ -227,6 +234,10 @@ pub(crate) struct Call {
     pub(crate) mark: CallAnnotation,
     /// The error that the file gives for a call that did not succeed, or `nil`.
     pub(crate) error: Symbol,
+    /// The node that the file names for the call, or `nil`.
+    pub(crate) node: Symbol,
+    /// Whether the call began or ended during a fault, or during the recovery from one.
+    pub(crate) meets_fault: bool,
     pub(crate) body: CallBody,
 }
 

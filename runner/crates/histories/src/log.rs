@@ -33,6 +33,10 @@ pub(super) fn read(mut stream: HistoryReader<'_>) -> Result<RecordedHistory, His
             }
             continue;
         };
+        if is_nemesis(fields.process.as_bytes()) {
+            builder.faults.apply(fields.function, None);
+            continue;
+        }
         let event = event(&mut builder, &mut form, &fields, number);
         if let Err((what, help)) = event.and_then(|event| builder.add(event)) {
             return Err(stream.error(ParseError::at(line, what, help)));
@@ -65,7 +69,7 @@ fn operation(line: &[u8]) -> Option<LogLine<'_>> {
         // Jepsen's checker, Knossos, also logs operations while it analyses the history. Ignore those lines, because
         // they are not in chronological order.
         let is_event = before.contains("jepsen.") || before.trim() == process;
-        if !is_event || is_nemesis(process.as_bytes()) || !after.starts_with(char::is_whitespace) {
+        if !is_event || !after.starts_with(char::is_whitespace) {
             return None;
         }
         let after = after.trim();
@@ -131,5 +135,5 @@ fn event(
         }
     }
     let (index, time, mark) = (None, None, CallAnnotation::None);
-    Ok(Event { process: Some(name), kind, line, index, time, mark, error, body })
+    Ok(Event { process: Some(name), kind, line, index, time, mark, error, node: Symbol::NIL, body })
 }

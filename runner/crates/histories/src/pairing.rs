@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::calls::CallError;
 use super::exported::ExportMetadata;
 use super::model::Model;
+use super::nemesis::ActiveFaults;
 use super::order::EventOrderingKeys;
 use super::symbols::{Symbol, SymbolTable};
 use super::{
@@ -24,6 +25,8 @@ pub(super) struct Event {
     pub(super) mark: CallAnnotation,
     /// The error that a completion reports, or `nil`.
     pub(super) error: Symbol,
+    /// The event's `:node`, or `nil`.
+    pub(super) node: Symbol,
     pub(super) body: CallBody,
 }
 
@@ -53,6 +56,7 @@ pub(super) struct HistoryBuilder {
     unnamed: Vec<usize>,
     has_invocations: bool,
     pub(super) has_faults: bool,
+    pub(super) faults: ActiveFaults,
     pub(super) has_missing_keys: bool,
     pub(super) metadata: ExportMetadata,
     tuples: KeyValueTupleDetector,
@@ -85,6 +89,7 @@ impl HistoryBuilder {
             unnamed: Vec::new(),
             has_invocations: false,
             has_faults: false,
+            faults: ActiveFaults::default(),
             has_missing_keys: false,
             metadata: ExportMetadata::default(),
             tuples: KeyValueTupleDetector::default(),
@@ -98,7 +103,8 @@ impl HistoryBuilder {
             Some(name) => self.process(name),
             None => self.unnamed(&event),
         };
-        let Event { kind, line, index, time, body, mark, error, .. } = event;
+        let Event { kind, line, index, time, body, mark, error, node, .. } = event;
+        let meets_fault = self.faults.affect(time);
         let ProcessState { name, is_number, open, .. } = self.processes[process as usize];
         if let Some(time) = time {
             let last = &mut self.processes[process as usize].last;
@@ -129,6 +135,8 @@ impl HistoryBuilder {
                     outcome,
                     mark,
                     error: Symbol::NIL,
+                    node,
+                    meets_fault,
                     body,
                 });
                 Ok(())
@@ -168,6 +176,10 @@ impl HistoryBuilder {
                 call.ended = Some(ended);
                 call.outcome = outcome;
                 call.error = error;
+                call.meets_fault |= meets_fault;
+                if node != Symbol::NIL {
+                    call.node = node;
+                }
                 if mark != CallAnnotation::None {
                     call.mark = mark;
                 }
@@ -205,6 +217,8 @@ impl HistoryBuilder {
                     outcome,
                     mark,
                     error,
+                    node,
+                    meets_fault,
                     body,
                 });
                 Ok(())

@@ -110,6 +110,7 @@ impl HistoryRecorder {
             time: None,
             mark: if is_final { CallAnnotation::Final } else { CallAnnotation::None },
             error: Symbol::NIL,
+            node: Symbol::NIL,
             body: self.body(payload, status.is_none_or(|it| it == CommitStatus::Committed)),
         };
         self.builder.add(event).map_err(|(what, help)| HistoryError::whole(what, help))

@@ -85,6 +85,8 @@ impl SessionHistoryBuilder {
                     outcome,
                     mark,
                     error: Symbol::NIL,
+                    node: Symbol::NIL,
+                    meets_fault: false,
                     body,
                 });
                 true

@@ -586,7 +586,7 @@ fn elements_of(
 }
 
 /// Parses a read such as `[[:r 1 5] [:r 2 nil]]` into (register, value) pairs.
-fn accesses(symbols: &SymbolTable, value: Symbol) -> Option<Vec<(u32, Option<u32>)>> {
+pub(crate) fn accesses(symbols: &SymbolTable, value: Symbol) -> Option<Vec<(u32, Option<u32>)>> {
     let read = |access: &Symbol| match symbols.items(*access)? {
         [kind, key, value] if matches!(symbols.written(*kind), ":r" | "\"r\"" | "r") => {
             Some((key.bits(), Some(*value).filter(|it| *it != Symbol::NIL).map(Symbol::bits)))
@@ -598,7 +598,10 @@ fn accesses(symbols: &SymbolTable, value: Symbol) -> Option<Vec<(u32, Option<u32
 }
 
 /// Parses account balances, given as either a map or a list.
-fn balances(symbols: &SymbolTable, value: Symbol) -> Result<Vec<(u32, Option<i64>)>, CallError> {
+pub(crate) fn balances(
+    symbols: &SymbolTable,
+    value: Symbol,
+) -> Result<Vec<(u32, Option<i64>)>, CallError> {
     let balance = |value: Symbol| match symbols.integer(value) {
         None if value != Symbol::NIL => {
             let what = format!("`read` returned the balance {}", symbols.brief(value));
@@ -620,7 +623,7 @@ fn balances(symbols: &SymbolTable, value: Symbol) -> Result<Vec<(u32, Option<i64
 }
 
 /// Parses a Kafka operation into the messages that it sent and the messages that it polled.
-fn messages(symbols: &SymbolTable, value: Symbol) -> Option<[Vec<Message>; 2]> {
+pub(crate) fn messages(symbols: &SymbolTable, value: Symbol) -> Option<[Vec<Message>; 2]> {
     let offset = |offset: Symbol| symbols.integer(offset).and_then(|it| u64::try_from(it).ok());
     let (mut sent, mut polled) = (Vec::new(), Vec::new());
     for access in symbols.items(value)? {

@@ -6,18 +6,19 @@ mod finals;
 mod leases;
 mod missed_write;
 mod queue;
-mod refused_cas;
 mod siblings;
 mod slots;
+mod verified;
 mod workloads;
 
 use serde_json::Value;
-use sim_core::check::{CheckLimits, HistoryChecker, HistoryVerdict};
+use sim_core::check::{CheckLimits, HistoryChecker, HistoryVerdict, Verified};
 use sim_core::history::{History, Outcome};
 use sim_core::report::{Evidence, PropertyResult};
 use sim_core::subject::{CheckerFactory, Property};
 use sim_histories::Consistency;
 
+use self::verified::VerifiedCounter;
 use crate::MaelstromSubject;
 use crate::answer::OperationResult;
 use crate::invariants::{
@@ -32,40 +33,40 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "well_formed",
             "every reply has the format that its request requires",
-            || from_rule(well_formed),
+            || from_rule(well_formed, verified::all_replies),
         ),
         Property::of_the_history("echoes", "every reply echoes its request (`echo` workload)", || {
-            check(workloads::echoes)
+            check(workloads::echoes, verified::echoes)
         }),
         Property::of_the_history(
             "unique_ids",
             "no identifier is generated twice (`unique-ids` workload)",
-            || check(workloads::unique_ids),
+            || check(workloads::unique_ids, verified::identifiers),
         ),
         Property::of_the_history(
             "all_delivered",
             "every message eventually reaches every node (`broadcast` workload)",
-            || final_state(workloads::all_delivered),
+            || final_state(workloads::all_delivered, verified::messages),
         ),
         Property::of_the_history(
             "all_elements",
             "every element eventually reaches every node (`g-set` workload)",
-            || final_state(workloads::all_elements),
+            || final_state(workloads::all_elements, verified::elements),
         ),
         Property::of_the_history(
             "right_sum",
             "the counter eventually equals the sum of all additions (`g-counter` and `pn-counter` workloads)",
-            || final_state(workloads::right_sum),
+            || final_state(workloads::right_sum, verified::counter),
         ),
         Property::of_the_history(
             "logs_keep_order",
             "logs never lose, duplicate or reorder messages (`kafka` workload)",
-            || final_state(workloads::logs_keep_order),
+            || final_state(workloads::logs_keep_order, verified::logs),
         ),
         Property::of_the_history(
             "linearizable",
             "every operation takes effect atomically between its request and its reply (`lin-kv` workload)",
-            || searching(workloads::linearizable),
+            || searching(workloads::linearizable, verified::registers),
         ),
         Property::of_the_history(
             "strict_serializable",
@@ -86,37 +87,37 @@ macro_rules! with_workloads {
         Property::of_the_history(
             "one_holder",
             "no two clients hold the lock at the same time (for `acquire` requests)",
-            || from_rule(leases::one_holder),
+            || from_rule(leases::one_holder, verified::grants),
         ),
         Property::of_the_history(
             "tokens_rise",
             "every grant has a higher token than all earlier grants (for `acquire` requests)",
-            || from_rule(leases::tokens_rise),
+            || from_rule(leases::tokens_rise, verified::grants),
         ),
         Property::of_the_history(
             "refused_only_if_held",
             "the lock is refused only while another client holds it (for `acquire` requests)",
-            || from_rule(leases::refused_only_if_held),
+            || from_rule(leases::refused_only_if_held, verified::grants),
         ),
         Property::of_the_history(
             "no_lost_write",
             "a value is kept until a client that has read it overwrites it (for `put` requests)",
-            || final_state(siblings::no_lost_write),
+            || final_state(siblings::no_lost_write, verified::siblings),
         ),
         Property::of_the_history(
             "no_stale_sibling",
             "no value is returned together with one that supersedes it (for `get` requests)",
-            || check(siblings::no_stale_sibling),
+            || check(siblings::no_stale_sibling, verified::siblings),
         ),
         Property::of_the_history(
             "same_siblings",
             "all nodes eventually have the same values (for `get` requests)",
-            || final_state(siblings::same_siblings),
+            || final_state(siblings::same_siblings, verified::siblings),
         ),
         Property::of_the_history(
             "one_value_chosen",
             "all replies for a slot return the same proposed value (for `propose` requests)",
-            || from_rule(slots::one_value_chosen),
+            || from_rule(slots::one_value_chosen, verified::proposals),
         ),
         $($own),*
     ] };
@@ -127,14 +128,14 @@ pub(crate) const OF_SERVERS: &[Property<RealServerSubject>] = with_workloads![
     Property::of_the_history(
         "balanced",
         "no money is created or lost, and no account is overdrawn (for `transfer` requests)",
-        || check(workloads::bank)
+        || check(workloads::bank, verified::bank)
     ),
     Property::of_the_history(
         "no_lost_messages",
         "every acknowledged element is dequeued or drained (for `enqueue` requests)",
-        || checker(
-            |it| queue::no_lost_messages(it.operations(), it.faults_ended(), &|id| it.delivery(id))
-        )
+        || checker(verified::queue, |it, _| {
+            queue::no_lost_messages(it.operations(), it.faults_ended(), &|id| it.delivery(id))
+        })
     ),
     Property::invariant::<NoUnexpectedExit>(),
     Property::invariant::<ReportedAssertions>(),
@@ -172,7 +173,10 @@ pub(crate) const PROPERTIES: &[Property<MaelstromSubject>] = with_workloads![
 type HistoryEntry = sim_core::history::Operation<Operation, OperationResult>;
 
 /// Adapts a function to the checker trait.
-struct FnChecker<F>(F);
+struct FnChecker<F> {
+    check: F,
+    count: VerifiedCounter,
+}
 
 impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyResult>
     HistoryChecker<Operation, OperationResult> for FnChecker<F>
@@ -182,7 +186,7 @@ impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyRes
     }
 
     fn evaluate(&mut self, history: &History<Operation, OperationResult>) -> PropertyResult {
-        self.0(history, CheckLimits::default())
+        (self.check)(history, CheckLimits::default())
     }
 
     fn evaluate_within(
@@ -190,49 +194,57 @@ impl<F: Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyRes
         history: &History<Operation, OperationResult>,
         limits: CheckLimits<'_>,
     ) -> PropertyResult {
-        self.0(history, limits)
+        (self.check)(history, limits)
+    }
+
+    fn verified(&self, history: &History<Operation, OperationResult>) -> Option<Verified> {
+        Some((self.count)(history.operations()))
     }
 }
 
 type BoxedChecker = Box<dyn HistoryChecker<Operation, OperationResult>>;
 
 fn checker(
-    check: impl Fn(&History<Operation, OperationResult>) -> PropertyResult + 'static,
+    count: VerifiedCounter,
+    check: impl Fn(&History<Operation, OperationResult>, CheckLimits<'_>) -> PropertyResult + 'static,
 ) -> BoxedChecker {
-    Box::new(FnChecker(move |history: &History<Operation, OperationResult>, _: CheckLimits<'_>| {
-        check(history)
-    }))
+    Box::new(FnChecker { check, count })
 }
 
 /// Creates a checker from a function whose search can be limited.
-fn searching(property: fn(&[HistoryEntry], CheckLimits<'_>) -> PropertyResult) -> BoxedChecker {
-    Box::new(FnChecker(
-        move |history: &History<Operation, OperationResult>, limits: CheckLimits<'_>| {
-            property(history.operations(), limits)
-        },
-    ))
+fn searching(
+    property: fn(&[HistoryEntry], CheckLimits<'_>) -> PropertyResult,
+    count: VerifiedCounter,
+) -> BoxedChecker {
+    checker(count, move |history, limits| property(history.operations(), limits))
 }
 
 /// Creates a history checker from `rule`, which returns `Err` with the evidence if it finds a violation.
-fn from_rule(rule: fn(&[HistoryEntry]) -> Result<(), Evidence>) -> BoxedChecker {
-    checker(move |history| to_check_result(rule(history.operations())))
+fn from_rule(
+    rule: fn(&[HistoryEntry]) -> Result<(), Evidence>,
+    count: VerifiedCounter,
+) -> BoxedChecker {
+    checker(count, move |history, _| to_check_result(rule(history.operations())))
 }
 
 /// Creates a checker from a function whose result may be inconclusive.
-fn check(property: fn(&[HistoryEntry]) -> PropertyResult) -> BoxedChecker {
-    checker(move |history| property(history.operations()))
+fn check(property: fn(&[HistoryEntry]) -> PropertyResult, count: VerifiedCounter) -> BoxedChecker {
+    checker(count, move |history, _| property(history.operations()))
 }
 
 /// Creates a checker for a property of the final state. The `property` function receives the history and the time at
 /// which the last fault ended.
 fn final_state(
     property: fn(&[HistoryEntry], finals::LastFaultEnd) -> PropertyResult,
+    count: VerifiedCounter,
 ) -> BoxedChecker {
-    checker(move |history| property(history.operations(), history.faults_ended()))
+    checker(count, move |history, _| property(history.operations(), history.faults_ended()))
 }
 
 fn transactions(consistency: Consistency) -> BoxedChecker {
-    checker(move |history| workloads::isolated(history.operations(), consistency))
+    checker(verified::transactions, move |history, _| {
+        workloads::isolated(history.operations(), consistency)
+    })
 }
 
 fn to_check_result(result: Result<(), Evidence>) -> PropertyResult {

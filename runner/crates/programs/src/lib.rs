@@ -14,7 +14,7 @@
 //! - `reference`, `store`, `rules` and `flaw` implement the reference solutions, which run on nodes without a program.
 //! - `operation`, `answer` and `client` implement the workloads, and `checks` defines the properties that each workload
 //!   must satisfy.
-//! - `limits` defines resource limits, `readings` converts operations for export, and `data_flow` classifies them.
+//! - `limits` defines resource limits, and `readings` converts operations for export.
 //! - `read_back` tells the ending of a run how to read what the workloads wrote.
 //! - `envelope` validates message envelopes, and `wide` handles JSON integers beyond 64 bits.
 //!
@@ -27,7 +27,6 @@ mod answer;
 mod checks;
 mod client;
 mod config;
-mod data_flow;
 mod envelope;
 mod flaw;
 mod guest;
@@ -57,7 +56,6 @@ mod wide;
 use sim_core::NodeId;
 use sim_core::RequestId;
 use sim_core::engine::{self, Engine};
-use sim_core::history::DataFlow;
 use sim_core::subject::{
     self, ConfigDiagnosticKind, ConfigDiagnostics, CoveragePoint, DataAccess, FaultModel,
     OperationsOf, Property, Readiness, Subject,
@@ -118,14 +116,6 @@ impl Subject for MaelstromSubject {
     const PROPERTIES: &'static [Property<Self>] = checks::PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY.without_default_workload();
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
-
-    fn data_flow(
-        _: RequestId,
-        operation: &Operation,
-        result: Option<&OperationResult>,
-    ) -> DataFlow {
-        data_flow::of(operation, result)
-    }
 
     fn readiness(node: &Node) -> Readiness {
         node.readiness()

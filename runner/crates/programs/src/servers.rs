@@ -12,7 +12,6 @@ mod extension;
 mod node;
 
 use sim_core::check::{Invariant, Step, Subscription};
-use sim_core::history::DataFlow;
 use sim_core::subject::{
     ConfigDiagnostics, CoveragePoint, DataAccess, Described, Extension, FaultClass, FaultModel,
     OperationsOf, Property, Readiness, Subject,
@@ -26,7 +25,7 @@ pub(crate) use self::extension::parse;
 pub(crate) use self::node::Server;
 use crate::client::ServerWorkloadClient;
 use crate::operation::Operation;
-use crate::{OperationResult, checks, data_flow, published, read_back};
+use crate::{OperationResult, checks, published, read_back};
 
 const READY: &str = "ready";
 const EXITED: &str = "exited";
@@ -76,14 +75,6 @@ impl Subject for RealServerSubject {
         .cluster_sizes(&[1])
         .without_default_workload()
         .starts_within(Duration::from_secs(3));
-
-    fn data_flow(
-        _: RequestId,
-        operation: &Operation,
-        result: Option<&OperationResult>,
-    ) -> DataFlow {
-        data_flow::of(operation, result)
-    }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         let waits = (0..cluster.size()).map(|node| cluster.config(NodeId(node)).longest_wait());

@@ -6,6 +6,7 @@ mod wording;
 
 use anstyle::{AnsiColor, Style};
 use serde_json::{Value as Json, json};
+use sim_core::check::Verified;
 use sim_histories::{
     Assumption, ConsistencyGuarantee, DependencyEdge, FormattedOperation, Model, RecordedHistory,
     Verdict, ViolationExplanation,
@@ -13,6 +14,7 @@ use sim_histories::{
 
 use self::wording::{capitalised, explanation_heading, title, weaker};
 use crate::terminal::{BAD, GOOD};
+use crate::verified::VerifiedCounts;
 use sim_text::table::{Cell, aligned};
 use sim_text::words::{WIDTH, clipped, grouped, listed, many, readable, wrapped};
 
@@ -33,6 +35,8 @@ pub struct CheckedHistory {
     pub verdict: Verdict,
     /// If the check was inconclusive, the reason for that.
     pub why: String,
+    /// What the checker verified, if it accepted the history.
+    pub verified: Option<Verified>,
     /// The assumptions that the verdict depends on.
     pub assumptions: Vec<Assumption>,
     /// Anomalies that the guarantee allows, but that a user may want to know about.
@@ -84,6 +88,12 @@ pub fn text(checked: &CheckedHistory) -> String {
     let mut lines = hanging(&format!("{file}: {}, {operations} by {processes}", model.name()));
     for Assumption { text, .. } in &checked.assumptions {
         lines.extend(hanging(&format!("Assumption: {text}")));
+    }
+    if let Some(verified) = &checked.verified {
+        lines.extend(hanging(&format!(
+            "Verified: {}",
+            VerifiedCounts::new(verified).phrases().join(", ")
+        )));
     }
     let requirement = checked.requirement().map(|text| hanging(&format!("  {text}")));
     match verdict {
@@ -251,6 +261,9 @@ pub fn json(checked: &CheckedHistory) -> Json {
     });
     let assumption = |it: &Assumption| json!({ "name": it.name, "text": it.text });
     object["assumptions"] = checked.assumptions.iter().map(assumption).collect();
+    if let Some(verified) = &checked.verified {
+        object["verified"] = json!(VerifiedCounts::new(verified));
+    }
     if let Some(promise) = model.promise() {
         let note =
             |(anomaly, count, first)| json!({ "anomaly": anomaly, "count": count, "first": first });

@@ -21,5 +21,6 @@ pub mod report;
 pub mod site;
 #[cfg(not(target_family = "wasm"))]
 pub mod terminal;
+mod verified;
 #[cfg(not(target_family = "wasm"))]
 pub mod zoo;

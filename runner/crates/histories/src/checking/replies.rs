@@ -105,10 +105,7 @@ pub(super) fn with_nil_resolved(
 /// mistake in a test's client, and makes a correct system appear to expose aborted writes.
 pub(super) fn failed_timeout(history: &RecordedHistory, verdict: &Verdict) -> Option<Assumption> {
     let Verdict::Violated(found) = verdict else { return None };
-    let is_timeout = |call: &&Call| {
-        let error = history.symbols.show(call.error).to_lowercase().replace([' ', '-', '_'], "");
-        error.contains("timeout") || error.contains("timedout")
-    };
+    let is_timeout = |call: &&Call| history.error_mentions(call, &["timeout", "timedout"]);
     let call = (history.calls.iter())
         .filter(|call| call.outcome == Outcome::Failed)
         .filter(|call| found.operations.iter().any(|it| it.line == call.lines[0]))

@@ -25,8 +25,9 @@ pub(super) fn recognise(history: &[&HistoryEntry], violation: &Evidence) -> Opti
     };
     // A write has taken effect once it is acknowledged, or once another read has returned its value.
     let earlier = || offending.iter().rev().filter(|entry| precedes(entry, read));
-    let acknowledged =
-        earlier().find(|entry| value_written(entry).is_some_and(|(written, _)| written == key));
+    let acknowledged = earlier().find(|entry| {
+        value_written(entry).is_some_and(|(written, value)| written == key && *returned != value)
+    });
     let (write, witness) = acknowledged.map(|write| (*write, *write)).or_else(|| {
         earlier().find_map(|entry| {
             let (_, value) = value_read(entry).filter(|(other, _)| *other == key)?;
@@ -46,10 +47,13 @@ pub(super) fn recognise(history: &[&HistoryEntry], violation: &Evidence) -> Opti
         return None;
     }
     let (known, invoked) = (witness.ended?.time, read.invoked.time);
-    let (how, shown) = match acknowledged {
+    let (how, mut shown) = match acknowledged {
         Some(_) => (String::from("acknowledged"), vec![*write, **read]),
         None => (format!("seen by {}", witness.id), vec![*write, *witness, **read]),
     };
+    if let Some(source) = sources.last() {
+        shown.insert(0, source);
+    }
     let facts = format!(
         "{} was {how} at {known}, but {}, sent at {invoked}, did not see it",
         write.id, read.id

@@ -11,7 +11,7 @@ use sim_histories::{CheckRequest, CheckSettings, Consistency, HistoryError, Mode
 
 use super::events::{self, NOTHING};
 use super::finals::{self, FinalReadFilter, LastFaultEnd};
-use super::{HistoryEntry, evidence, missed_write, refused_cas, result};
+use super::{HistoryEntry, evidence, missed_write, result};
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation, ServerOperation};
 
@@ -127,12 +127,6 @@ pub(super) fn linearizable(history: &[HistoryEntry], limits: CheckLimits<'_>) ->
         limits,
     };
     check_relevant(history, is_relevant, |operations| match check_safety(operations, spec) {
-        PropertyResult::Held if refused_cas::is_always_refused(operations) => {
-            PropertyResult::not_checked(
-                ReasonKind::NoProgress,
-                "no `cas` request succeeded, although several expected the right value",
-            )
-        }
         PropertyResult::Violated(evidence) => {
             missed_write::recognise(operations, &evidence).unwrap_or(evidence).into()
         }
@@ -321,6 +315,10 @@ pub(super) fn run(
         Err(HistoryError::File(error)) => unreachable!("the history is in memory: {error}"),
     };
     match checked.verdict {
+        Verdict::Holds if history.refuses_every_cas() => PropertyResult::not_checked(
+            ReasonKind::NoProgress,
+            "no `cas` request succeeded, although several expected the right value",
+        ),
         Verdict::Holds => PropertyResult::Held,
         Verdict::Violated(_) => match checked.first_violation(is_proven) {
             Some(why) => PropertyResult::Violated(events::evidence(operations, &history, why)),

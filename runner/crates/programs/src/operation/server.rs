@@ -3,7 +3,6 @@
 use std::fmt;
 
 use serde_json::{Value, json};
-use sim_core::history::DataFlow;
 
 /// The type of the request for an action. The node handles it, and not its client program.
 pub(crate) const ACTION: &str = "action";
@@ -71,20 +70,6 @@ impl ServerOperation {
             Self::Drain => ("drain", Value::Null),
             Self::Declared(..) | Self::Action(_) => return None,
         })
-    }
-
-    pub(crate) fn data_flow(self, result: Option<&Value>) -> DataFlow {
-        match self {
-            Self::Transfer(..) | Self::Enqueue(_) => DataFlow::write(result.is_some()),
-            // All money starts in account 0.
-            Self::Balances => {
-                let mut balances = result.and_then(Value::as_object).into_iter().flatten();
-                DataFlow::read(balances.any(|(account, balance)| account != "0" && balance != 0))
-            }
-            Self::Dequeue => DataFlow::read(result.is_some()),
-            Self::Drain => DataFlow::read(result.is_some_and(|all| all.get(0).is_some())),
-            Self::Declared(..) | Self::Action(_) => DataFlow::OTHER,
-        }
     }
 
     /// Parses an operation of the bank or the queue.

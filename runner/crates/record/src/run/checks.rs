@@ -3,7 +3,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use sim_core::MachineId;
-use sim_core::check::{CheckLimits, builtin};
+use sim_core::check::{CheckLimits, Verified, builtin};
 use sim_core::engine::Simulator;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_core::world::RunLimits;
@@ -13,6 +13,7 @@ use super::runnable::RunnableScenario;
 use super::{panics, reply_deadline, watch};
 use crate::released::text_results;
 use crate::run::own_source::OwnSource;
+use crate::verdict::evidence::verified_by_data_flow;
 
 /// A text that replaces the message of every result. Tests set it to show that no decision depends on a message.
 #[cfg(feature = "test-messages")]
@@ -29,6 +30,8 @@ pub(super) struct PropertyChecks<'a> {
     /// The properties that are checked after every step.
     invariants: Vec<&'static str>,
     pub(super) of_history: Vec<&'static str>,
+    /// The properties that need counts even if their checker reports none.
+    needing_evidence: Vec<&'static str>,
 }
 
 /// The results of one run.
@@ -37,6 +40,8 @@ pub(super) struct CheckedRun {
     pub(super) results: Vec<(&'static str, PropertyResult)>,
     /// Where the deciding violation came from.
     pub(super) origin: Origin,
+    /// What was verified for each property of the history that held.
+    pub(super) verified: Vec<(&'static str, Verified)>,
 }
 
 /// Where a result came from.
@@ -61,6 +66,10 @@ impl<'a> PropertyChecks<'a> {
             scenario,
             invariants: scenario.step_properties(),
             of_history: scenario.history_properties(),
+            needing_evidence: scenario
+                .evidence_rule()
+                .map(|rule| rule.properties)
+                .unwrap_or_default(),
         }
     }
 
@@ -164,6 +173,7 @@ impl<'a> PropertyChecks<'a> {
 
     /// Checks the properties of the history, up to the first that is violated.
     fn check_history(&self, simulation: &mut dyn Simulator, has_reply: bool, run: &mut CheckedRun) {
+        let mut derived = None;
         for &property in &self.of_history {
             let (evaluated, panic) = watch::check(simulation, |simulation, should_continue| {
                 let mut limits = CheckLimits::default();
@@ -197,6 +207,16 @@ impl<'a> PropertyChecks<'a> {
                     run.origin = origin;
                     return run
                         .set(if is_panic { builtin::NO_PANIC } else { property }, evidence.into());
+                }
+                PropertyResult::Held => {
+                    let verified = simulation.verified(property).or_else(|| {
+                        let is_needed = self.needing_evidence.contains(&property);
+                        is_needed.then(|| {
+                            *derived.get_or_insert_with(|| verified_by_data_flow(simulation))
+                        })
+                    });
+                    run.verified.extend(verified.map(|verified| (property, verified)));
+                    run.set(property, PropertyResult::Held);
                 }
                 result => run.set(property, result),
             }

@@ -217,9 +217,10 @@ impl<'a> SeedRunner<'a> {
                 run.and_then(|run| results.conclude(self.runs, self.ending.as_ref(), run));
             Some((report, checked, findings))
         });
-        let (mut report, CheckedRun { results, origin }, findings) = finished?;
+        let (mut report, CheckedRun { results, origin, verified }, findings) = finished?;
         (self.place, self.ended) = (origin.panic, report.ended);
         report.results = results;
+        report.evidence.set_verified(verified);
         report.warnings = [warnings, self.warnings.clone()].concat();
         if let Some(schedule) = &self.schedule {
             report.taken = schedule.borrow().taken().to_vec();

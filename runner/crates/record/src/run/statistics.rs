@@ -15,12 +15,11 @@ use super::report::{DetectionPoint, RunReport};
 use super::runnable::RunnableScenario;
 use crate::measures::availability::AvailabilityMeter;
 use crate::measures::round_trips::RoundTripRecorder;
-use crate::verdict::evidence::{EvidenceRule, SweepEvidence};
+use crate::verdict::evidence::SweepEvidence;
 
 /// Measures the runs of one scenario.
 pub(super) struct Statistics<'a> {
     scenario: &'a RunnableScenario,
-    evidence_rule: Option<EvidenceRule>,
     /// A reader for each quantity that the scenario measures.
     meters: Vec<QuantitySource>,
     fault_windows: Vec<FaultWindow>,
@@ -32,7 +31,6 @@ impl<'a> Statistics<'a> {
         let measure = scenario.outline().measure.iter();
         Self {
             scenario,
-            evidence_rule: scenario.evidence_rule(),
             meters: measure.map(|name| QuantitySource::of(name, &scenario.facts)).collect(),
             fault_windows: fault_windows::of(scenario),
             round_trips: Rc::default(),
@@ -60,12 +58,7 @@ impl<'a> Statistics<'a> {
             readings: self.meters.iter().map(|meter| meter.read(simulation, &known)).collect(),
             operations,
             met_faults: fault_windows::met(&self.fault_windows, simulation),
-            evidence: SweepEvidence::of_run(
-                simulation,
-                seed,
-                self.scenario.facts.operations,
-                self.evidence_rule.as_ref(),
-            ),
+            evidence: SweepEvidence::of_run(simulation, self.scenario.facts.operations),
             detected: DetectionPoint { time, event, machine: None },
             results: Vec::new(),
             warnings: Vec::new(),

@@ -1,19 +1,14 @@
 //! Decides whether requests show that a system worked.
 //!
 //! A system that does nothing satisfies every safety property. A property of histories therefore only counts as checked
-//! if:
+//! if its checker verified something, and no kind of request always failed.
 //!
-//! - no kind of request always failed;
-//! - a write succeeded, and a read returned written data;
-//! - the system kept answering, and answered again after its faults.
-//!
-//! [`RequestEvidence`] applies the first two rules, to a sweep and to a recorded history alike. The third needs the
-//! fault schedule, so it only applies to sweeps. All evidence consists of sums, so the verdict does not depend on how a
-//! sweep is divided into threads or shards.
+//! [`RequestEvidence::gaps`] applies this rule to a sweep and to a recorded history alike. All evidence consists of sums,
+//! so the verdict does not depend on how a sweep is divided into threads or shards.
 
 mod errors;
 mod gap;
-mod recovery;
+mod released;
 mod sweep;
 #[cfg(test)]
 mod tests;
@@ -21,27 +16,21 @@ mod tests;
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use sim_core::history::DataFlow;
+use sim_core::check::Verified;
 
 use self::errors::ErrorCounts;
 pub use self::gap::EvidenceGap;
-pub(crate) use self::recovery::{MIN_SILENCE, RecoveryRule};
-pub(crate) use self::sweep::{EvidenceRule, MessageRule, SweepEvidence};
+pub(crate) use self::sweep::{EvidenceRule, MessageRule, SweepEvidence, verified_by_data_flow};
 
 /// How often a kind of request must fail, without ever being answered, to prevent a pass. In a short sweep, the few
 /// requests of a rare kind can all fall into an outage.
 const ENOUGH_FAILURES: u64 = 10;
 
-/// A verdict mentions the share of answered requests if it is below one in this many.
-const FEW_ANSWERS: u64 = 10;
-
 /// How a request ended.
 #[derive(Clone, Copy, Debug)]
 pub enum RequestEnd<'a> {
-    /// The request returned a result.
+    /// The request returned a result, or its condition was not met, as for a compare-and-set or a missing key.
     Succeeded,
-    /// The system answered that the request's condition was not met, as for a compare-and-set or a missing key.
-    Declined,
     /// The request timed out or ended in an error. Contains the error message, if there is one.
     Failed(Option<&'a str>),
 }
@@ -64,7 +53,7 @@ impl RequestCounts {
 
     fn count(&mut self, end: RequestEnd<'_>) {
         match end {
-            RequestEnd::Succeeded | RequestEnd::Declined => self.answered += 1,
+            RequestEnd::Succeeded => self.answered += 1,
             RequestEnd::Failed(error) => {
                 self.failed += 1;
                 self.errors.count(error);
@@ -80,34 +69,9 @@ impl RequestCounts {
 }
 
 /// What the requests of one or more histories achieved.
-#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize)]
 pub struct RequestEvidence {
     kinds: BTreeMap<String, RequestCounts>,
-    writes: Progress,
-    reads: Progress,
-    /// Whether some request was neither a read nor a write. For all we know, it could be either.
-    has_other: bool,
-}
-
-/// The best result among all writes, or among all reads.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Progress {
-    #[default]
-    NotTried,
-    Tried,
-    /// A write took effect, or a read returned written data.
-    Achieved,
-}
-
-impl Progress {
-    const fn of(is_tried: bool, is_achieved: bool) -> Self {
-        match (is_tried, is_achieved) {
-            (_, true) => Self::Achieved,
-            (true, false) => Self::Tried,
-            (false, false) => Self::NotTried,
-        }
-    }
 }
 
 impl RequestEvidence {
@@ -119,21 +83,14 @@ impl RequestEvidence {
         }
     }
 
-    /// Records what a request wrote and read.
-    pub fn add_flow(&mut self, flow: DataFlow) {
-        self.writes = self.writes.max(Progress::of(flow.is_write, flow.wrote_data));
-        self.reads = self.reads.max(Progress::of(flow.is_read, flow.found_data));
-        self.has_other |= flow == DataFlow::OTHER;
-    }
-
     /// The outcomes of each kind of request, in alphabetical order.
     pub fn kinds(&self) -> impl Iterator<Item = (&str, &RequestCounts)> {
         self.kinds.iter().map(|(kind, counts)| (kind.as_str(), counts))
     }
 
-    /// Returns everything that the requests have failed to show.
-    pub fn gaps(&self) -> Vec<EvidenceGap> {
-        self.gaps_except(&[])
+    /// Returns everything that the requests have failed to show, given what a checker verified in them.
+    pub fn gaps(&self, verified: &Verified) -> Vec<EvidenceGap> {
+        self.gaps_except(&[], Some(verified))
     }
 
     fn merge(&mut self, other: &Self) {
@@ -143,13 +100,10 @@ impl RequestEvidence {
                 None => drop(self.kinds.insert(kind.into(), counts.clone())),
             }
         }
-        self.writes = self.writes.max(other.writes);
-        self.reads = self.reads.max(other.reads);
-        self.has_other |= other.has_other;
     }
 
     /// Like [`gaps`](Self::gaps), for a system that does not guarantee an answer to the given kinds of requests.
-    fn gaps_except(&self, unanswered: &[&str]) -> Vec<EvidenceGap> {
+    fn gaps_except(&self, unanswered: &[&str], verified: Option<&Verified>) -> Vec<EvidenceGap> {
         let mut total = RequestCounts::default();
         let mut gaps = Vec::new();
         for (kind, counts) in self.kinds().filter(|(kind, _)| !unanswered.contains(kind)) {
@@ -163,30 +117,29 @@ impl RequestEvidence {
         if gaps.iter().any(EvidenceGap::prevents_pass) {
             return gaps;
         }
-        if let Some(gap) = self.flow_gap(total.most_frequent_error()) {
-            if gap.prevents_pass() {
-                return vec![gap];
-            }
-            gaps.push(gap);
-        }
-        let (answered, sent) = (total.answered, total.answered + total.failed);
-        if answered < sent / FEW_ANSWERS {
-            let error = total.most_frequent_error();
-            gaps.push(EvidenceGap::FewAnswers { answered, sent, error });
+        match verified.and_then(|verified| unverified(verified, total.most_frequent_error())) {
+            Some(gap) if gap.prevents_pass() => return vec![gap],
+            gap => gaps.extend(gap),
         }
         gaps
     }
+}
 
-    fn flow_gap(&self, error: Option<String>) -> Option<EvidenceGap> {
-        use Progress::{Achieved, NotTried, Tried};
-        match (self.writes, self.reads) {
-            // A read also proves a write whose client timed out.
-            (_, Achieved) | (NotTried, NotTried) => None,
-            (Tried, _) => Some(EvidenceGap::NoWriteSucceeded { error }),
-            (Achieved, Tried) => Some(EvidenceGap::NoWriteObserved { error }),
-            _ if self.has_other => None,
-            (NotTried, Tried) => Some(EvidenceGap::OnlyReads),
-            (Achieved, NotTried) => Some(EvidenceGap::OnlyWrites),
+/// Returns what a checker has left unverified. `error` is the most frequent error of all requests.
+fn unverified(verified: &Verified, error: Option<String>) -> Option<EvidenceGap> {
+    Some(match *verified {
+        Verified { uncovered_elements: elements @ 1.., .. } => {
+            EvidenceGap::UncoveredElements { elements, error }
         }
-    }
+        // A read also proves a write whose client timed out.
+        _ if verified.has_data() => return None,
+        Verified { writes: 1.., acknowledged_writes: 0, .. } => {
+            EvidenceGap::NoWriteSucceeded { error }
+        }
+        Verified { writes: 1.., reads: 1.., .. } => EvidenceGap::NoWriteObserved { error },
+        Verified { other_replies: 1.., .. } => return None,
+        Verified { reads: 1.., .. } => EvidenceGap::OnlyReads,
+        Verified { writes: 1.., .. } => EvidenceGap::OnlyWrites,
+        _ => EvidenceGap::NothingVerified,
+    })
 }

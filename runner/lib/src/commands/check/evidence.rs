@@ -1,7 +1,8 @@
 //! Requires a history to show that the system worked, by the same rule as a sweep.
 
 use clap::ValueEnum;
-use sim_histories::{Assumption, CheckReport, Model, RecordedHistory, Verdict};
+use sim_core::check::Verified;
+use sim_histories::{Assumption, CheckReport, RecordedHistory, Verdict};
 use sim_record::verdict::evidence::{EvidenceGap, RequestEnd, RequestEvidence};
 
 /// The value of `--evidence`.
@@ -18,26 +19,14 @@ const SHORT_HISTORY: usize = 10;
 /// Withholds a pass if the history lacks required evidence. Any other gap is reported as an assumption.
 pub(super) fn review(
     history: &RecordedHistory,
-    model: Model,
+    verified: &Verified,
     requirement: EvidenceArg,
     report: &mut CheckReport,
 ) {
-    if report.verdict != Verdict::Holds {
-        return;
-    }
-    let mut evidence = RequestEvidence::default();
-    for call in history.activity(model) {
-        let failed = RequestEnd::Failed(call.error.as_deref());
-        evidence
-            .count(call.function, if call.is_answered { RequestEnd::Succeeded } else { failed });
-        evidence.add_flow(call.flow);
-    }
     let mut missing = Vec::new();
-    for gap in evidence.gaps() {
-        let is_excused = matches!(gap, EvidenceGap::NoWriteObserved { .. })
-            && history.operations() < SHORT_HISTORY;
-        if gap.prevents_pass() && !is_excused && requirement == EvidenceArg::Required {
-            missing.push(gap.to_string());
+    for (gap, prevents_pass) in gaps(history, verified) {
+        if prevents_pass && requirement == EvidenceArg::Required {
+            missing.push(gap);
         } else {
             let text = format!("the test ran as intended, although {gap}");
             report.assumptions.push(Assumption::new("evidence", text));
@@ -49,4 +38,32 @@ pub(super) fn review(
             missing.join("; ")
         ));
     }
+}
+
+/// Describes everything that the history fails to show, and says whether it prevents a pass.
+fn gaps(history: &RecordedHistory, verified: &Verified) -> Vec<(String, bool)> {
+    let mut evidence = RequestEvidence::default();
+    for (function, answer) in history.answers() {
+        let end = match &answer {
+            Ok(()) => RequestEnd::Succeeded,
+            Err(error) => RequestEnd::Failed(error.as_deref()),
+        };
+        evidence.count(function, end);
+    }
+    let describe = |gap: &EvidenceGap| {
+        let is_excused = matches!(gap, EvidenceGap::NoWriteObserved { .. })
+            && history.operations() < SHORT_HISTORY;
+        (gap.to_string(), gap.prevents_pass() && !is_excused)
+    };
+    let mut gaps: Vec<_> = evidence.gaps(verified).iter().map(describe).collect();
+    // The remaining gaps would often repeat the first.
+    if gaps.iter().any(|(_, prevents_pass)| *prevents_pass) {
+        return gaps;
+    }
+    if history.refuses_every_cas() {
+        let text = "no `cas` request succeeded, although several expected the right value";
+        gaps.push((text.into(), true));
+    }
+    gaps.extend(history.outage().map(|outage| (outage.to_string(), true)));
+    gaps
 }

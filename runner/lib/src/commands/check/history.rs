@@ -84,7 +84,10 @@ fn check_file(
     let should_continue = || limits.should_continue();
     let mut checked = history.check(&settings, &should_continue).map_err(error)?;
     checked.assumptions.extend(requested);
-    evidence::review(&history, settings.model, args.evidence, &mut checked);
+    let verified = (checked.verdict == Verdict::Holds).then(|| history.verified(settings.model));
+    if let Some(verified) = &verified {
+        evidence::review(&history, verified, args.evidence, &mut checked);
+    }
     let why = match &checked.verdict {
         Verdict::Unknown(why) => why.clone(),
         Verdict::Exhausted => limits.describe_exceeded(),
@@ -97,6 +100,7 @@ fn check_file(
         consistency: settings.guarantee,
         verdict: checked.verdict,
         why,
+        verified,
         assumptions: checked.assumptions,
         notes: checked.notes,
         order: checked.order,

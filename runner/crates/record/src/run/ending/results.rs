@@ -49,6 +49,10 @@ impl Results for RunResults<'_> {
     fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool {
         let has_reply = (0..run.operation_count()).any(|index| run.operation(index).is_answered());
         let later = self.checks.check(run, panic, has_reply);
+        for (property, verified) in later.verified {
+            self.checked.verified.retain(|(known, _)| *known != property);
+            self.checked.verified.push((property, verified));
+        }
         let stopped_by = run.violation().map(|stop| stop.property);
         let mut failure = None;
         for (property, result) in later.results {

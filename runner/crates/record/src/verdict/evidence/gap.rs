@@ -2,8 +2,7 @@
 
 use std::fmt;
 
-use sim_core::fault::FaultCategory;
-use sim_text::words::{grouped, many};
+use sim_text::words::many;
 
 use super::ENOUGH_FAILURES;
 
@@ -34,47 +33,17 @@ pub enum EvidenceGap {
     OnlyReads,
     /// The workload has no reads.
     OnlyWrites,
-    /// Nearly all requests failed.
-    FewAnswers {
-        /// The number of requests that were answered.
-        answered: u64,
-        /// The number of requests that ended.
-        sent: u64,
+    /// Some elements must eventually be present, but no read returned them or began after they were acknowledged.
+    UncoveredElements {
+        /// The number of such elements.
+        elements: u64,
         /// The most frequent error of all requests.
         error: Option<String>,
     },
-    /// In some runs, the system had stopped answering by the end, although no fault prevented it from answering.
-    StoppedAnswering {
-        /// If set, only runs with this kind of fault are counted.
-        after: Option<FaultCategory>,
-        /// The number of runs that ended in this way.
-        stalled: u64,
-        /// The number of runs in which clients sent enough requests to tell.
-        tested: u64,
-        /// The lowest seed of a run that ended in this way.
-        seed: u64,
-        /// The most frequent error of the requests at the end of these runs.
-        error: Option<String>,
-    },
-    /// In most runs, or in most with a crash or a partition, requests of one kind kept failing until the end while
-    /// others were answered.
-    KindStopped {
-        /// The name of the operation.
-        kind: String,
-        /// The number of runs that ended in this way.
-        runs: u64,
-        /// The most frequent error of these requests.
-        error: Option<String>,
-    },
-    /// In most runs, the system stopped answering during a fault that never ends, or after its disks were damaged.
-    StoppedUnderFault {
-        /// The number of runs that ended in this way.
-        runs: u64,
-    },
-    /// The system stopped answering in time, because requests arrived faster than it could serve them.
-    Overloaded,
-    /// No request was answered after the last fault of any run, but none had to be.
-    RecoveryNotTested,
+    /// No request that the property is about succeeded.
+    NothingVerified,
+    /// According to the shards of a release whose runs had no ending, requests stopped succeeding in some run.
+    StoppedAnswering,
     /// Some runs come from the shards of a release that collected no evidence.
     NotCollected,
     /// No node received a message from another in any run.
@@ -94,17 +63,11 @@ impl EvidenceGap {
             Self::AlwaysFailed { failed, .. } => *failed >= ENOUGH_FAILURES,
             Self::NoWriteSucceeded { .. }
             | Self::NoWriteObserved { .. }
-            | Self::KindStopped { .. } => true,
+            | Self::UncoveredElements { .. }
+            | Self::NothingVerified
+            | Self::StoppedAnswering => true,
             Self::NoMessageDelivered { is_swarm, .. } => *is_swarm,
-            // An occasional slow recovery is a matter for the `reply` property, which has a time limit.
-            Self::StoppedAnswering { stalled, tested, .. } => *stalled > *tested / 2,
-            Self::OnlyReads
-            | Self::OnlyWrites
-            | Self::FewAnswers { .. }
-            | Self::StoppedUnderFault { .. }
-            | Self::Overloaded
-            | Self::RecoveryNotTested
-            | Self::NotCollected => false,
+            Self::OnlyReads | Self::OnlyWrites | Self::NotCollected => false,
         }
     }
 
@@ -116,12 +79,9 @@ impl EvidenceGap {
             Self::NoWriteObserved { .. } => "no_write_observed",
             Self::OnlyReads => "only_reads",
             Self::OnlyWrites => "only_writes",
-            Self::FewAnswers { .. } => "few_answers",
-            Self::StoppedAnswering { .. } => "stopped_answering",
-            Self::KindStopped { .. } => "kind_stopped",
-            Self::StoppedUnderFault { .. } => "stopped_under_fault",
-            Self::Overloaded => "overloaded",
-            Self::RecoveryNotTested => "recovery_not_tested",
+            Self::UncoveredElements { .. } => "uncovered_elements",
+            Self::NothingVerified => "nothing_verified",
+            Self::StoppedAnswering => "stopped_answering",
             Self::NotCollected => "not_collected",
             Self::NoMessageDelivered { .. } => "no_message_delivered",
         }
@@ -132,14 +92,11 @@ impl EvidenceGap {
             Self::AlwaysFailed { error, .. }
             | Self::NoWriteSucceeded { error }
             | Self::NoWriteObserved { error }
-            | Self::FewAnswers { error, .. }
-            | Self::KindStopped { error, .. }
-            | Self::StoppedAnswering { error, .. } => error.as_deref(),
+            | Self::UncoveredElements { error, .. } => error.as_deref(),
             Self::OnlyReads
             | Self::OnlyWrites
-            | Self::StoppedUnderFault { .. }
-            | Self::Overloaded
-            | Self::RecoveryNotTested
+            | Self::NothingVerified
+            | Self::StoppedAnswering
             | Self::NotCollected
             | Self::NoMessageDelivered { .. } => None,
         }
@@ -156,35 +113,18 @@ impl fmt::Display for EvidenceGap {
             Self::NoWriteObserved { .. } => f.write_str("no read returned a written value"),
             Self::OnlyReads => f.write_str("the clients never wrote anything"),
             Self::OnlyWrites => f.write_str("the clients never read what they wrote"),
-            Self::FewAnswers { answered, sent, .. } => {
-                write!(f, "only {} of {} got an answer", grouped(*answered), many(*sent, "request"))
+            Self::UncoveredElements { elements, .. } => {
+                write!(f, "no read covered {}", many(*elements, "acknowledged element"))
             }
-            Self::StoppedAnswering { after, stalled, tested, seed, .. } => write!(
-                f,
-                "the system stopped answering and did not recover in {} of {}{}, first on seed {seed}",
-                grouped(*stalled),
-                many(*tested, "checked run"),
-                after.map(|fault| format!(" with a {}", fault.name())).unwrap_or_default(),
-            ),
-            Self::KindStopped { kind, runs, .. } => {
-                write!(f, "`{kind}` requests stopped succeeding in {}", many(*runs, "run"))
+            Self::NothingVerified => f.write_str("no relevant request succeeded"),
+            Self::StoppedAnswering => {
+                f.write_str("requests stopped succeeding in a run of an earlier release")
             }
-            Self::StoppedUnderFault { runs } => write!(
-                f,
-                "the system stopped answering in {}, which a lasting fault may explain",
-                many(*runs, "run")
-            ),
-            Self::Overloaded => {
-                f.write_str("the system was overloaded, and stopped answering in time")
-            }
-            Self::RecoveryNotTested => f.write_str(
-                "recovery was not tested, because no request was answered after the last fault",
-            ),
             Self::NotCollected => f.write_str(
                 "shards of an earlier release do not record which kinds of requests succeeded",
             ),
             Self::NoMessageDelivered { was_sent: true, .. } => {
-                f.write_str("no message was delivered")
+                f.write_str("no message between nodes was delivered")
             }
             Self::NoMessageDelivered { was_sent: false, .. } => {
                 f.write_str("no node sent a message")

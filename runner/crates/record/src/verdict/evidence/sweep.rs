@@ -1,12 +1,15 @@
 //! Collects evidence from simulated runs.
 
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
+use sim_core::check::Verified;
 use sim_core::client::ErrorReply;
 use sim_core::engine::{OperationView, Simulator};
-use sim_core::{Duration, Time};
 
-use super::recovery::{FailureStreak, FinalRequests, RecoveryEvidence, RecoveryRule, calm_from};
-use super::{EvidenceGap, Progress, RequestCounts, RequestEnd, RequestEvidence};
+use super::released::{EarlierEvidence, StoredEvidence};
+use super::{EvidenceGap, RequestCounts, RequestEnd, RequestEvidence};
 
 /// What follows if no message between nodes is delivered in a whole sweep.
 #[derive(Clone, Copy, Default, Debug)]
@@ -27,120 +30,94 @@ pub(crate) struct EvidenceRule {
     pub(crate) properties: Vec<&'static str>,
     /// The kinds of requests that the protocol may refuse or leave unanswered.
     pub(crate) unanswered: Vec<&'static str>,
-    pub(crate) recovery: RecoveryRule,
-    /// If requests arrive at a fixed rate, the latency from which the system counts as overloaded. Queues then grow
-    /// until every request times out, even in a correct system. One that hangs answers quickly until it stops.
-    pub(crate) overload_latency: Option<Duration>,
 }
 
 /// The evidence of one or more runs.
 #[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "StoredEvidence")]
 pub(crate) struct SweepEvidence {
-    runs: u64,
+    pub(super) runs: u64,
     pub(crate) requests: RequestEvidence,
-    recovery: RecoveryEvidence,
+    /// What the checker of each property verified, in the runs in which the property held.
+    pub(crate) verified: BTreeMap<Cow<'static, str>, Verified>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) earlier: Option<EarlierEvidence>,
 }
 
 impl SweepEvidence {
-    /// Examines a finished run of a protocol whose operations have the given `names`. Without a rule, this only counts
-    /// the requests.
+    /// Counts the requests in a run of a protocol whose operations have the given `names`.
     ///
-    /// A scripted request can provide evidence, such as a final read. Its failure is not counted, because a script may
-    /// send requests that are meant to fail.
-    pub(crate) fn of_run(
-        run: &dyn Simulator,
-        seed: u64,
-        names: &[&str],
-        rule: Option<&EvidenceRule>,
-    ) -> Self {
-        let mut requests = RequestEvidence::default();
+    /// Scripted requests are not counted, because they may be meant to fail.
+    pub(crate) fn of_run(run: &dyn Simulator, names: &[&str]) -> Self {
         let mut kinds = vec![RequestCounts::default(); names.len()];
-        let (mut last_answer, mut last_unanswered) = (Time::ZERO, Time::ZERO);
-        let mut visited = 0;
-        let mut streaks = vec![FailureStreak::default(); names.len()];
-        let calm = calm_from(run);
         run.operations(&mut |operation| {
-            visited += 1;
-            let end = match (operation.is_answered(), operation.kind) {
-                (true, _) => RequestEnd::Succeeded,
-                (false, None) => return,
-                (false, Some(_)) => {
-                    last_unanswered = operation.invoked.time;
-                    RequestEnd::Failed(error_of(operation))
-                }
-            };
-            // Classifying an operation allocates, so stop as soon as the run has shown enough.
-            if rule.is_some() && requests.reads != Progress::Achieved {
-                requests.add_flow(run.data_flow(visited - 1));
-            }
-            let Some(ended) = operation.ended else { return };
-            if operation.is_answered() {
-                last_answer = last_answer.max(ended.time);
-            }
-            if let Some(kind) = operation.kind {
-                kinds[kind].count(end);
-                streaks[kind].add(operation, calm);
+            if let Some(kind) = operation.kind.filter(|_| operation.ended.is_some()) {
+                kinds[kind].count(end_of(operation));
             }
         });
         let sent =
             names.iter().zip(kinds).filter(|(_, counts)| counts.answered + counts.failed > 0);
-        requests.kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
-        let recovery = rule.map(|rule| {
-            let stopped = names.iter().zip(streaks).filter(|(name, streak)| {
-                streak.is_outage(rule.recovery) && !rule.unanswered.contains(name)
-            });
-            let stopped_kinds = stopped.map(|(name, _)| *name).collect();
-            RecoveryEvidence::of(
-                run,
-                seed,
-                rule.recovery,
-                &FinalRequests { last_answer, last_unanswered, stopped_kinds },
-            )
-        });
-        Self { runs: 1, requests, recovery: recovery.unwrap_or_default() }
+        let kinds = sent.map(|(name, counts)| (String::from(*name), counts)).collect();
+        Self { runs: 1, requests: RequestEvidence { kinds }, ..Self::default() }
+    }
+
+    /// Records what the checkers verified in a run, including its ending.
+    pub(crate) fn set_verified(&mut self, verified: Vec<(&'static str, Verified)>) {
+        self.verified = verified.into_iter().map(|(name, counts)| (name.into(), counts)).collect();
     }
 
     /// Adds the evidence of later seeds.
     pub(crate) fn merge(&mut self, later: &Self) {
         self.runs += later.runs;
         self.requests.merge(&later.requests);
-        self.recovery.merge(&later.recovery);
+        for (property, counts) in &later.verified {
+            *self.verified.entry(property.clone()).or_default() += *counts;
+        }
+        if let Some(earlier) = &later.earlier {
+            self.earlier.get_or_insert_default().merge(earlier);
+        }
     }
 
-    /// Whether there is evidence of each of a sweep's runs. Shards of earlier releases have none.
+    /// Whether there is evidence of each of a sweep's runs. Shards of earlier releases may have none.
     pub(crate) const fn covers(&self, runs: u64) -> bool {
         self.runs == runs
     }
 
-    /// Returns everything that the runs have failed to show. `latency_at` returns a quantile, given in permille.
-    pub(crate) fn gaps(
-        &self,
-        rule: &EvidenceRule,
-        latency_at: impl FnOnce(u64) -> Option<Duration>,
-    ) -> Vec<EvidenceGap> {
-        // Near capacity, the queues grow so slowly that most answers are still quick. A slow minority only shows overload
-        // if there is no fault to explain it.
-        let latency = latency_at(if self.recovery.has_faults { 500 } else { 900 });
-        let is_overloaded = rule.overload_latency.is_some_and(|limit| latency >= Some(limit));
-        let mut gaps = self.requests.gaps_except(&rule.unanswered);
-        if !gaps.iter().any(EvidenceGap::prevents_pass) {
-            gaps.extend(self.recovery.gap(&self.requests).map(|gap| match gap {
-                EvidenceGap::StoppedAnswering { .. } | EvidenceGap::KindStopped { .. }
-                    if is_overloaded =>
-                {
-                    EvidenceGap::Overloaded
-                }
-                gap => gap,
-            }));
+    /// Returns everything that the runs have failed to show about one property.
+    pub(crate) fn gaps(&self, rule: &EvidenceRule, property: &str) -> Vec<EvidenceGap> {
+        let verified =
+            self.verified.get(property).or_else(|| Some(&self.earlier.as_ref()?.verified));
+        let mut gaps = self.requests.gaps_except(&rule.unanswered, verified);
+        if self.earlier.as_ref().is_some_and(|earlier| earlier.has_stopped) {
+            gaps.push(EvidenceGap::StoppedAnswering);
         }
         gaps
     }
 }
 
-/// Returns the error message that an operation ended with, if any.
-pub(super) fn error_of<'a>(operation: &OperationView<'a>) -> Option<&'a str> {
+fn end_of<'a>(operation: &OperationView<'a>) -> RequestEnd<'a> {
     match operation.error {
-        Some(ErrorReply::Failed(message)) => Some(message),
-        _ => None,
+        _ if operation.is_success() => RequestEnd::Succeeded,
+        Some(ErrorReply::Failed(message) | ErrorReply::Unreachable(message)) => {
+            RequestEnd::Failed(Some(message))
+        }
+        _ => RequestEnd::Failed(None),
     }
+}
+
+/// Derives counts from the protocol's description of its operations, for the checkers that report none.
+pub(crate) fn verified_by_data_flow(run: &dyn Simulator) -> Verified {
+    let (mut verified, mut visited) = (Verified::NOTHING, 0);
+    run.operations(&mut |operation| {
+        visited += 1;
+        let is_success = operation.is_success();
+        // Classifying an operation allocates, so stop at the first write that was observed.
+        if !verified.has_data() && (is_success || operation.kind.is_some()) {
+            let mut flow = run.data_flow(visited - 1);
+            flow.wrote_data &= is_success;
+            verified.count_attempts(flow, is_success);
+            verified.observed_writes += u64::from(is_success && flow.found_data);
+        }
+    });
+    verified
 }

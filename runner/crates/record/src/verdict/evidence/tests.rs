@@ -1,18 +1,24 @@
+use serde_json::json;
+use sim_core::history::DataFlow;
+
 use super::*;
 
 const TIMEOUT: RequestEnd<'_> = RequestEnd::Failed(None);
 
 /// Returns the name of each gap, and whether it prevents a pass.
-fn gaps(evidence: &RequestEvidence) -> Vec<(&'static str, bool)> {
-    evidence.gaps().iter().map(|gap| (gap.name(), gap.prevents_pass())).collect()
+fn names(gaps: &[EvidenceGap]) -> Vec<(&'static str, bool)> {
+    gaps.iter().map(|gap| (gap.name(), gap.prevents_pass())).collect()
 }
 
 #[test]
 fn a_write_must_reach_a_read() {
     let of = |flows: &[DataFlow]| {
-        let mut evidence = RequestEvidence::default();
-        flows.iter().for_each(|flow| evidence.add_flow(*flow));
-        gaps(&evidence)
+        let mut verified = Verified::NOTHING;
+        for flow in flows {
+            verified.count_attempts(*flow, true);
+            verified.observed_writes += u64::from(flow.found_data);
+        }
+        names(&RequestEvidence::default().gaps(&verified))
     };
     let (write, read) = (DataFlow::write, DataFlow::read);
     assert_eq!(of(&[write(true), read(true), write(false), read(false)]), []);
@@ -22,20 +28,37 @@ fn a_write_must_reach_a_read() {
     assert_eq!(of(&[write(true)]), [("only_writes", false)]);
     assert_eq!(of(&[read(false)]), [("only_reads", false)]);
     assert_eq!(of(&[write(true), DataFlow::OTHER]), []);
+    assert_eq!(of(&[]), [("nothing_verified", true)]);
 }
 
 #[test]
 fn a_kind_of_request_must_be_answered_unless_it_is_rare() {
+    let gaps = |evidence: &RequestEvidence| names(&evidence.gaps_except(&[], None));
     let mut evidence = RequestEvidence::default();
     (1..ENOUGH_FAILURES).for_each(|_| evidence.count("cas", TIMEOUT));
     assert_eq!(gaps(&evidence), [("always_failed", false)]);
     evidence.count("cas", TIMEOUT);
     assert_eq!(gaps(&evidence), [("always_failed", true)]);
-    assert_eq!(evidence.gaps_except(&["cas"]), []);
-    evidence.count("cas", RequestEnd::Declined);
+    assert_eq!(evidence.gaps_except(&["cas"], None), []);
+    evidence.count("cas", RequestEnd::Succeeded);
     assert_eq!(gaps(&evidence), []);
-    (0..FEW_ANSWERS).for_each(|_| evidence.count("cas", TIMEOUT));
-    assert_eq!(gaps(&evidence), [("few_answers", false)]);
+}
+
+#[test]
+fn the_gaps_in_a_released_shard_are_kept() {
+    let rule = EvidenceRule { properties: vec!["linearizable"], unanswered: Vec::new() };
+    let gaps = |reads: &str, stalled: u64| {
+        let requests = json!({ "kinds": {}, "writes": "achieved", "reads": reads });
+        let recovery = json!({ "groups": [{ "answering": 4, "stalled": stalled }] });
+        let stored = json!({ "runs": 5, "requests": requests, "recovery": recovery });
+        let mut evidence = SweepEvidence::default();
+        evidence.merge(&serde_json::from_value(stored).unwrap());
+        assert_eq!(evidence, serde_json::from_value::<SweepEvidence>(json!(evidence)).unwrap());
+        names(&evidence.gaps(&rule, "linearizable"))
+    };
+    assert_eq!(gaps("achieved", 0), []);
+    assert_eq!(gaps("tried", 0), [("no_write_observed", true)]);
+    assert_eq!(gaps("achieved", 1), [("stopped_answering", true)]);
 }
 
 #[test]

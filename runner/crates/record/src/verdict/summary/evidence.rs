@@ -5,6 +5,7 @@ use crate::verdict::VerdictReasonKind::MissingEvidence;
 use crate::verdict::checklist::{CheckStatus, Checklist};
 use crate::verdict::evidence::{EvidenceGap, MessageRule, RequestCounts};
 use crate::verdict::property_results::ExpectationKind;
+use sim_core::check::Verified;
 use sim_text::words::listed;
 
 impl SweepSummary {
@@ -15,14 +16,33 @@ impl SweepSummary {
         self.message_gap().into_iter().chain(self.request_gaps()).collect()
     }
 
+    /// The distinct gaps of all properties.
     fn request_gaps(&self) -> Vec<EvidenceGap> {
-        match self.conditions.evidence.as_ref().filter(|_| self.broken_runs() == 0) {
-            Some(rule) if self.evidence.covers(self.ran) => {
-                self.evidence.gaps(rule, |quantile| self.latencies.permille(quantile))
+        let mut distinct = Vec::new();
+        for gap in self.gaps_by_property().flat_map(|(_, gaps)| gaps) {
+            if !distinct.contains(&gap) {
+                distinct.push(gap);
             }
-            Some(_) => vec![EvidenceGap::NotCollected],
-            None => Vec::new(),
         }
+        distinct
+    }
+
+    fn gaps_by_property(&self) -> impl Iterator<Item = (&'static str, Vec<EvidenceGap>)> {
+        let rule = self.conditions.evidence.iter().filter(|_| self.broken_runs() == 0);
+        rule.flat_map(move |rule| {
+            rule.properties.iter().map(move |&property| match self.evidence.covers(self.ran) {
+                true => (property, self.evidence.gaps(rule, property)),
+                false => (property, vec![EvidenceGap::NotCollected]),
+            })
+        })
+    }
+
+    /// What the checker of each property verified, in the runs in which the property held.
+    #[doc(hidden)]
+    pub fn verified(&self) -> impl Iterator<Item = (&'static str, &Verified)> {
+        self.judged
+            .keys()
+            .filter_map(|&property| Some((property, self.evidence.verified.get(property)?)))
     }
 
     /// The outcomes of each kind of generated request, or nothing if some runs did not record them.
@@ -32,13 +52,10 @@ impl SweepSummary {
     }
 
     /// The properties that count as not checked, because the requests do not show that the system worked.
-    pub(crate) fn unproven(&self) -> &[&'static str] {
-        match &self.conditions.evidence {
-            Some(rule) if self.request_gaps().iter().any(EvidenceGap::prevents_pass) => {
-                &rule.properties
-            }
-            _ => &[],
-        }
+    pub(crate) fn unproven(&self) -> Vec<&'static str> {
+        let unproven =
+            self.gaps_by_property().filter(|(_, gaps)| gaps.iter().any(EvidenceGap::prevents_pass));
+        unproven.map(|(property, _)| property).collect()
     }
 
     /// Returns a gap if the nodes never communicated. Nodes that serve clients need not try to.
@@ -87,9 +104,8 @@ impl SweepSummary {
 /// Says what to do about a gap that prevents a pass.
 fn advice(gap: &EvidenceGap) -> String {
     let remedy = match gap {
-        EvidenceGap::StoppedAnswering { .. } => {
-            "add `reply` to `expect.eventually` to get a failure to explain, allow more time"
-        }
+        EvidenceGap::StoppedAnswering => "run the shards again with this release",
+        EvidenceGap::NothingVerified => "check `clients.mix`",
         EvidenceGap::NoWriteObserved { .. } => "use fewer keys, run more seeds",
         EvidenceGap::NoMessageDelivered { was_sent: true, .. } => "check `network` and `faults`",
         _ => "replay a seed to see why",

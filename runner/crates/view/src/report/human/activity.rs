@@ -6,6 +6,7 @@ use sim_core::counters::RunCounters;
 use super::{INDENT, labelled, paragraph};
 use crate::report::fault_counts::faults;
 use crate::terminal::DOUBTFUL;
+use crate::verified::VerifiedCounts;
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::rough;
 use sim_text::table::{Cell, aligned};
@@ -46,6 +47,18 @@ pub(super) fn exercised(summary: &SweepSummary) -> Vec<String> {
             let (median, p99) = (rough(median), rough(p99));
             lines.push(format!("{:INDENT$}p50 {median}, p99 {p99}, max {longest}", "latency"));
         }
+    }
+    lines.extend(verified(summary));
+    lines
+}
+
+/// Shows what the checker of each property verified.
+fn verified(summary: &SweepSummary) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (property, verified) in summary.verified() {
+        let mut phrases = VerifiedCounts::new(verified).phrases();
+        phrases[0].insert_str(0, &format!("{}: ", summary.renames().property(property)));
+        lines.extend(paragraph(if lines.is_empty() { "verified" } else { "" }, &phrases));
     }
     lines
 }
