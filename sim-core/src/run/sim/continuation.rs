@@ -12,7 +12,7 @@ use crate::environment::world::RunLimits;
 use crate::observe::trace::EndingPhase;
 use crate::run::node::Node;
 use crate::values::id::{ClientId, NodeId, RequestId};
-use crate::values::time::Time;
+use crate::values::time::{Duration, Time};
 
 /// Something that the ending of a run does. Each step is an event, so observers see it and its panics are caught.
 ///
@@ -32,6 +32,8 @@ pub enum EndingStep {
     Inject(FaultKind),
     /// Ends the fault with this index.
     EndFault(u32),
+    /// Makes every message and every sync take this long.
+    SetDelays(Duration),
     /// Starts the task that a client has been given.
     StartTask(ClientId),
     /// Loses the next reply to a client.
@@ -47,7 +49,7 @@ pub enum EndingStep {
 #[non_exhaustive]
 #[derive(Default, Debug)]
 pub struct Activity {
-    /// For each node, when it last responded to a client that was waiting.
+    /// For each node, when it last responded to a client that had not given up.
     pub last_response: Vec<Option<Time>>,
     /// For each node, when it last sent a message to another node during the ending.
     pub last_message: Vec<Option<Time>>,
@@ -117,6 +119,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
                 self.end_fault(fault);
                 self.state.faults[fault as usize] = None;
                 self.state.last_fault = self.state.now;
+            }
+            EndingStep::SetDelays(delay) => {
+                self.state.world.disk.fsync = delay.into();
+                self.state.network.set_latency(delay.into());
             }
             EndingStep::StartTask(client) => self.start_queued_tasks(client),
             EndingStep::LoseReply(client) => self.state.ending.loses_reply_to = Some(client),

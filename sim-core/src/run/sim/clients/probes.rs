@@ -5,6 +5,7 @@ use crate::contract::client::{Client, ClientAction, ClientSetup, ErrorReply};
 use crate::contract::protocol::Protocol;
 use crate::environment::network::EndpointIndex;
 use crate::values::id::{ClientId, MachineId, NodeId, RequestId};
+use crate::values::outcome::Outcome;
 use crate::values::time::Duration;
 
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
@@ -18,15 +19,18 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     /// Records that a client is completing its operation.
     #[inline(never)]
-    pub(super) fn record_activity(&mut self, client: ClientId, is_unknown: bool) {
-        let (state, ending) = (&self.clients[client.index()], &mut self.state.ending);
+    pub(super) fn record_activity(&mut self, client: ClientId, outcome: &Outcome<C::Told>) {
+        let (state, ending) = (&mut self.clients[client.index()], &mut self.state.ending);
+        let Some(id) = self.history.open(client).map(|open| open.id) else { return };
+        if !matches!(outcome, Outcome::Ok(_)) {
+            state.last_failed = id.number;
+        }
         match state.cx.error {
             Some(ErrorReply::Unreachable(_)) => {
                 ending.activity.last_response[state.last_responder.index()] = None;
             }
-            None if is_unknown => {
-                ending.activity.has_lost_reply |=
-                    state.last_replied == self.history.open(client).map(|open| open.id);
+            None if matches!(outcome, Outcome::Unknown) => {
+                ending.activity.has_lost_reply |= state.last_replied == Some(id);
             }
             _ => {}
         }

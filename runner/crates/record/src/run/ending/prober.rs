@@ -110,6 +110,7 @@ pub(super) struct Prober<'a> {
     pub(super) has_unchecked_replies: bool,
     timeout: Duration,
     cutoff: Time,
+    delay: Option<Duration>,
     random: RngKey,
     phase: Option<EndingPhase>,
     /// The ending's own clients, by their node and whether they are pinned to it.
@@ -127,6 +128,7 @@ impl<'a> Prober<'a> {
             has_unchecked_replies: false,
             timeout: rule.timeout,
             cutoff: rule.cutoff,
+            delay: rule.delay,
             random: RngKey::new(rule.seed),
             phase: None,
             clients: BTreeMap::new(),
@@ -147,6 +149,7 @@ impl<'a> Prober<'a> {
         let mut steps = vec![EndingStep::Phase(EndingPhase::Begins)];
         let degradations = active_faults(self.run).filter(|(_, it)| is_degradation(&it.kind));
         steps.extend(degradations.map(|(index, _)| EndingStep::EndFault(index)));
+        steps.extend(self.delay.map(EndingStep::SetDelays));
         self.take_steps(steps)?;
         self.closing =
             (0..self.run.client_count()).map(|it| (ClientId(it), CLOSING_TASKS)).collect();
@@ -321,7 +324,9 @@ impl<'a> Prober<'a> {
         let (first_request, first_completion) = (activity.requests.len(), activity.completed.len());
         pursuit.attempt = Some(Attempt { client, first_request, first_completion });
         pursuit.attempts += 1;
-        pursuit.last_attempts -= usize::from(now >= pursuit.deadline);
+        // The first request on each way may fail on a connection that a crash has broken.
+        let is_repeated = pursuit.attempts > self.round(probe.route).min(LAST_ATTEMPTS);
+        pursuit.last_attempts -= usize::from(now >= pursuit.deadline && is_repeated);
         // Not every client gives up by itself.
         pursuit.wakes = now.saturating_add(self.limit).saturating_add(self.timeout);
     }

@@ -6,7 +6,7 @@ use sim_core::engine::Continuation;
 use sim_core::fault::Fault;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
-use sim_core::{NodeId, RequestId};
+use sim_core::{Duration, NodeId, RequestId};
 use sim_text::durations::length;
 use sim_text::names::NodeNames;
 use sim_text::paths::visible;
@@ -266,7 +266,7 @@ impl Ending<'_> {
         let description = format!(
             "{request} failed {} in {} under a light load{}",
             many(miss.attempts as u64, "time"),
-            length(miss.duration),
+            length(Duration::from_millis(miss.duration.as_millis())),
             last.unwrap_or_default()
         );
         Symptom::Request {

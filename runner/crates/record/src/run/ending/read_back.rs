@@ -12,7 +12,8 @@ use sim_core::subject::{DataAccess, DataEffect};
 use super::Ending;
 use super::prober::{Probe, Route, Stopped};
 use super::problem::Problem;
-use super::stored::{Contents, Unread};
+use super::stored::{Contents, StoredData, Unread};
+use super::survey::Survey;
 
 /// How many requests of each kind are drawn for each key, in search of reads. If a kind reads one key, this misses a given
 /// one with a probability of e⁻²⁰.
@@ -52,15 +53,23 @@ impl Ending<'_> {
     }
 
     fn read_each(&mut self, probes: &[Probe]) -> Result<Option<Problem>, Stopped> {
-        let unread = &mut self.survey.unread;
+        let Survey { unread, is_partial, .. } = &mut self.survey;
         // For each object, a write that is missing, and the last read that lacks it.
         let mut missing: Vec<Option<(usize, usize)>> = vec![None; probes.len()];
         let mut is_plain = true;
         let mut accept = |run: &dyn Continuation, probe: usize, read: usize| {
-            let Unread { object, contents, .. } = &mut unread[probe];
-            let found = value_read(run.data_accesses(read), object);
-            is_plain &= found.as_ref().is_some_and(|found| contents.is_plainly(found));
-            let write = found.and_then(|found| contents.missing_after(&found));
+            let found = value_read(run.data_accesses(read), &unread[probe].object);
+            is_plain &=
+                found.as_ref().is_some_and(|found| unread[probe].contents.is_plainly(found));
+            if !is_plain && std::mem::take(is_partial) {
+                let mut stored = StoredData::of(run);
+                for it in
+                    unread.iter_mut().filter(|it| matches!(it.contents, Contents::Register { .. }))
+                {
+                    it.contents = stored.take_contents(&it.object, self.rule);
+                }
+            }
+            let write = found.and_then(|found| unread[probe].contents.missing_after(&found));
             missing[probe] = write.map(|write| (write, read));
             write.is_none()
         };

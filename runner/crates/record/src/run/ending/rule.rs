@@ -8,9 +8,6 @@ use sim_scenario::ending::NeededNodes;
 
 use crate::run::runnable::RunnableScenario;
 
-/// The property of real servers that, like `reply`, says that the system must keep working.
-const STAYS_UP: &str = "stays_up";
-
 /// The settings of one run's ending.
 pub(in crate::run) struct EndingRule {
     pub(super) seed: u64,
@@ -20,8 +17,10 @@ pub(in crate::run) struct EndingRule {
     pub(super) cutoff: Time,
     /// How long a request that fails is sent again.
     pub(super) limit: Duration,
-    /// What the last attempt gets in addition, if the protocol's timers are too slow for the default limit.
+    /// What the last attempt gets in addition, if the protocol's timers are too slow for the limit.
     pub(super) extra_time: Duration,
+    /// The delay of messages and syncs, if the run's own are too slow for the protocol's timeouts.
+    pub(super) delay: Option<Duration>,
     /// The timeout of the ending's clients.
     pub(super) timeout: Duration,
     /// The kinds of requests that must succeed, as indexes into the protocol's operations.
@@ -34,6 +33,8 @@ pub(in crate::run) struct EndingRule {
     pub(super) runs_programs: bool,
     pub(super) checks_history: bool,
     pub(super) reads_back: bool,
+    /// Whether a write can never replace one that began after it was acknowledged. Under "last writer wins", it can.
+    pub(super) orders_by_real_time: bool,
     pub(super) lists_durable: bool,
     pub(super) lists_still_works: bool,
     /// Whether the run only has an ending because `durable` is listed.
@@ -65,39 +66,30 @@ impl EndingRule {
         let lists = |name: &str| expect.judges(name) && !is_own(name);
         let (lists_durable, lists_still_works) =
             (lists(builtin::DURABLE), lists(builtin::STILL_WORKS));
-        let is_listed = lists_durable || lists_still_works;
-        let is_requested = is_listed || settings.is_written;
-        let is_particular_run = !expect.violated.is_empty()
-            || !outline.schedule.is_empty()
-            || !scenario.scenario.asks.is_empty();
         let is_optional = scenario.scenario.is_evidence_optional
             || plan.world.safety_only && !facts.runs_programs;
-        if settings.is_disabled
+        if !scenario.scenario.has_ending()
             || cutoff <= plan.world.end
-            || is_optional && !is_listed
-            || is_particular_run && !is_requested
+            || is_optional && !settings.is_listed
         {
             return None;
         }
 
         let model = scenario.terms.fault_model(&plan.cluster).unwrap_or(facts.fault_model);
-        let reply = expect.within(builtin::REPLY);
-        let recovery = reply.unwrap_or_else(|| model.recovery_or_default());
-        let startup = settings.startup.unwrap_or(model.startup);
-        let limit = settings.limit.unwrap_or_else(|| recovery.saturating_add(startup));
-        let two_rounds = model.slowest_timer.saturating_add(model.slowest_timer);
-        let needs_more = settings.limit.is_none() && two_rounds > limit;
+        let limit = settings.limit.unwrap_or_else(|| model.recovery_or_default());
+        let slowest = model.slowest_timer.saturating_add(model.slowest_timer).max(model.settling);
         let checks_history = scenario.checked_properties(PropertyKind::History).next().is_some();
         let may_lose_data = settings.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
             || is_own(builtin::DURABLE);
-        let generates = plan.world.clients.count > 0 || settings.is_written;
+        let generates = plan.world.clients.count > 0;
         Some(Self {
             seed: plan.seed,
             end: plan.world.end,
             cutoff,
             limit,
-            extra_time: if needs_more { two_rounds } else { Duration::ZERO },
+            extra_time: if slowest > limit { slowest } else { Duration::ZERO },
+            delay: workable_delay(plan, &model),
             timeout: plan.world.clients.timeout.max(model.timeout_or_default()),
             kinds: if generates { required_kinds(scenario, plan, &model) } else { Vec::new() },
             ignored: settings.ignore.clone(),
@@ -107,12 +99,22 @@ impl EndingRule {
             runs_programs: facts.runs_programs,
             checks_history,
             reads_back: lists_durable || checks_history && generates && !may_lose_data,
+            orders_by_real_time: lists_durable || plan.world.nodes == 1,
             lists_durable,
             lists_still_works,
             may_be_stuck: is_optional && !lists_still_works,
-            is_strict: settings.is_strict || reply.is_some() || expect.judges(STAYS_UP),
+            is_strict: settings.is_strict,
         })
     }
+}
+
+/// If a round trip with a sync at each end can exceed the protocol's shortest timeout, returns a delay that is well below
+/// it. A correct system need not make progress otherwise, so the ending could not tell it from a stuck one.
+fn workable_delay(plan: &RunPlan, model: &FaultModel) -> Option<Duration> {
+    let one_way =
+        plan.world.network.link.latency.longest().saturating_add(plan.world.disk.fsync.longest());
+    (one_way.saturating_add(one_way) > model.shortest_timeout)
+        .then(|| Duration::from_nanos(model.shortest_timeout.as_nanos() / 16))
 }
 
 /// Returns the kinds of requests in a run's workload, except those that are administrative or may go unanswered.

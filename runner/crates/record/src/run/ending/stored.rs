@@ -89,6 +89,27 @@ impl Contents {
 }
 
 impl StoredData {
+    /// Collects the accesses of a whole history.
+    pub(super) fn of(run: &dyn Continuation) -> Self {
+        let mut stored = Self::default();
+        for index in (0..run.operation_count()).rev() {
+            stored.add_earlier(index, &run.operation(index), run.data_accesses(index), false);
+        }
+        stored
+    }
+
+    /// Returns the number of objects, if each is a register with an acknowledged write.
+    pub(super) fn written_registers(&self) -> Option<usize> {
+        let replaces =
+            |it: &Write| it.acknowledged.is_some() && matches!(it.effect, DataEffect::Sets(_));
+        self.objects.values().all(|it| it.writes.iter().any(replaces)).then_some(self.objects.len())
+    }
+
+    /// Removes an object, and returns what it must contain.
+    pub(super) fn take_contents(&mut self, object: &Value, rule: &EndingRule) -> Contents {
+        contents(self.objects.remove(object).unwrap_or_default().writes, rule.orders_by_real_time)
+    }
+
     /// Adds an operation that was invoked before all those added so far.
     pub(super) fn add_earlier(
         &mut self,
@@ -135,12 +156,11 @@ impl StoredData {
         reads_all: bool,
     ) -> Vec<Unread> {
         let calm = run.last_fault().max(self.last_action);
-        let is_real_time = rule.lists_durable || run.world().nodes == 1;
         let unread = self.objects.into_iter().filter_map(|(name, object)| {
             let written = object.last_acknowledged()?;
             let mut contents = match self.has_unknown_effects && !rule.lists_durable {
                 true => Contents::Unknown,
-                false => contents(object.writes, is_real_time),
+                false => contents(object.writes, rule.orders_by_real_time),
             };
             let read = object.last_read.filter(|(at, _)| *at > written && at.time >= calm);
             let is_shown = read.is_some_and(|(_, found)| contents.missing_after(&found).is_none());
@@ -205,10 +225,7 @@ pub(super) fn name_lost_write(run: &dyn Continuation, evidence: &mut Evidence) {
     if crashes.is_empty() || !is_other_anomaly {
         return;
     }
-    let mut stored = StoredData::default();
-    for index in (0..run.operation_count()).rev() {
-        stored.add_earlier(index, &run.operation(index), run.data_accesses(index), false);
-    }
+    let stored = StoredData::of(run);
     let involves = |index: usize| evidence.requests.contains(&run.operation(index).id);
     let lost = stored.objects.into_values().find_map(|Object { writes, last_read, .. }| {
         let (read, found) = last_read?;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use sim_core::Time;
 use sim_core::engine::{Continuation, OperationView, ProbeRequest};
-use sim_core::subject::DataAccess;
+use sim_core::subject::{DataAccess, DataEffect};
 
 use super::rule::EndingRule;
 use super::stored::{StoredData, Unread};
@@ -19,6 +19,9 @@ const REPEATS_WITHOUT_KEYS: usize = 8;
 /// On a network that loses messages, fewer consecutive failures than this can be bad luck.
 const FAILURES_BEYOND_CHANCE: usize = 10;
 
+/// This many requests show whether a workload keeps to the number of keys that the scenario gives it.
+const MIN_SCANNED: usize = 32;
+
 /// What the ending has to try.
 pub(super) struct Survey {
     /// The time from which a response shows that a node is still alive.
@@ -30,6 +33,8 @@ pub(super) struct Survey {
     /// The failed operations that no later success has made up for.
     pub(super) failed: Vec<usize>,
     pub(super) unread: Vec<Unread>,
+    /// Whether the start of the history was skipped, so that a register may allow more values than `unread` lists.
+    pub(super) is_partial: bool,
     /// Whether any write was acknowledged.
     pub(super) has_writes: bool,
     pub(super) was_silent: bool,
@@ -48,6 +53,7 @@ impl Survey {
             unproven_kinds: unproven_kinds(run, rule, recent),
             failed: failed_final_reads(run, rule),
             unread: Vec::new(),
+            is_partial: false,
             has_writes: false,
             was_silent: !rule.may_be_stuck && was_silent(run, rule),
             has_lost_reply: run.activity().has_lost_reply
@@ -58,7 +64,9 @@ impl Survey {
         if rule.reads_back || !rule.kinds.is_empty() {
             let stored = survey.scan_objects(run, rule);
             survey.has_writes = stored.has_writes();
-            survey.unread = stored.into_unread(run, rule, reads_all);
+            if rule.reads_back {
+                survey.unread = stored.into_unread(run, rule, reads_all);
+            }
         }
         survey
     }
@@ -68,7 +76,11 @@ impl Survey {
         let (mut stored, mut requested) = (StoredData::default(), BTreeSet::new());
         let mut without_keys = 0;
         for index in (0..run.operation_count()).rev() {
-            let (operation, accesses) = (run.operation(index), run.data_accesses(index));
+            let operation = run.operation(index);
+            if operation.kind.is_some() && self.is_partial {
+                continue;
+            }
+            let accesses = run.data_accesses(index);
             if is_required(&operation, rule) && !is_in_progress(&operation, self.recent) {
                 let mut is_last = false;
                 for access in &accesses {
@@ -81,9 +93,13 @@ impl Survey {
                     }
                 }
             }
-            if rule.reads_back {
-                stored.add_earlier(index, &operation, accesses, is_required(&operation, rule));
-            }
+            stored.add_earlier(index, &operation, accesses, is_required(&operation, rule));
+            // Earlier requests of the workload can only concern the same keys, and their writes have been replaced.
+            let scanned = run.operation_count() - index;
+            self.is_partial |= !(rule.lists_durable || rule.runs_programs)
+                && scanned >= MIN_SCANNED
+                && scanned.is_power_of_two()
+                && stored.written_registers() == Some(run.world().clients.keys as usize);
         }
         stored
     }
@@ -113,7 +129,11 @@ fn unproven_kinds(run: &dyn Continuation, rule: &EndingRule, recent: Time) -> Ve
 
 /// Returns the scripted reads that follow all faults and generated requests, expect no particular outcome, and failed.
 fn failed_final_reads(run: &dyn Continuation, rule: &EndingRule) -> Vec<usize> {
-    let is_read = |accesses: Vec<DataAccess>| accesses.iter().any(DataAccess::is_read);
+    let is_read = |accesses: Vec<DataAccess>| {
+        // A drain changes its queue. Any other write would not be unique if it were repeated.
+        let can_repeat = |it: &DataAccess| it.is_read() || it.effect == DataEffect::Changes;
+        accesses.iter().any(DataAccess::is_read) && accesses.iter().all(can_repeat)
+    };
     let last = newest_first(run).take_while(|(_, operation)| {
         rule.checks_history
             && operation.kind.is_none()
