@@ -70,7 +70,8 @@ impl Case<'_> {
     fn seeds(&self) -> u64 {
         match (self.exposure(), self.scenario.disruption) {
             (Exposure::Certain, Swarm { .. }) => 129,
-            (_, Swarm { .. }) => 9,
+            // Seeds 0 and 8 stop their clients early, so they do not check `reply`.
+            (_, Swarm { .. }) => 17,
             (Exposure::Certain, _) if self.trigger == Trigger::UnluckyRestart => 60,
             // A lost write can be overwritten before anything reads it.
             (Exposure::Certain, _) if self.harm == Harm::DataLoss => 20,

@@ -75,7 +75,7 @@ struct Ending<'a> {
     survey: Survey,
     findings: Findings,
     /// Whether the system is still responsible for its data. It is not after the ending has restarted a node of a
-    /// scenario that never does, because such a system may keep everything in memory.
+    /// system that keeps everything in memory, in a scenario that itself never restarts one.
     trusts_data: bool,
 }
 
@@ -98,7 +98,9 @@ impl Ending<'_> {
         let repairs = faulty.repairs(self.prober.run, self.rule);
         let is_repaired = !repairs.is_empty();
         if is_repaired {
-            self.trusts_data = self.rule.lists_durable || !faulty.needs_first_restart();
+            self.trusts_data = self.rule.lists_durable
+                || self.prober.run.counters().syncs > 0
+                || !faulty.needs_first_restart();
             self.prober.announce(EndingPhase::Repairs)?;
             self.prober.take_steps(repairs)?;
             self.survey.recent = self.prober.run.now();

@@ -37,18 +37,15 @@ pub(super) fn serves_workload(
     run(scenario, plan, |run| !survey::was_silent(run, rule)).unwrap_or(true)
 }
 
-/// If a new cluster has nodes that ignore clients, returns their number and whether they talk to their peers.
-pub(super) fn passive_nodes(
-    scenario: &RunnableScenario,
-    rule: &EndingRule,
-) -> Option<(usize, bool)> {
+/// Returns how many nodes of a new cluster ignore clients but talk to their peers, as backups may.
+pub(super) fn passive_nodes(scenario: &RunnableScenario, rule: &EndingRule) -> usize {
     let mut plan = plan_without_faults(scenario, rule);
     plan.world.late.clear();
     plan.world.end = plan.world.clients.from.min(plan.world.end);
-    match run(scenario, plan, |run| super::run(scenario, rule, run, &mut NoResults))?.stuck?.symptom
-    {
-        Symptom::SilentNodes { nodes, talk_to_peers } => Some((nodes.len(), talk_to_peers)),
-        _ => None,
+    let findings = run(scenario, plan, |run| super::run(scenario, rule, run, &mut NoResults));
+    match findings.and_then(|findings| Some(findings.stuck?.symptom)) {
+        Some(Symptom::SilentNodes { nodes, talk_to_peers: true }) => nodes.len(),
+        _ => 0,
     }
 }
 

@@ -167,22 +167,13 @@ impl Findings {
                 _ => self.remarks.push(EndingRemark::Overloaded),
             }
         }
-        if let Some(Stuck { symptom: Symptom::SilentNodes { nodes, talk_to_peers }, .. }) =
+        if let Some(Stuck { symptom: Symptom::SilentNodes { nodes, talk_to_peers: true }, .. }) =
             &self.stuck
             && !rule.runs_programs
-            && let Some((passive, usually_talk)) = control::passive_nodes(scenario, rule)
-            && nodes.len() <= passive
+            && nodes.len() <= control::passive_nodes(scenario, rule)
         {
-            if *talk_to_peers {
-                self.remarks.push(EndingRemark::PassiveNodes);
-                self.stuck = None;
-            } else if !usually_talk {
-                let names: Vec<_> = nodes.iter().map(|node| scenario.names().node(*node)).collect();
-                advice = Some(format!(
-                    "if that is intended, add `ending: {{ ignore: [{}] }}` to `run`",
-                    names.join(", ")
-                ));
-            }
+            self.remarks.push(EndingRemark::PassiveNodes);
+            self.stuck = None;
         }
         let Some(stuck) = &self.stuck else {
             return rule.lists_still_works.then(|| match self.loss {
@@ -220,7 +211,7 @@ impl Stuck {
                 description.clone()
             }
             Symptom::SilentNodes { nodes, .. } => {
-                format!("{} did not respond to any request", node_list(nodes, names))
+                format!("{} did not respond to any request (`run.ending.ignore` lists nodes that need not)", node_list(nodes, names))
             }
             Symptom::Metastable => "the system did not recover from its faults until the load stopped, although it serves that load without them".to_owned(),
         };
