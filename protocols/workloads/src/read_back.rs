@@ -41,7 +41,9 @@ pub fn counter_accesses(
     reply: Option<&counter::Reply>,
 ) -> Vec<DataAccess> {
     let effect = match (request, reply) {
-        (counter::Request::Add(_), _) => DataEffect::Changes,
+        (counter::Request::Add(amount), _) => {
+            i64::try_from(*amount).map_or(DataEffect::Changes, DataEffect::Increments)
+        }
         (counter::Request::Read, Some(counter::Reply::Value(sum))) => {
             DataEffect::Reads(Some(Value::Number(*sum)))
         }

@@ -82,7 +82,9 @@ pub enum DataEffect {
     Adds(Value),
     /// Removes an element from a list or a set.
     Removes(Value),
-    /// Changes the object in a way that only the workload's checker can assess, as for a counter or a queue.
+    /// Adds an amount to a counter that starts at zero. A read returns a negative sum as a [`Value::Name`], such as `-3`.
+    Increments(i64),
+    /// Changes the object in a way that only the workload's checker can assess, as for a queue.
     Changes,
     /// Reads the whole object. Contains the result, if the operation returned one.
     Reads(Option<Value>),

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::report::RunReport;
-use sim_record::verdict::{Verdict, VerdictKind};
+use sim_record::verdict::{Verdict, VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::Sweep;
@@ -69,6 +69,8 @@ impl Case<'_> {
     /// Returns enough seeds to justify [`Exposure::Certain`]. A sweep stops at its first violation.
     fn seeds(&self) -> u64 {
         match (self.exposure(), self.scenario.disruption) {
+            // This is the swarm's default. A register's lost write is usually overwritten before anything reads it.
+            (Exposure::Certain, Swarm { .. }) if self.harm == Harm::DataLoss => 1_000,
             (Exposure::Certain, Swarm { .. }) => 129,
             // Seeds 0 and 8 stop their clients early, so they do not check `reply`.
             (_, Swarm { .. }) => 17,
@@ -99,7 +101,10 @@ impl Case<'_> {
             .with_overrides(&scenario.overrides)
             .and_then(|source| catalogue.prepare(&source))
             .map_err(|errors| format!("refused: {errors}"))?;
-        let (verdict, runs) = sweep(&*prepared, self.seeds());
+        let (mut verdict, mut runs) = sweep(&*prepared, self.seeds());
+        if verdict.reasons().iter().any(|it| it.kind == VerdictReasonKind::LivenessNotSampled) {
+            (verdict, runs) = sweep(&*prepared, 129);
+        }
 
         // A swarm's safety runs need no ending. They are shorter than seed 0, which always checks liveness.
         let is_stuck = |run: &&RunReport| run.ended >= runs[0].ended && self.was_stuck(run);

@@ -13,6 +13,10 @@ use crate::{Call, CallBody, RecordedHistory};
 /// The number of consecutive failures that is more than bad luck.
 const ENOUGH_FAILURES: u64 = 10;
 
+/// One brief outage fails all requests that are in progress, however many clients there are. This many of the failures
+/// must therefore each have begun after the previous one ended.
+const ENOUGH_ROUNDS: u64 = 4;
+
 /// Requests that kept failing until the end of a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Outage {
@@ -42,6 +46,9 @@ struct Streak<'a> {
     failures: u64,
     /// The failures that no fault explains.
     unexplained: u64,
+    /// How many of those followed one another without overlapping, and the last that did.
+    rounds: u64,
+    last_round: Option<&'a Call>,
     /// The most unexplained failures that a success has followed.
     longest_recovered: u64,
     /// The number of successes in the whole history at the last failure.
@@ -57,11 +64,17 @@ impl<'a> Streak<'a> {
             self.span = Some([self.span.map_or(call, |[first, _]| first), call]);
             self.failures += 1;
             self.unexplained += u64::from(!is_explained);
+            if !is_explained && self.last_round.is_none_or(|last| last.ended <= Some(call.invoked))
+            {
+                (self.rounds, self.last_round) = (self.rounds + 1, Some(call));
+            }
         }
     }
 
     const fn has_stopped(&self, longest_recovered: u64) -> bool {
-        self.unexplained >= ENOUGH_FAILURES && self.unexplained > 2 * longest_recovered
+        self.unexplained >= ENOUGH_FAILURES
+            && self.rounds >= ENOUGH_ROUNDS
+            && self.unexplained > 2 * longest_recovered
     }
 
     const fn has_never_worked(&self) -> bool {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value as Json;
 use sim_core::history::Value;
 use sim_core::subject::DataAccess;
-use sim_core::subject::DataEffect::{Adds, Changes, Reads, Sets};
+use sim_core::subject::DataEffect::{Adds, Changes, Increments, Reads, Sets};
 
 use crate::answer::OperationResult;
 use crate::operation::{Access, Operation, ReadPhase, ServerOperation};
@@ -43,7 +43,7 @@ pub(crate) fn accesses(operation: &Operation, result: Option<&OperationResult>) 
         Operation::Messages(_) => (named(MESSAGES), read()),
         Operation::Insert(element) => (named(SET), Adds(Value::Number(element))),
         Operation::Elements(_) => (named(SET), read()),
-        Operation::Add(_) => (named(COUNTER), Changes),
+        Operation::Add(amount) => (named(COUNTER), Increments(amount)),
         Operation::Count(_) => (named(COUNTER), read()),
         Operation::Server(Transfer(..)) => (named(ACCOUNTS), Changes),
         Operation::Server(Balances) => (named(ACCOUNTS), read()),

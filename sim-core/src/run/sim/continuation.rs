@@ -11,7 +11,7 @@ use crate::environment::network::{EndpointIndex, Link};
 use crate::environment::world::RunLimits;
 use crate::observe::trace::EndingPhase;
 use crate::run::node::Node;
-use crate::values::id::{ClientId, NodeId, RequestId};
+use crate::values::id::{ClientId, NodeId};
 use crate::values::time::{Duration, Time};
 
 /// Something that the ending of a run does. Each step is an event, so observers see it and its panics are caught.
@@ -59,8 +59,6 @@ pub struct Activity {
     pub completed: Vec<usize>,
     /// Whether a client timed out although a node had replied to it.
     pub has_lost_reply: bool,
-    /// Whether a request was replied to more than once.
-    pub has_repeated_reply: bool,
 }
 
 /// The state of a run's ending.
@@ -179,11 +177,5 @@ impl RunState {
         if self.ending.has_begun {
             self.world.end = self.now;
         }
-    }
-
-    /// Records a reply that a node sends. `last` is the previous request of the same client that got one.
-    #[inline]
-    pub(super) fn record_reply(&mut self, id: RequestId, last: &mut Option<RequestId>) {
-        self.ending.activity.has_repeated_reply |= last.replace(id) == Some(id);
     }
 }

@@ -18,8 +18,9 @@ mod rule;
 mod stored;
 mod survey;
 
-use sim_core::engine::{Continuation, ProbeRequest};
+use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
 use sim_core::events::EndingPhase;
+use sim_core::fault::FaultKind;
 use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId};
 
@@ -82,8 +83,10 @@ struct Ending<'a> {
 impl Ending<'_> {
     fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
         match self.attempt(cluster, self.rule.limit)? {
-            None if self.survey.was_silent && cluster.has_outage() => {
-                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+            None if cluster.has_outage() => {
+                let remark = self.survey.was_silent.then_some(EndingRemark::UnavailableUnderFault);
+                self.findings.remarks.extend(remark);
+                self.reconnect(cluster)?;
             }
             None => self.findings.needs_light_load = self.survey.was_silent,
             Some(problem) => self.repair_and_retry(cluster, problem)?,
@@ -92,6 +95,39 @@ impl Ending<'_> {
             self.check_again()?;
         }
         Ok(())
+    }
+
+    /// Tries the nodes that are running, but that cut links have kept from showing that they are alive.
+    fn reconnect(&mut self, faulty: &ClusterState) -> Result<(), Stopped> {
+        let unseen = self.unseen(faulty.cut_off());
+        if unseen.is_empty() || self.rule.may_be_stuck {
+            return Ok(());
+        }
+        self.prober.announce(EndingPhase::Repairs)?;
+        self.prober.take_steps(vec![EndingStep::Inject(FaultKind::Heal)])?;
+        self.prober.limit = self.rule.limit.saturating_add(self.rule.extra_time);
+        let cluster = ClusterState::of(self.prober.run, self.rule);
+        if let Some(symptom) = self.try_nodes(&cluster)? {
+            self.blame(symptom, &cluster);
+        }
+        Ok(())
+    }
+
+    /// Returns those of `nodes` that must respond to clients.
+    fn serving(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        nodes.retain(|node| {
+            self.prober.run.node(*node).readiness == Some(Readiness::Ready)
+                && !self.rule.ignored.contains(node)
+        });
+        nodes
+    }
+
+    /// Returns those of `nodes` that must respond to clients, and have not done so recently.
+    fn unseen(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        let (responses, recent) =
+            (&self.prober.run.activity().last_response, Some(self.survey.recent));
+        nodes.retain(|node| !self.survey.kinds.is_empty() && responses[node.index()] < recent);
+        self.serving(nodes)
     }
 
     fn repair_and_retry(&mut self, faulty: &ClusterState, first: Problem) -> Result<(), Stopped> {
@@ -162,12 +198,8 @@ impl Ending<'_> {
         if let Some(symptom) = self.await_readiness(&cluster.core)? {
             return Ok(Some(symptom.into()));
         }
-        let mut nodes = cluster.core.clone();
-        nodes.retain(|node| {
-            self.prober.run.node(*node).readiness == Some(Readiness::Ready)
-                && !self.rule.ignored.contains(node)
-        });
-        self.prober.nodes = if nodes.is_empty() { &cluster.core } else { &nodes }.clone();
+        let nodes = self.serving(cluster.core.clone());
+        self.prober.nodes = if nodes.is_empty() { cluster.core.clone() } else { nodes };
         if let Some(problem) = self.read_back()? {
             return Ok(Some(problem));
         }
@@ -177,8 +209,7 @@ impl Ending<'_> {
         if let Some(symptom) = self.try_requests(cluster)? {
             return Ok(Some(symptom.into()));
         }
-        nodes.retain(|node| !cluster.has_damaged_disk(*node));
-        Ok(self.try_nodes(nodes)?.map(Problem::from))
+        Ok(self.try_nodes(cluster)?.map(Problem::from))
     }
 
     fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
@@ -209,22 +240,16 @@ impl Ending<'_> {
             probes.push(Probe::drawn(kinds, Route::WorkloadClient));
         }
         let mut miss = self.prober.send_all(&probes)?.pop();
-        let activity = self.prober.run.activity();
-        if miss.is_none()
-            && self.survey.has_lost_reply
-            && !activity.has_repeated_reply
-            && !cluster.has_outage()
-        {
+        if miss.is_none() && self.survey.has_lost_reply && !cluster.has_outage() {
             probes = vec![Probe::drawn(kinds, Route::LosingReply)];
             miss = self.prober.send_all(&probes)?.pop();
         }
         Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
     }
 
-    fn try_nodes(&mut self, mut nodes: Vec<NodeId>) -> Result<Option<Symptom>, Stopped> {
-        let (kinds, recent) = (&self.survey.kinds, Some(self.survey.recent));
-        let responses = &self.prober.run.activity().last_response;
-        nodes.retain(|node| !kinds.is_empty() && responses[node.index()] < recent);
+    fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
+        let (mut nodes, kinds) = (self.unseen(cluster.core.clone()), &self.survey.kinds);
+        nodes.retain(|node| !cluster.has_damaged_disk(*node));
         let began = Some(self.prober.run.now());
         let probes: Vec<_> =
             nodes.iter().map(|it| Probe::drawn(kinds, Route::Pinned(*it))).collect();

@@ -81,6 +81,18 @@ impl ClusterState {
         self.has_cut_links || self.core.len() < self.nodes.len()
     }
 
+    /// Returns the working nodes that a fault separates from the core.
+    pub(super) fn cut_off(&self) -> Vec<NodeId> {
+        let working = (0..)
+            .map(NodeId)
+            .zip(&self.nodes)
+            .filter(|(_, view)| self.has_cut_links && is_working(view));
+        working
+            .map(|(node, _)| node)
+            .filter(|node| self.core.binary_search(node).is_err())
+            .collect()
+    }
+
     pub(super) fn has_damaged_disk(&self, node: NodeId) -> bool {
         self.damaged[node.index()]
     }

@@ -6,7 +6,7 @@ use sim_core::engine::Continuation;
 use sim_core::fault::Fault;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
-use sim_core::{Duration, NodeId, RequestId};
+use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_text::durations::length;
 use sim_text::names::NodeNames;
 use sim_text::paths::visible;
@@ -266,13 +266,18 @@ impl Ending<'_> {
         }
     }
 
-    pub(super) fn lost_write(&self, write: usize, read: usize) -> Evidence {
+    pub(super) fn lost_write(&self, write: usize, read: usize, is_sum: bool) -> Evidence {
+        let symptom = if is_sum {
+            "no node's sum includes it and all earlier ones"
+        } else {
+            "no node returns it any longer"
+        };
         let (run, write) = (&*self.prober.run, self.prober.run.operation(write));
         let text = format!(
-            "lost write: {} `{}` was acknowledged at {:?}, but no node returns it any longer: {}",
+            "lost write: {} `{}` was acknowledged at {}, but {symptom}: {}",
             write.id,
             self.quote(write.asked),
-            write.ended.unwrap_or(write.invoked).time,
+            length(write.ended.unwrap_or(write.invoked).time.since(Time::ZERO)),
             self.describe(read)
         );
         Evidence::anomaly(FailureKind::LOST_WRITE, text)

@@ -76,7 +76,11 @@ impl Ending<'_> {
         let miss = self.prober.send(EndingPhase::ReadBack, probes, &mut accept)?.pop();
         self.prober.has_unchecked_replies |= !is_plain;
         Ok(miss.map(|miss| match missing[miss.probe] {
-            Some((write, read)) => Problem::Loss(self.lost_write(write, read)),
+            Some((write, read)) => {
+                let is_sum =
+                    matches!(self.survey.unread[miss.probe].contents, Contents::Sum { .. });
+                Problem::Loss(self.lost_write(write, read, is_sum))
+            }
             None => self.failed_request(&miss, Route::AnyNode).into(),
         }))
     }

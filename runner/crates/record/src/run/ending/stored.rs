@@ -1,6 +1,7 @@
 //! Works out from a history what each object must contain, and whether a read has shown that.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 
 use sim_core::Time;
 use sim_core::engine::{Continuation, OperationView};
@@ -8,6 +9,7 @@ use sim_core::fault::FaultCategory;
 use sim_core::history::{HistoryTimestamp, Outcome, Value};
 use sim_core::report::{Evidence, FailureKind};
 use sim_core::subject::{DataAccess, DataEffect};
+use sim_text::durations::length;
 
 use super::rule::EndingRule;
 
@@ -57,6 +59,8 @@ pub(super) enum Contents {
     },
     /// These elements, each with the operation that added it.
     Elements(BTreeMap<Value, usize>),
+    /// The sum of a counter, whose last acknowledged increment is the operation `write`.
+    Sum { write: usize, allowed: RangeInclusive<i128> },
     /// Anything. The workload's checker assesses the result.
     Unknown,
 }
@@ -77,6 +81,10 @@ impl Contents {
             Self::Elements(missing) => {
                 returned.iter().for_each(|element| _ = missing.remove(element));
                 missing.values().min().copied()
+            }
+            Self::Sum { write, allowed } => {
+                let sum = if *found == Value::Nil { 0 } else { found.to_string().parse().ok()? };
+                (!allowed.contains(&sum)).then_some(*write)
             }
             Self::Unknown => None,
         }
@@ -185,6 +193,9 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
         return Contents::Unknown;
     };
     let (write, began) = (last.operation, last.invoked);
+    if let Some(allowed) = possible_sums(&writes) {
+        return Contents::Sum { write, allowed };
+    }
     let (mut current, mut older) = (Vec::new(), Vec::new());
     let (mut added, mut removed) = (BTreeMap::new(), BTreeSet::new());
     let mut is_collection = false;
@@ -211,6 +222,18 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
     } else {
         Contents::Unknown
     }
+}
+
+/// If the writes are all increments, returns the sums that do not show the loss of one.
+fn possible_sums(writes: &[Write]) -> Option<RangeInclusive<i128>> {
+    let (mut least, mut most, mut can_shrink) = (0, 0, false);
+    for Write { effect, acknowledged, .. } in writes {
+        let DataEffect::Increments(amount) = *effect else { return None };
+        least += i128::from(if acknowledged.is_some() { amount } else { amount.min(0) });
+        most += i128::from(if acknowledged.is_some() { amount } else { amount.max(0) });
+        can_shrink |= amount < 0;
+    }
+    Some(least..=if can_shrink { most } else { i128::MAX })
 }
 
 /// Calls an anomaly a lost write if it involves an element that was acknowledged before a crash, and that the last read
@@ -241,7 +264,8 @@ pub(super) fn name_lost_write(run: &dyn Continuation, evidence: &mut Evidence) {
     if let Some((write, crash)) = lost {
         evidence.kind = FailureKind::Anomaly(FailureKind::LOST_WRITE.into());
         evidence.text = format!(
-            "lost write: {write} was acknowledged before the crash at {crash:?}, and is missing after it\n{}",
+            "lost write: {write} was acknowledged before the crash at {}, and is missing after it\n{}",
+            length(crash.since(Time::ZERO)),
             evidence.text
         );
     }
@@ -250,7 +274,7 @@ pub(super) fn name_lost_write(run: &dyn Continuation, evidence: &mut Evidence) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use DataEffect::{Adds, Changes, Removes, Sets};
+    use DataEffect::{Adds, Changes, Increments, Removes, Sets};
     use Value::{List, Nil, Number};
 
     /// Each write has the moments of its invocation and acknowledgement.
@@ -292,6 +316,15 @@ mod tests {
         assert_eq!(contents.missing_after(&Nil), Some(0));
         assert_eq!(contents.missing_after(&List(vec![Number(1)])), Some(1));
         assert_eq!(contents.missing_after(&List(vec![Number(2)])), None);
+    }
+
+    #[test]
+    fn a_sum_must_include_each_acknowledged_increment() {
+        let writes =
+            [(Increments(2), 1, Some(2)), (Increments(-3), 3, Some(4)), (Increments(1), 5, None)];
+        let found = [Value::Name("-3".into()), Value::Name("-1".into()), Number(0), Number(2)];
+        let is_lost = found.map(|sum| after(&writes, true).missing_after(&sum).is_some());
+        assert_eq!(is_lost, [true, false, false, true]);
     }
 
     #[test]

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use sim_core::Time;
 use sim_core::engine::{Continuation, OperationView, ProbeRequest};
+use sim_core::history::Outcome;
 use sim_core::subject::{DataAccess, DataEffect};
 
 use super::rule::EndingRule;
@@ -38,7 +39,7 @@ pub(super) struct Survey {
     /// Whether any write was acknowledged.
     pub(super) has_writes: bool,
     pub(super) was_silent: bool,
-    /// Whether a client that retries timed out although a node had replied to it.
+    /// Whether a client that retries may have timed out because a reply was lost.
     pub(super) has_lost_reply: bool,
 }
 
@@ -56,7 +57,7 @@ impl Survey {
             is_partial: false,
             has_writes: false,
             was_silent: !rule.may_be_stuck && was_silent(run, rule),
-            has_lost_reply: run.activity().has_lost_reply
+            has_lost_reply: (run.activity().has_lost_reply || has_timeout_under_loss(run))
                 && clients.retry < clients.timeout
                 && !rule.runs_programs
                 && !rule.kinds.is_empty(),
@@ -103,6 +104,13 @@ impl Survey {
         }
         stored
     }
+}
+
+/// A reply can also be lost between nodes, where the engine cannot tell it from other messages.
+fn has_timeout_under_loss(run: &dyn Continuation) -> bool {
+    run.counters().lost > 0
+        && newest_first(run)
+            .any(|(_, it)| it.ended.is_some() && matches!(it.outcome, Outcome::Unknown))
 }
 
 fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
