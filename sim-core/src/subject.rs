@@ -130,7 +130,7 @@ pub use self::ending::{DataAccess, DataEffect, Readiness, RequiredNodes};
 #[doc(hidden)]
 pub use self::extension::{Declarations, Disruption, Extension, RequestSlot};
 pub use self::fault_model::{FaultClass, FaultModel, PermanentCrashTolerance};
-pub use self::highlights::StateSummaryWriter;
+pub use self::highlights::{BlockSummary, StateSummaryWriter};
 pub use self::operations::{ArgumentLimits, NodeByName, OperationTable};
 #[doc(hidden)]
 pub use self::operations::{Operations, Scope};
@@ -280,8 +280,9 @@ pub trait Subject: 'static {
     #[cfg(feature = "serde")]
     const TRACER: Option<fn() -> Box<dyn TraceCodec>> = None;
 
-    /// Selects what the HTML cluster view shows for a process: its most important fields and its replicated log. By
-    /// default, the view picks fields from the `Debug` output. This is never called during a sweep.
+    /// Selects what the HTML timeline shows for a process: its most important fields, and shapes such as a log, a table
+    /// of keys or a chain of blocks. By default, the view picks fields from the `Debug` output. This is never called
+    /// during a sweep.
     fn highlight(process: &Self::Protocol, highlights: &mut dyn StateSummaryWriter) {
         let _ = (process, highlights);
     }
