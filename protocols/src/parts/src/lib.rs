@@ -8,6 +8,8 @@ pub mod early;
 pub mod embed;
 #[doc(hidden)]
 pub mod flaws;
+#[doc(hidden)]
+pub mod highlight;
 pub mod kv;
 pub mod machine;
 pub mod measured;
