@@ -155,6 +155,19 @@ pub trait StateSummaryWriter {
         let _ = (transaction, action);
     }
 
+    /// Reports what the node has done with a block, which the tree of blocks displays beside that block. Only the first
+    /// 64 notes of a process are read in each step.
+    ///
+    /// ```
+    /// # use sim_core::subject::StateSummaryWriter;
+    /// fn highlight(invalid: u64, highlights: &mut dyn StateSummaryWriter) {
+    ///     highlights.block_note(invalid, "rejected this block");
+    /// }
+    /// ```
+    fn block_note(&mut self, block: u64, action: &str) {
+        let _ = (block, action);
+    }
+
     /// Marks the node as an attacker, which has a colour of its own. A node that a fault makes Byzantine is marked
     /// without this call.
     ///
