@@ -18,7 +18,7 @@ use crate::run::report::RunReport;
 use crate::run::variation::{RandomDecision, RunVariation};
 use crate::trace::run_trace::{EffectSourceLocations, RunTrace, TraceCaptureOptions};
 use crate::trace::state::StateHistory;
-use crate::trace::text_trace_options::TextTraceOptions;
+use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
 use crate::verdict::VerdictKind;
 use crate::verdict::evidence::SweepEvidence;
 use crate::verdict::summary::over_time::RunTimeSeries;
@@ -196,6 +196,7 @@ pub trait PreparedScenario: Send + Sync {
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
+        _log_layout: LogLayout,
         out: &mut dyn io::Write,
     ) -> io::Result<RunReport> {
         self.replay(seed, recording, options, out).map(Into::into)

@@ -13,7 +13,7 @@ use sim_core::protocol::{RecoveredEntry, SyncOutcome};
 use sim_core::trace::NonDeliveryReason;
 use sim_core::world::LinkSettings;
 
-use crate::trace::line::{LineKind, LineStyle, TraceLine};
+use crate::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;
 use sim_scenario::FaultTypeDefinition;
 use sim_text::durations::{delay, length};
@@ -30,7 +30,8 @@ pub(crate) fn cause(environment: &EnvironmentWithNames, input: &Input<'_>) -> Tr
             recovered_records(environment, *found),
             LineKind::Fault,
             LineStyle::Fault,
-        ),
+        )
+        .with_topic(LineTopic::Restart),
         Input::Message { from, message } => {
             let (op, sort) =
                 (format!("<- {}", environment.seat(*from)), LineKind::Message(message.kind));
@@ -85,7 +86,7 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
         Effect::CancelTimer { timer: name } => {
             timer(format!("{} cancelled", environment.print(name)))
         }
-        Effect::Write { record } => disk(environment.print(record)),
+        Effect::Write { record } => disk(environment.print(record)).with_topic(LineTopic::Write),
         Effect::Checkpoint { records } => disk(format!(
             "checkpoint replaces earlier records: {}",
             last_few(environment, *records)
@@ -111,7 +112,8 @@ pub(crate) fn effect(environment: &EnvironmentWithNames, effect: &Effect<'_>) ->
             environment.renames.point(point),
             LineKind::Reached,
             LineStyle::Milestone,
-        ),
+        )
+        .with_topic(LineTopic::Point(point)),
         Effect::Halt => {
             TraceLine::new("halt", "the node cannot continue", LineKind::Note, LineStyle::Fault)
         }

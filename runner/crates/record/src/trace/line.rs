@@ -11,6 +11,7 @@ pub(crate) struct TraceLine {
     pub(crate) op: String,
     pub(crate) text: String,
     pub(crate) sort: LineKind,
+    pub(crate) topic: LineTopic,
     pub(crate) line_style: LineStyle,
     pub(crate) request: Option<RequestId>,
     /// If this line shows a message being sent, the number of recipients.
@@ -61,6 +62,25 @@ pub(crate) enum LineKind {
     Violation,
 }
 
+/// What a line reports, where a summary needs to know more than its [`LineKind`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum LineTopic {
+    Other,
+    /// A crash between two steps.
+    Crash,
+    Restart,
+    /// A Byzantine node deviates from the protocol.
+    Deviation,
+    /// A record is written to disk.
+    Write,
+    /// The coverage point with this identifier is reached.
+    Point(&'static str),
+    /// An operation completes with a reply. The last `latency_bytes` bytes of the text say how long it took.
+    Reply {
+        latency_bytes: usize,
+    },
+}
+
 /// A network fault that affects a single message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum NetworkFault {
@@ -91,6 +111,7 @@ impl TraceLine {
             op,
             text,
             sort,
+            topic: LineTopic::Other,
             line_style,
             request: None,
             receivers: 0,
@@ -105,13 +126,21 @@ impl TraceLine {
         self
     }
 
+    pub(crate) const fn with_topic(mut self, topic: LineTopic) -> Self {
+        self.topic = topic;
+        self
+    }
+
+    /// Returns the type of the message that the line shows, given the names of the protocol's message types.
+    pub(crate) fn message_type<'a>(&'a self, messages: &[&'a str]) -> Option<&'a str> {
+        let LineKind::Message(MessageKindId(kind)) = self.sort else { return None };
+        Some(messages.get(usize::from(kind)).copied().unwrap_or_else(|| first_word(&self.text)))
+    }
+
     /// Whether the line matches a `--kind` filter.
     pub(crate) fn is_of_kind(&self, word: &str, messages: &[&str]) -> bool {
         let name = match self.sort {
-            LineKind::Message(MessageKindId(kind)) => match messages.get(usize::from(kind)) {
-                Some(name) => name,
-                None => first_word(&self.text),
-            },
+            LineKind::Message(_) => self.message_type(messages).unwrap_or_default(),
             LineKind::Client | LineKind::Operation => "client",
             LineKind::Timer => "timer",
             LineKind::Disk => "disk",

@@ -7,12 +7,13 @@ mod header;
 mod labels;
 pub(crate) mod layout;
 mod select;
+mod summary;
 mod verdict;
 
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 
@@ -21,23 +22,27 @@ use sim_core::id::{ClientId, RequestId};
 use crate::run::report::RunReport;
 use crate::trace::line::LineStyle;
 use crate::trace::named_environment::EnvironmentWithNames;
-use crate::trace::text_trace_options::TextTraceOptions;
+use crate::trace::text_trace_options::{LogLayout, StateFilter, TextTraceOptions};
 use crate::trace::trace_buffer::TraceBuffer;
 
 pub(crate) use header::{TraceHeader, build_header};
 use layout::{ColumnLayout, TracePrinter};
+use summary::Summary;
 
 /// Everything needed to render the text trace of a run.
 pub(crate) struct TextTrace<'a> {
     pub(crate) trace_buffer: &'a TraceBuffer,
     pub(crate) environment: &'a EnvironmentWithNames,
     pub(crate) options: &'a TextTraceOptions,
+    pub(crate) log_layout: LogLayout,
     pub(crate) opening: TraceHeader,
     /// The names of the protocol's message types. If this is empty, a message's type is the first word of its `Debug`
     /// output.
     pub(crate) messages: &'static [&'static str],
     /// The properties that the scenario expects to be violated.
     pub(crate) expected_violations: &'a [&'static str],
+    /// The identifier and description of each coverage point that the scenario expects.
+    pub(crate) expected_points: BTreeMap<&'static str, &'static str>,
     /// The IDs of the scripted clients, whose operations are included in summaries.
     pub(crate) scripted: Range<u32>,
     /// The requests that show the violation, if there is one.
@@ -47,7 +52,11 @@ pub(crate) struct TextTrace<'a> {
 impl TextTrace<'_> {
     /// Writes the header, the selected events and the verdict.
     pub(crate) fn render(&self, report: &RunReport, out: &mut dyn io::Write) -> io::Result<()> {
-        let printer = TracePrinter { color: self.options.color, width: self.options.width.max(40) };
+        let printer = TracePrinter {
+            color: self.options.color,
+            width: self.options.width.max(40),
+            log_layout: self.log_layout,
+        };
         let violation = report.violation();
         if violation.is_none() && self.options.around_violation.is_some() {
             printer.paragraph(out, "(no violation in this run)", LineStyle::Dim)?;
@@ -72,9 +81,14 @@ impl TextTrace<'_> {
             );
             printer.paragraph(out, &gone, LineStyle::Dim)?;
         }
-        let has_passed_ending = violation.is_none() && !report.ending.has_failed;
-        select::selection(self, violation.as_ref(), has_passed_ending)
-            .write(self, &printer, &columns, out)?;
+        // A state is printed as its changes, so `--state` needs consecutive steps.
+        if self.options.is_default() && self.options.states == StateFilter::None {
+            Summary::of(self, report).write(&printer, &columns, out)?;
+        } else {
+            let has_passed_ending = violation.is_none() && !report.ending.has_failed;
+            select::selection(self, violation.as_ref(), has_passed_ending)
+                .write(self, &printer, &columns, out)?;
+        }
         verdict::write(self, report, &printer, out)
     }
 

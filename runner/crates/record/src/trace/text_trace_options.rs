@@ -19,13 +19,12 @@ pub struct TextTraceOptions {
     /// Show only these message types or [kinds of events](WORDS). An empty list shows all. Faults and violations are
     /// always shown.
     pub kinds: Vec<String>,
-    /// Show only the events that occur within this duration before the violation. If no filter is set at all, the trace
-    /// of a failing run shows the last few events before the violation.
+    /// Show only the events that occur within this duration before the violation.
     pub around_violation: Option<Duration>,
     /// Show the whole run, even if it has a violation.
     pub everything: bool,
     /// Show only the major events: faults, crashes, role changes, coverage points, scripted operations and violations.
-    /// This is the default if the run passes and no filter is set.
+    /// If no filter is set at all, the trace is a shorter summary, which also has the steps that led to a violation.
     pub plot: bool,
     /// The nodes whose state changes are shown.
     pub states: StateFilter,
@@ -38,6 +37,16 @@ pub struct TextTraceOptions {
 /// The former name of [`TextTraceOptions`], kept for backward compatibility.
 #[doc(hidden)]
 pub use self::TextTraceOptions as StoryOptions;
+
+/// How to print a log message that is wider than the trace.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum LogLayout {
+    /// Wrap it like any other line.
+    Wrapped,
+    /// Keep it on one line, so that tools such as `grep` see all of it.
+    OneLine,
+}
 
 /// Selects the nodes whose states appear in a trace.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]

@@ -1,7 +1,7 @@
 //! A buffer of text lines that describe a run's events and effects. `sim replay` prints a selection of them.
 //!
-//! Unlike the entries of the structured trace, entries in this buffer never refer to earlier entries. The oldest
-//! entries can therefore be dropped during a long run.
+//! Unlike the entries of the structured trace, entries in this buffer can be printed without earlier entries. The
+//! oldest entries can therefore be dropped during a long run.
 
 mod block;
 
@@ -16,9 +16,11 @@ use sim_core::{DeliveryOutcome, MachineId, RequestId, Time};
 
 use crate::trace::line::{NetworkFault, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;
+use crate::trace::run_trace::EventId;
 use crate::trace::state::StateTransition;
 use crate::trace::text_trace_options::TextTraceOptions;
 
+use block::CausalLinks;
 pub(crate) use block::EventLines;
 
 /// The lines of the text trace for one run. A buffer created with `Default` is disabled and records nothing.
@@ -51,6 +53,8 @@ pub(crate) struct TraceBuffer {
     /// The process that the last line shows as waiting for a disk flush, or `None` if the last line is about something
     /// else.
     flushing: Option<MachineId>,
+    /// The links of the current engine event.
+    links: CausalLinks,
 }
 
 /// The maximum number of lines to keep (about half a gigabyte). Older lines are dropped.
@@ -88,8 +92,33 @@ impl TraceBuffer {
         (self.is_open, self.asking) = (true, None);
         self.lines += 1;
         let (event, involved) = (self.event + 1, actor.into_iter().collect());
-        let (lines, state) = (vec![line], None);
-        self.blocks.push_back(EventLines { time, event, actor, role, involved, lines, state });
+        let (lines, state, links) = (vec![line], None, self.links);
+        self.blocks.push_back(EventLines {
+            time,
+            event,
+            actor,
+            role,
+            involved,
+            lines,
+            state,
+            links,
+        });
+    }
+
+    /// Records that the current engine event includes the trace event `id`, which has this cause.
+    pub(super) fn link(&mut self, id: EventId, cause: Option<EventId>) {
+        self.links = CausalLinks { last: Some(id), cause: self.links.cause.or(cause) };
+        if let Some(block) = self.blocks.back_mut().filter(|_| self.is_open) {
+            block.links = self.links;
+        }
+    }
+
+    /// Returns the index of the block that caused a block, for example by sending its message.
+    pub(crate) fn cause_of(&self, index: usize) -> Option<usize> {
+        let cause = self.blocks[index].links.cause?;
+        let found = self.blocks.partition_point(|block| block.links.last < Some(cause));
+        let may_be_dropped = found == 0 && self.forgotten > 0;
+        (found < index && !may_be_dropped).then_some(found)
     }
 
     /// Counts a client, unless the ending added it.
@@ -207,7 +236,7 @@ impl TraceBuffer {
     /// recorded.
     pub(super) fn close(&mut self, number: u64, time: Time) {
         (self.event, self.ended) = (number, time);
-        (self.is_open, self.flushing) = (false, None);
+        (self.is_open, self.flushing, self.links.cause) = (false, None, None);
         while let Some(last) = self.blocks.back()
             && last.event == number
             && self.times.as_ref().is_some_and(|times| !times.contains(&last.time))

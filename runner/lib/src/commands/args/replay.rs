@@ -39,8 +39,8 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "DURATION", value_parser = duration, conflicts_with = "all")]
     pub(crate) around_violation: Option<Duration>,
 
-    /// Show only a summary: faults, role changes, coverage points, scripted requests and their
-    /// replies, and violations. This is the default view of a run without a violation
+    /// Show faults, role changes, log messages, coverage points, scripted requests and their
+    /// replies, and violations, without the limits of the default summary
     #[arg(long, conflicts_with_all = ["all", "kinds", "around_violation"])]
     pub(crate) plot: bool,
 

@@ -10,7 +10,7 @@ use sim_view::page::origin;
 /// The titles of the hints, from least to most revealing.
 pub(super) const HINTS: [&str; 4] = [
     "the violated guarantee",
-    "the shrunk run, step by step",
+    "what happened in the shrunk run",
     "the steps that led to it",
     "known mistakes that fail like this",
 ];

@@ -34,7 +34,7 @@ use crate::trace::run_trace::{
 };
 use crate::trace::state::StateHistory;
 use crate::trace::text_trace::{TextTrace, build_header};
-use crate::trace::text_trace_options::TextTraceOptions;
+use crate::trace::text_trace_options::{LogLayout, TextTraceOptions};
 use crate::verdict::summary::{Expectations, SweepSummary};
 use sim_scenario::vocabulary::ProtocolVocabulary;
 use sim_scenario::{ConfigUsage, schedule_entry};
@@ -243,7 +243,7 @@ impl PreparedScenario for RunnableScenario {
         options: &TextTraceOptions,
         out: &mut dyn io::Write,
     ) -> io::Result<crate::released::RunOutcome> {
-        self.write_trace(seed, recording, options, out).map(Into::into)
+        self.write_trace(seed, recording, options, LogLayout::Wrapped, out).map(Into::into)
     }
 
     fn write_trace(
@@ -251,6 +251,7 @@ impl PreparedScenario for RunnableScenario {
         seed: u64,
         recording: Option<&Recording>,
         options: &TextTraceOptions,
+        log_layout: LogLayout,
         out: &mut dyn io::Write,
     ) -> io::Result<RunReport> {
         let _seed_guard = panics::enter_seed(seed);
@@ -266,10 +267,16 @@ impl PreparedScenario for RunnableScenario {
         let (trace_buffer, environment) = recorder.trace_buffer();
         let (outline, constants) =
             (self.outline(), self.outline().knobs.describe(seed, self.renames()));
+        let often = outline.expect.often.iter().map(|(point, _)| point);
+        let expected_points = outline.expect.sometimes.iter().chain(often).map(|name| {
+            let declared = self.facts.points.iter().find(|point| point.name == *name);
+            (*name, declared.map_or("", |point| point.about))
+        });
         let text_trace = TextTrace {
             trace_buffer,
             environment,
             options,
+            log_layout,
             opening: build_header(
                 seed,
                 environment,
@@ -278,6 +285,7 @@ impl PreparedScenario for RunnableScenario {
             ),
             messages: self.facts.messages,
             expected_violations: &outline.expect.violated,
+            expected_points: expected_points.collect(),
             scripted: self.scripted_clients(),
             offending,
         };

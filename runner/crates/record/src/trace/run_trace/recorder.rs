@@ -269,6 +269,7 @@ impl TraceRecorder {
     ) -> EventId {
         let id = EventId(self.events.next());
         self.is_full.set(id.0 >= self.excerpt.most_events);
+        self.trace_buffer.link(id, cause);
         // Global events are independent of each other, so they have no predecessor.
         let before = place.and_then(|place| self.last(place).replace(id));
         self.events.push(Event {

@@ -10,6 +10,7 @@ use sim_core::{MachineId, Time};
 use super::labels::NameAbbreviations;
 use crate::trace::line::{LineKind, LineStyle, NetworkFault, TraceLine};
 use crate::trace::named_environment::EnvironmentWithNames;
+use crate::trace::text_trace_options::LogLayout;
 use crate::trace::trace_buffer::EventLines;
 
 /// The terminal colour for a line style.
@@ -113,12 +114,23 @@ const COLOUR_LEGEND: [(LineStyle, &str); 6] = [
 pub(super) struct TracePrinter {
     pub(super) color: bool,
     pub(super) width: usize,
+    pub(super) log_layout: LogLayout,
 }
 
 /// The styled segments of a line.
 type StyledLine = Vec<(String, LineStyle)>;
 
 impl TracePrinter {
+    /// The width of the details column.
+    pub(super) fn room_for_text(&self, columns: &ColumnLayout) -> usize {
+        self.width.saturating_sub(columns.text()).max(16)
+    }
+
+    /// The width that is available to a placeholder for omitted events.
+    pub(super) const fn room_for_gap(&self, columns: &ColumnLayout) -> usize {
+        self.width.saturating_sub(columns.time + GAP)
+    }
+
     /// Writes the legend and the column headings.
     pub(super) fn legend(&self, out: &mut dyn io::Write, columns: &ColumnLayout) -> io::Result<()> {
         let ColumnLayout { time, who, op, .. } = *columns;
@@ -280,7 +292,8 @@ impl TracePrinter {
         let to = receivers.map(|names| format!("to {names}: ")).unwrap_or_default();
         let mut text = vec![(to + &line.text, line.line_style)];
         text.extend(fates(environment, line).map(|fates| (fates, LineStyle::Fault)));
-        let room = self.width.saturating_sub(columns.text()).max(16);
+        let is_whole = line.sort == LineKind::Note && self.log_layout == LogLayout::OneLine;
+        let room = if is_whole { usize::MAX } else { self.room_for_text(columns) };
         for (place, row) in wrap(&text, room, GAP).into_iter().enumerate() {
             if place == 0 {
                 first.extend(row);

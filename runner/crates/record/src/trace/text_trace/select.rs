@@ -1,4 +1,4 @@
-//! Selects which events of a text trace to show.
+//! Selects which events of a text trace to show when an option replaces the default summary.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
@@ -13,12 +13,12 @@ use crate::trace::line::{LineKind, LineStyle, TraceLine};
 use crate::trace::trace_buffer::EventLines;
 use sim_text::words::{grouped, many};
 
-/// The default number of events to show before a violation.
+/// The number of events that `--state` shows before a violation.
 const LAST_BLOCKS: usize = 60;
 /// The trace of a failing run shows the events just before the violation, plus at most this many faults from earlier in
 /// the run.
 const LAST_FAULTS: usize = 12;
-/// The maximum number of events in the default summary of a passing run.
+/// The maximum number of events that `--state` shows of a passing run.
 const MAX_SUMMARY_EVENTS: usize = 80;
 /// If a coverage point is reached more than this many times, a trace summary only shows the first time.
 const MAX_RARE_HITS: u32 = 3;
@@ -97,7 +97,7 @@ pub(super) fn selection(
             .filter(|(_, block)| early(block))
             .for_each(|(part, _)| *part = EventVisibility::Hidden);
     } else if options.is_default() {
-        parts = default_selection(&text_trace.trace_buffer.blocks, turn, &text_trace.offending);
+        parts = last_events(&text_trace.trace_buffer.blocks, turn, &text_trace.offending);
     } else {
         return EventSelection { parts, gaps: OmissionMarkerPolicy::Never, is_cut: false };
     }
@@ -243,7 +243,7 @@ impl EventSelection {
 
 /// Counts consecutive events that are not shown, for the placeholder line that replaces them.
 #[derive(Default)]
-struct OmittedEvents {
+pub(super) struct OmittedEvents {
     events: u64,
     /// The sequence number of the last omitted event. This is used to avoid counting an event twice when it spans
     /// several blocks of lines.
@@ -254,7 +254,7 @@ struct OmittedEvents {
 }
 
 impl OmittedEvents {
-    fn add(&mut self, block: &EventLines) {
+    pub(super) fn add(&mut self, block: &EventLines) {
         self.events += u64::from(block.event != self.last);
         self.last = block.event;
         for line in block.lines.iter().filter(|line| line.sort == LineKind::Operation) {
@@ -269,6 +269,11 @@ impl OmittedEvents {
             OmissionMarkerPolicy::Always => self.events > 0,
             OmissionMarkerPolicy::IfLarge => self.events >= MIN_LARGE_GAP,
         }
+    }
+
+    /// Describes the events, and the operations that completed in them.
+    pub(super) fn with_operations(&self) -> String {
+        self.words(OmissionMarkerPolicy::IfLarge)
     }
 
     fn words(&self, gaps: OmissionMarkerPolicy) -> String {
@@ -297,7 +302,10 @@ fn is_wanted(text_trace: &TextTrace<'_>, line: &TraceLine) -> bool {
 /// Returns the number of blocks up to and including the block in which the violation occurred. If the violation was
 /// found by checking the history after the run, it is considered to occur when the last of the offending
 /// operations completes.
-fn violation_position(blocks: &VecDeque<EventLines>, offending: &BTreeSet<RequestId>) -> usize {
+pub(super) fn violation_position(
+    blocks: &VecDeque<EventLines>,
+    offending: &BTreeSet<RequestId>,
+) -> usize {
     let seen = |line: &TraceLine| line.sort == LineKind::Violation;
     if blocks.back().is_some_and(|block| block.lines.iter().any(seen)) {
         return blocks.len();
@@ -316,10 +324,10 @@ fn involves_operation(block: &EventLines, operations: &BTreeSet<RequestId>) -> b
     })
 }
 
-/// Selects the events that are shown by default for a failing run. These are the last events before the violation, the
+/// Selects the events that `--state` shows of a failing run. These are the last events before the violation, the
 /// operations that show it, and the most recent of the earlier faults. Any disk writes that were
 /// lost because of those faults are shown too.
-fn default_selection(
+fn last_events(
     blocks: &VecDeque<EventLines>,
     turn: usize,
     named: &BTreeSet<RequestId>,

@@ -7,6 +7,7 @@ use sim_core::check::Violation;
 
 use super::TextTrace;
 use super::layout::TracePrinter;
+use super::summary::HOW_TO_SEE_MORE;
 use crate::run::report::RunReport;
 use crate::trace::line::LineStyle;
 use crate::verdict::lines::{ListLength, remark_entries};
@@ -45,9 +46,7 @@ pub(super) fn write(
                 )?;
             }
             if text_trace.options.is_default() {
-                let more =
-                    "(this is a summary: --all shows every event, and --help lists the filters)";
-                printer.paragraph(out, more, LineStyle::Dim)?;
+                printer.paragraph(out, HOW_TO_SEE_MORE, LineStyle::Dim)?;
             }
             Ok(())
         }

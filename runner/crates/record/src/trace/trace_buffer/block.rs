@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use crate::trace::line::{LineKind, TraceLine};
+use crate::trace::line::{LineKind, LineTopic, TraceLine};
+use crate::trace::run_trace::EventId;
 use crate::trace::state::StateTransition;
 
 /// The lines for one event and its effects.
@@ -23,6 +24,15 @@ pub(crate) struct EventLines {
     pub(crate) lines: Vec<TraceLine>,
     /// The state before and after the step, if states are shown for this node.
     pub(crate) state: Option<StateTransition>,
+    pub(crate) links: CausalLinks,
+}
+
+/// Links an engine event to its cause, by the IDs that the structured trace would use.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct CausalLinks {
+    /// The highest ID that had been assigned by the end of the event.
+    pub(super) last: Option<EventId>,
+    pub(super) cause: Option<EventId>,
 }
 
 impl EventLines {
@@ -33,6 +43,11 @@ impl EventLines {
     pub(super) const fn size(&self) -> usize {
         let state = if self.state.is_some() { Self::STATE_LINES } else { 0 };
         self.lines.len() + state
+    }
+
+    /// Whether any line has this topic.
+    pub(crate) fn has(&self, topic: LineTopic) -> bool {
+        self.lines.iter().any(|line| line.topic == topic)
     }
 
     /// Whether the block reports lost disk writes.

@@ -10,7 +10,7 @@ use sim_core::{MachineId, RequestId, Time};
 
 use super::TraceRecorder;
 use crate::trace::descriptions;
-use crate::trace::line::{LineKind, LineStyle, TraceLine};
+use crate::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use crate::trace::run_trace::in_flight::OutgoingMessage;
 use crate::trace::run_trace::{Effect, EventId, EventKind, Operation};
 use sim_text::durations;
@@ -136,18 +136,21 @@ impl TraceRecorder {
         }
         let me = Some(Endpoint::Client(id.client));
         let after = durations::length(time.since(open.since));
+        let mut topic = LineTopic::Other;
         let (op, text, line_style) = match outcome {
             Outcome::Ok(told) => {
                 let told = self.environment.print(told);
-                let text = format!("{id} {asked} = {told} after {after}");
+                let latency = format!(" after {after}");
+                let text = format!("{id} {asked} = {told}{latency}");
+                topic = LineTopic::Reply { latency_bytes: latency.len() };
                 // If the previous trace line shows a reply that is identical to the operation's result, merge the reply
                 // and the completion into one line.
                 if let Some(block) = self.trace_buffer.open().filter(|block| block.actor == me)
                     && let [line] = block.lines.as_mut_slice()
                     && line.text == format!("{id} {told}")
                 {
-                    (line.text, line.line_style, line.sort) =
-                        (text, LineStyle::Good, LineKind::Operation);
+                    (line.text, line.line_style, line.sort, line.topic) =
+                        (text, LineStyle::Good, LineKind::Operation, topic);
                     return;
                 }
                 ("ok", text, LineStyle::Good)
@@ -162,7 +165,8 @@ impl TraceRecorder {
                 ("unknown", text, LineStyle::Warning)
             }
         };
-        self.write(time, me, TraceLine::new(op, text, LineKind::Operation, line_style).about(id));
+        let line = TraceLine::new(op, text, LineKind::Operation, line_style);
+        self.write(time, me, line.about(id).with_topic(topic));
     }
 
     /// Returns the event that the client is currently handling. If there is none, the client can only be acting because

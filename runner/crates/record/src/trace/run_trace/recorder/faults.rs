@@ -9,7 +9,7 @@ use sim_core::{MachineId, Time};
 
 use super::{ProcessTraceState, TraceRecorder};
 use crate::trace::descriptions;
-use crate::trace::line::{LineKind, LineStyle, TraceLine};
+use crate::trace::line::{LineKind, LineStyle, LineTopic, TraceLine};
 use crate::trace::run_trace::forged::HonestMessages;
 use crate::trace::run_trace::{DeliveryStatus, Effect, EventKind};
 use sim_text::names;
@@ -52,7 +52,7 @@ impl TraceRecorder {
     ) {
         for line in descriptions::deviation(&self.environment, honest, forged) {
             self.add(Effect::Lies(line.text.clone()));
-            self.trace_buffer.add(line);
+            self.trace_buffer.add(line.with_topic(LineTopic::Deviation));
         }
         let mut would = HonestMessages::default();
         for effect in honest {
@@ -95,7 +95,8 @@ impl TraceRecorder {
         if in_step && cut.is_some() {
             self.trace_buffer.add(line("crash", &text));
         } else {
-            self.write_cause(time, me, line("crash", &text));
+            let topic = if cut.is_none() { LineTopic::Crash } else { LineTopic::Other };
+            self.write_cause(time, me, line("crash", &text).with_topic(topic));
         }
         self.forget(seat, time, Some(time));
         self.seats[seat.index()].role = "down";

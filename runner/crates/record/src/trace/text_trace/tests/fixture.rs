@@ -229,7 +229,9 @@ pub(super) fn render(
         options,
         opening,
         messages: &[],
+        log_layout: crate::trace::text_trace_options::LogLayout::Wrapped,
         expected_violations: &[],
+        expected_points: std::collections::BTreeMap::new(),
         scripted,
         offending: judge.map(crate::released::operations_in).unwrap_or_default(),
     };
