@@ -13,6 +13,7 @@ mod explored;
 mod failures;
 mod fingerprints;
 mod flaws;
+mod highlights;
 mod index;
 mod ledger;
 mod loader;

@@ -43,6 +43,7 @@
 mod checks;
 mod detector;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rounds;

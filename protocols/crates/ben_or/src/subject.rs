@@ -52,6 +52,10 @@ impl Subject for BenOrSubject {
             model.waits_for(config.timeout).waits_for(config.heartbeat)
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 fn value(text: &str) -> Option<BinaryValue> {

@@ -10,9 +10,9 @@ use super::wire::{BroadcastId, Message, Value};
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct BroadcastState {
     /// The first value received from the node that started the broadcast.
-    initial: Option<Value>,
+    pub(super) initial: Option<Value>,
     /// The value for which this node sent `Echo`.
-    echoed: Option<Value>,
+    pub(super) echoed: Option<Value>,
     /// The value for which this node sent `Ready`.
     readied: Option<Value>,
     /// The value that this node delivered.

@@ -47,6 +47,10 @@ impl Subject for BrachaSubject {
         let faulty = u32::try_from(tolerated(cluster.len())).expect("fewer than the nodes");
         Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(cluster.size() - faulty))
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<BrachaSubject> = OperationTable {

@@ -46,6 +46,7 @@
 mod checks;
 pub mod flaw;
 mod forge;
+mod highlight;
 mod oral;
 mod released;
 mod renames;

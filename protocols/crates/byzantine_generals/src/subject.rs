@@ -79,6 +79,10 @@ impl Subject for ByzantineGeneralsSubject {
                 .settles_within(config.traitors.saturating_add(2), config.round)
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<ByzantineGeneralsSubject> = OperationTable {

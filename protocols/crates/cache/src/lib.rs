@@ -53,6 +53,7 @@ mod database;
 mod early;
 mod entries;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod ring;

@@ -76,6 +76,10 @@ impl Subject for CacheSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

@@ -58,6 +58,7 @@ mod config;
 mod consistency;
 mod early;
 mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;

@@ -99,6 +99,10 @@ impl Subject for CausalMemorySubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object).map(Command::Store)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Parses an operation in a scenario's client script.

@@ -58,6 +58,7 @@ mod config;
 mod convergence;
 mod early;
 pub mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;

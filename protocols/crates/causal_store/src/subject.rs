@@ -74,6 +74,10 @@ impl Subject for CausalStoreSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Parses the list of values in a reply. The values may appear in any order.

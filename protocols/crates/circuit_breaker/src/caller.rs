@@ -14,7 +14,7 @@ use super::{Config, PaymentNode, SERVICE};
 pub struct Caller {
     pub(super) config: Config,
     breaker: CircuitBreaker,
-    calls: SortedMap<RequestId, PendingCall>,
+    pub(super) calls: SortedMap<RequestId, PendingCall>,
     /// The last reply to each client, for answering retries.
     replies: Sessions<PaymentOutcome>,
     retry_delays: UnhashedMetrics<RetryDelays>,
@@ -29,7 +29,7 @@ pub(super) struct RetryDelays {
 
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct PendingCall {
+pub(super) struct PendingCall {
     /// The number of times that the service has been called for this request.
     attempts: u32,
     /// The permit that the circuit breaker issued for the latest call, or `None` once that call has timed out.

@@ -46,6 +46,7 @@ mod caller;
 mod checks;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;

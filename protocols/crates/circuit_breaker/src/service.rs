@@ -12,7 +12,7 @@ pub struct PaymentService {
     config: Config,
     pub(super) flaw: Option<Flaw>,
     /// The pending calls in arrival order. The first one is in progress.
-    queue: VecDeque<(NodeId, PaymentAttempt)>,
+    pub(super) queue: VecDeque<(NodeId, PaymentAttempt)>,
     /// The payments that were made.
     pub(super) paid: BTreeSet<RequestId>,
 }

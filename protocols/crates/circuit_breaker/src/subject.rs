@@ -80,6 +80,10 @@ impl Subject for CircuitBreakerSubject {
     fn is_failure(outcome: &PaymentOutcome) -> bool {
         *outcome != PaymentOutcome::Paid
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const QUANTITIES: &[MetricDefinition<CircuitBreakerSubject>] = &[MetricDefinition {

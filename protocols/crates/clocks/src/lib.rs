@@ -68,6 +68,7 @@ mod causes;
 mod checks;
 mod early;
 mod flaw;
+mod highlight;
 mod hybrid;
 mod lamport;
 pub mod laws;

@@ -41,6 +41,10 @@ impl Subject for LogicalClocksSubject {
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<LogicalClocksSubject> = OperationTable {

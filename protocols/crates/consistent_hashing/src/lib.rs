@@ -33,6 +33,7 @@
 
 mod checks;
 mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod ring;

@@ -49,6 +49,10 @@ impl Subject for ConsistentHashingSubject {
         review.first_node_decides("virtual_nodes", |config| config.virtual_nodes);
         review.first_node_decides("replicas", |config| config.replicas);
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random request, choosing from eight servers with weights between 0.5 and 2.

@@ -60,6 +60,7 @@ mod config;
 mod counter;
 mod early;
 mod flaw;
+mod highlight;
 mod quantities;
 mod register;
 mod released;

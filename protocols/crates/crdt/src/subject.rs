@@ -82,6 +82,10 @@ impl Subject for CrdtSubject {
         let mut reads = [Command::Count, Command::Members, Command::Read].into_iter();
         reads.find(|read| reading(read, None).object.as_ref() == Some(object))
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<CrdtSubject> = OperationTable {

@@ -119,6 +119,10 @@ impl Subject for DynamoSubject {
         let command = read_back::get(object)?;
         Some(ClientOperation::Command { command, level: ConsistencyLevel::Quorum })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random operation. Membership changes never involve the first node.

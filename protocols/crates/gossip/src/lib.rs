@@ -56,6 +56,7 @@ mod config;
 mod copies;
 mod early;
 mod flaw;
+mod highlight;
 pub mod laws;
 mod members;
 mod quantities;

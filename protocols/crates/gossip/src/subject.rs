@@ -62,10 +62,6 @@ impl Subject for GossipSubject {
         .may_not_answer(&["add", "remove"]);
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
 
-    fn highlight(node: &GossipNode, highlights: &mut dyn subject::StateSummaryWriter) {
-        highlights.field("versions", &node.map.digest);
-    }
-
     fn quorum(_: &Cluster<Config>) -> usize {
         1
     }
@@ -85,6 +81,10 @@ impl Subject for GossipSubject {
 
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object).map(Request::Command)
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -52,6 +52,7 @@ mod checks;
 mod config;
 mod documents;
 pub mod flaw;
+mod highlight;
 mod lookup;
 mod quantities;
 mod released;

@@ -63,6 +63,10 @@ impl Subject for KademliaSubject {
                 .settles_within(6, config.refresh)
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random request. There is one document for each key in the scenario.

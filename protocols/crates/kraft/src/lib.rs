@@ -47,6 +47,7 @@ mod checks;
 mod controller;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod metadata;
 mod released;

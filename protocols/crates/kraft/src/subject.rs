@@ -84,6 +84,10 @@ impl Subject for KraftSubject {
                 .waits_for(config.replica_lag)
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random request. A reassignment request names up to three brokers. To work out which nodes are brokers,

@@ -42,6 +42,7 @@ mod client;
 mod config;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod manager;
 mod released;

@@ -77,6 +77,10 @@ impl Subject for LockServiceSubject {
     fn is_failure(reply: &Reply) -> bool {
         matches!(reply, Reply::TimedOut | Reply::Deadlock)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = sim_raft::with_raft_points![

@@ -45,7 +45,7 @@ pub enum LockTableChange {
 pub struct LockTable {
     /// The most recently issued fencing token.
     token: FencingToken,
-    locks: SortedMap<Key, Lock>,
+    pub(super) locks: SortedMap<Key, Lock>,
     sessions: SortedMap<ClientId, ClientSession>,
     /// The most recent request to be granted a lock from a wait queue, and whether its client was still waiting at the
     /// time.
@@ -54,13 +54,13 @@ pub struct LockTable {
 
 /// A lock that is currently held, and the requests that are waiting for it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Lock {
-    holder: ClientId,
-    token: FencingToken,
+pub(super) struct Lock {
+    pub(super) holder: ClientId,
+    pub(super) token: FencingToken,
     /// The hold count: how many times the holder has acquired the lock without releasing it.
     times: u32,
     /// The waiting requests, oldest first.
-    queue: VecDeque<RequestId>,
+    pub(super) queue: VecDeque<RequestId>,
 }
 
 /// A client's latest request, kept so that retries can be recognised and answered.

@@ -41,6 +41,7 @@ mod client;
 mod config;
 mod early;
 mod flaw;
+mod highlight;
 mod primary;
 mod released;
 mod renames;

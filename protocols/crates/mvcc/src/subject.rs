@@ -52,6 +52,10 @@ impl Subject for MvccSubject {
     fn is_failure(result: &OperationResult) -> bool {
         matches!(result, OperationResult::Conflict | OperationResult::Expired)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

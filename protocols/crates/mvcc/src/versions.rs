@@ -9,7 +9,7 @@ use super::{Config, rules};
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
 pub struct VersionStore {
     /// The versions of each key, oldest first. A version without a value is a tombstone.
-    keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
+    pub(super) keys: SortedMap<Key, Vec<(Timestamp, Value)>>,
     /// The keys that the garbage collector needs to visit, because they have more than one version or a tombstone.
     garbage: SortedSet<Key>,
     /// The timestamp of the last installed commit.

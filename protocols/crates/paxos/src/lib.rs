@@ -46,6 +46,7 @@ mod checks;
 mod config;
 mod early;
 pub mod flaw;
+mod highlight;
 mod learner;
 mod names;
 mod proposer;

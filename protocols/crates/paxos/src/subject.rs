@@ -73,6 +73,10 @@ impl Subject for PaxosSubject {
             if is_uniform { model } else { model.survives(PermanentCrashTolerance::None) }
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 fn value_of(text: &str) -> Result<Value, String> {

@@ -62,25 +62,6 @@ impl Subject for PbftSubject {
         tolerated(cluster.len())
     }
 
-    fn highlight(node: &Pbft<Kv>, highlights: &mut dyn subject::StateSummaryWriter) {
-        let (stable, executed) = (node.stable.sequence().0, node.state.executed().0);
-        let changing = if node.entered { "" } else { " (changing)" };
-        highlights.field("view", &format_args!("{}{changing}", node.view));
-        highlights.field("executed", &executed);
-        highlights.field("checkpoint", &stable);
-        highlights.field("waiting", &node.waiting.len());
-        let last = node.slots.keys().next_back().map_or(stable, |sequence| sequence.0);
-        highlights.log(stable + 1..=last, Some(executed), &|index| {
-            let slot = node.slots.get(&super::statements::SequenceNumber(index))?;
-            match (&slot.committed, &slot.proposal) {
-                (Some(proof), _) => Some((proof.about()?.view.0, &proof.batch as _)),
-                (None, proposal) => {
-                    proposal.as_ref().map(|proposal| (proposal.vote.view.0, &proposal.batch as _))
-                }
-            }
-        });
-    }
-
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.shared("checkpoint_after", |config| config.checkpoint_after);
         review.shared("auth", |config| config.auth);
@@ -103,6 +84,10 @@ impl Subject for PbftSubject {
 
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::get(object)
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -62,6 +62,10 @@ impl Subject for PercolatorSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::transaction(object)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// The requests whose replies are not checked by any property, each with an explanation of why.

@@ -19,23 +19,23 @@ pub struct Coordinator {
     /// The number of the most recent query execution.
     latest: u64,
     /// The latest query of each client.
-    queries: SortedMap<ClientId, QueryState>,
+    pub(super) queries: SortedMap<ClientId, QueryState>,
 }
 
 /// The coordinator's progress in executing a client's latest query.
 #[derive(Clone, Debug)]
-struct QueryState {
-    id: RequestId,
+pub(super) struct QueryState {
+    pub(super) id: RequestId,
     rows: u32,
     run: ExecutionId,
-    tasks: Vec<TaskState>,
+    pub(super) tasks: Vec<TaskState>,
     /// The number of tasks for which no output has been selected yet.
-    open: usize,
-    total: Option<QueryResult>,
+    pub(super) open: usize,
+    pub(super) total: Option<QueryResult>,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
-struct TaskState {
+pub(super) struct TaskState {
     /// The number of times that the task has been assigned to a worker.
     attempts: u32,
     /// The number of the attempt whose output is used in the query result, or `None` if no attempt has finished yet.

@@ -46,6 +46,7 @@ mod coordinator;
 mod early;
 mod exchange;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;

@@ -65,6 +65,10 @@ impl Subject for QueryTasksSubject {
             }
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random query that sums at most 1,000 rows.

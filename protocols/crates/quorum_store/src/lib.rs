@@ -61,6 +61,7 @@ mod config;
 mod coordinator;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod replica;

@@ -61,6 +61,7 @@ mod checks;
 mod config;
 mod early;
 pub mod flaw;
+mod highlight;
 mod history;
 mod lease_transfer;
 mod leaseholder;

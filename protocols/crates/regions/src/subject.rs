@@ -120,6 +120,10 @@ impl Subject for RegionsSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::key_of(object).map(ClientOperation::Get)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random operation of the given kind.

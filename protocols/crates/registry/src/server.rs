@@ -19,7 +19,7 @@ pub struct Registry {
     /// The time of the last reply, on the registry's clock.
     pub(super) last_reply_at: Time,
     /// The pending watch request of each client.
-    waiting: SortedMap<ClientId, RequestId>,
+    pub(super) waiting: SortedMap<ClientId, RequestId>,
 }
 
 /// Records a client's most recently answered request, and the service list that was sent in reply.

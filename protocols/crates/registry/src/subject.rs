@@ -47,6 +47,10 @@ impl Subject for RegistrySubject {
             .iter()
             .fold(Self::FAULT_MODEL, |model, config| model.settles_within(3, config.lease))
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {

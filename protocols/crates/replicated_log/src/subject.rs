@@ -77,6 +77,10 @@ impl Subject for ReplicatedLogSubject {
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(2, "the first node is the controller, and the others are brokers");
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

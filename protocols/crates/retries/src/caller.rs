@@ -10,13 +10,13 @@ use super::{Config, RetryProtocolNode, SERVICE};
 pub struct Caller {
     pub(super) config: Config,
     /// The requests in progress.
-    calls: SortedMap<RequestId, PendingCall>,
+    pub(super) calls: SortedMap<RequestId, PendingCall>,
     pub(super) statistics: RetryStatistics,
 }
 
 /// A request in progress.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct PendingCall {
+pub(super) struct PendingCall {
     /// The number of times that the service has been called for this request.
     attempts: u32,
     /// The time at which the latest attempt was sent. If that attempt has timed out, this is the time of the timeout

@@ -32,6 +32,7 @@
 mod caller;
 mod checks;
 mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;

@@ -58,6 +58,10 @@ impl Subject for RetriesSubject {
     fn is_failure(outcome: &CallOutcome) -> bool {
         *outcome == CallOutcome::GaveUp
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<RetriesSubject> = OperationTable {

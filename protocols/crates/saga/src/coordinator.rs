@@ -35,7 +35,7 @@ pub struct Coordinator {
 pub(super) struct TripProgress {
     pub(super) day: Key,
     /// The service that the coordinator is waiting for.
-    service: NodeId,
+    pub(super) service: NodeId,
     /// The last service that may have received a request for this trip.
     furthest: NodeId,
     /// The number of consecutive timeouts while waiting for `service`.

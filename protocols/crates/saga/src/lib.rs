@@ -47,6 +47,7 @@ mod coordinator;
 mod definitions;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;

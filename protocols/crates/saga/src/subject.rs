@@ -64,6 +64,10 @@ impl Subject for SagaSubject {
     fn is_failure(outcome: &Outcome) -> bool {
         *outcome == Outcome::GivenUp
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Sagas with named definitions, each of which lists the services that a trip visits.
@@ -124,6 +128,10 @@ impl Subject for NamedSagaSubject {
 
     fn is_failure(reply: &Reply) -> bool {
         matches!(reply, Reply::Ended(outcome) if SagaSubject::is_failure(outcome))
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(&node.0, highlights);
     }
 }
 

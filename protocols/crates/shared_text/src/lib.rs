@@ -55,6 +55,7 @@ mod config;
 mod edit_map;
 mod editing;
 pub mod flaw;
+mod highlight;
 mod order;
 mod positions;
 mod released;

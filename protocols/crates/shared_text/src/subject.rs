@@ -60,6 +60,10 @@ macro_rules! subject {
             fn quorum(_: &Cluster<$config>) -> usize {
                 1
             }
+
+            fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+                crate::highlight::highlight(node, highlights);
+            }
         }
     };
 }

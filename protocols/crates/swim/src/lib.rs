@@ -48,6 +48,7 @@
 mod checks;
 mod config;
 mod flaw;
+mod highlight;
 pub mod laws;
 mod news;
 mod probe;

@@ -55,6 +55,10 @@ impl Subject for SwimSubject {
             model.settles_within(60, config.period).settles_within(4, config.suspicion)
         })
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

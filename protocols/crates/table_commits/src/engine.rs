@@ -15,7 +15,7 @@ pub struct QueryEngine {
     pub(super) flaw: Option<Flaw>,
     /// The most recent value of the counter used to generate attempt IDs and file IDs.
     pub(super) latest: u64,
-    operations: SortedMap<ClientId, TransactionState>,
+    pub(super) operations: SortedMap<ClientId, TransactionState>,
 }
 
 /// The progress of a client's latest request.
@@ -33,7 +33,7 @@ pub(super) struct TransactionState {
     written_at: Time,
     /// The attempts whose commit was sent and may have succeeded, each with the results of its reads.
     pub(super) in_doubt: Vec<(AttemptId, ReadResults)>,
-    reply: Option<ReadResults>,
+    pub(super) reply: Option<ReadResults>,
 }
 
 impl QueryEngine {

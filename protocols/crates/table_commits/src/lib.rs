@@ -52,6 +52,7 @@ mod config;
 mod early;
 mod engine;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;

@@ -70,6 +70,10 @@ impl Subject for TableCommitsSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::transaction(object)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const POINTS: &[CoveragePoint] = &[

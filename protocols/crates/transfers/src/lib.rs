@@ -41,6 +41,7 @@
 mod checks;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod ledger;
 mod released;

@@ -11,7 +11,7 @@ use super::{BankNode, Config, Flaw};
 /// One node's replica of a shard.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Replica {
-    shard: ShardId,
+    pub(super) shard: ShardId,
     flaw: Option<Flaw>,
     pub(super) raft: Raft<Ledger>,
     /// The shard's last known leader, which may be this node.

@@ -81,6 +81,10 @@ impl Subject for TransfersSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::key_of(object).map(Request::Balance)
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Generates a random transaction on distinct accounts. The amount can be as large as an account's opening balance, so

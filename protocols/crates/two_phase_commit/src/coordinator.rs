@@ -16,7 +16,7 @@ pub struct Coordinator {
     /// transaction that is not listed here has either been aborted, or been committed by every participant.
     pub(super) transactions: SortedMap<RequestId, TransactionPhase>,
     /// The last reply to each client, for answering retries.
-    answers: Sessions<Outcome>,
+    pub(super) answers: Sessions<Outcome>,
 }
 
 /// The phase of a transaction.

@@ -45,6 +45,7 @@ mod checks;
 mod coordinator;
 mod early;
 pub mod flaw;
+mod highlight;
 mod participant;
 mod released;
 mod renames;

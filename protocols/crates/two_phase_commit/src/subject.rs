@@ -57,6 +57,10 @@ impl Subject for TwoPhaseCommitSubject {
     fn is_failure(outcome: &Outcome) -> bool {
         *outcome == Outcome::Aborted
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 const OPERATIONS: OperationsOf<TwoPhaseCommitSubject> = OperationTable {

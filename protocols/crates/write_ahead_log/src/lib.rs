@@ -49,6 +49,7 @@ mod checkpoint;
 mod checks;
 pub mod flaw;
 mod format;
+mod highlight;
 mod log;
 mod recovery;
 mod released;

@@ -1,0 +1,45 @@
+//! Selects what the HTML view shows: the service's queue, and the retries and circuit breakers that fill or spare it.
+
+use sim_protocol_parts::highlight::StateSummaryWriter;
+
+use super::PaymentNode;
+use super::breaker::CircuitState;
+
+pub(super) fn highlight(node: &PaymentNode, highlights: &mut dyn StateSummaryWriter) {
+    match node {
+        PaymentNode::Service(service) => {
+            highlights.number("queue length", service.queue.len() as u64);
+            let load = if service.is_overloaded() {
+                "overloaded: calls time out in the queue"
+            } else {
+                "keeping up"
+            };
+            highlights.field("load", &format_args!("{load}"));
+            if let Some((_, attempt)) = service.queue.front() {
+                let repeated =
+                    if service.paid.contains(&attempt.id) { ", already paid" } else { "" };
+                highlights.field(
+                    "working on",
+                    &format_args!("attempt {} of {}{repeated}", attempt.number, attempt.id),
+                );
+            }
+            highlights.field("payments made", &service.paid.len());
+        }
+        PaymentNode::Caller(caller) => {
+            match caller.breaker().circuit() {
+                CircuitState::Closed(failures) => {
+                    highlights.field("circuit", &format_args!("closed: calls pass"));
+                    highlights.field("failures in a row", &failures);
+                }
+                CircuitState::Open(_) => {
+                    highlights.field("circuit", &format_args!("open: calls fail fast"))
+                }
+                CircuitState::HalfOpen => {
+                    highlights.field("circuit", &format_args!("half-open: trial call"))
+                }
+            }
+            highlights.field("calls in progress", &caller.calls.len());
+            highlights.number("retries so far", caller.retry_delays().len() as u64);
+        }
+    }
+}

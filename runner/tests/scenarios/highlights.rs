@@ -1,0 +1,47 @@
+//! Requires every built-in protocol to choose what the HTML view shows. Otherwise the view guesses from the printed
+//! state, and often omits the field that explains the protocol.
+
+use std::collections::BTreeMap;
+
+use sim_core::id::Endpoint;
+use sim_runner::Catalogue;
+use sim_runner::run_trace::TraceCaptureOptions;
+use sim_runner::scenario::ScenarioSource;
+
+use crate::{entries, root};
+
+/// Records the start of a protocol's swarm, and returns whether every process that has a state highlighted some of it.
+fn every_process_has_highlights(protocol: &str, has_highlights: bool) -> bool {
+    let path = root().join("scenarios").join(protocol).join("swarm.yaml");
+    let source = ScenarioSource::read(&path).expect("every protocol has a swarm");
+    let scenario =
+        Catalogue::standard().prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
+    let mut options = TraceCaptureOptions::default();
+    options.has_highlights = has_highlights;
+    options.most_events = 1_000;
+    let trace = scenario.excerpt(0, None, &options).expect("a built-in protocol can be traced");
+    let mut highlighted = BTreeMap::new();
+    for event in &trace.events {
+        let Some(Endpoint::Seat(place)) = event.place else { continue };
+        for change in &event.changed {
+            *highlighted.entry(place).or_insert(false) |= change.path.starts_with('@');
+        }
+    }
+    !highlighted.is_empty() && highlighted.into_values().all(|is_highlighted| is_highlighted)
+}
+
+#[test]
+fn every_protocol_chooses_what_to_show() {
+    for folder in entries(&root().join("protocols/crates")) {
+        let protocol = folder.file_name().expect("a folder has a name").to_string_lossy();
+        assert!(
+            every_process_has_highlights(&protocol, true),
+            "a node of {protocol} shows nothing: implement `Subject::highlight` for each of its roles"
+        );
+    }
+}
+
+#[test]
+fn the_printed_state_does_not_count_as_a_highlight() {
+    assert!(!every_process_has_highlights("paxos", false));
+}
