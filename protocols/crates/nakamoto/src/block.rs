@@ -22,7 +22,7 @@ pub struct Payment {
 /// The id of a block: the hash of its content.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, CustomDebug)]
 #[debug("{self}")]
-pub struct BlockId(u64);
+pub struct BlockId(pub(super) u64);
 
 impl BlockId {
     /// The genesis block, which all nodes know.

@@ -51,6 +51,7 @@ mod config;
 mod double_spend;
 pub mod flaw;
 mod gossip;
+mod highlight;
 pub mod laws;
 mod ledger;
 mod miner;

@@ -25,7 +25,6 @@ impl PrivateChain {
     }
 
     /// Returns the number of withheld blocks.
-    #[cfg(test)]
     pub(super) fn len(&self) -> usize {
         self.blocks.len()
     }

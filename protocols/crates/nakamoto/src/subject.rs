@@ -55,6 +55,10 @@ impl Subject for NakamotoSubject {
         review.ignored("retarget", |config| config.retarget == Some(0), reason);
     }
 
+    fn highlight(node: &NakamotoNode, highlights: &mut dyn subject::StateSummaryWriter) {
+        node.highlight(highlights);
+    }
+
     /// An attacker owes clients nothing, and a payment that is sent through it could start another attack.
     fn readiness(node: &NakamotoNode) -> Readiness {
         if node.config.strategy == MiningStrategy::Honest {

@@ -68,6 +68,11 @@ impl NakamotoNode {
         }
     }
 
+    /// Iterates over the payments for which this node has shipped goods.
+    pub(super) fn shipments(&self) -> impl Iterator<Item = Payment> {
+        self.wallet.shipped.iter().map(|&coin| Payment { coin, to: self.me })
+    }
+
     pub(super) fn has_shipped_for(&self, coin: CoinId) -> bool {
         self.wallet.shipped.contains(&coin)
     }

@@ -32,6 +32,10 @@ pub struct RunMetadata<'a> {
     pub(crate) is_liveness: bool,
     /// The name and description of the deliberate bug that the scenario switches on, if any.
     pub flaw: Option<(&'a str, &'a str)>,
+    /// The name and description of each coverage point that the scenario expects.
+    pub(crate) points: Vec<(&'a str, &'a str)>,
+    /// Whether the scenario has clients, as opposed to only requests that its script sends through a node.
+    pub(crate) has_clients: bool,
     /// The command that replays the run.
     pub replay: String,
     /// The version of `sim` that generated the HTML file.

@@ -1,12 +1,13 @@
 //! Collects the metadata that the HTML timeline shows about a run.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
 use sim_record::run::file_parts::BuildInfo;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
@@ -44,6 +45,8 @@ impl<'a> RunOrigin<'a> {
             flaw: catalogue
                 .flaw_of(scenario, &source.text)
                 .map(|flaw| (scenario.renames().flaw(flaw.name), flaw.about)),
+            points: expected_points(catalogue, scenario),
+            has_clients: run.world.clients.count > 0,
             replay: CommandPrefix::portable().replay(&path, run.outcome.seed, &source.overrides),
             scenario: path,
             build: BuildInfo::this().to_string(),
@@ -52,6 +55,22 @@ impl<'a> RunOrigin<'a> {
             renames: scenario.renames(),
         }
     }
+}
+
+/// Returns the current name and the description of each coverage point that the scenario expects.
+fn expected_points(
+    catalogue: &Catalogue,
+    scenario: &dyn PreparedScenario,
+) -> Vec<(&'static str, &'static str)> {
+    let expectations = scenario.expectations();
+    let often = expectations.often.iter().map(|(name, _)| *name);
+    let names: BTreeSet<_> = often.chain(expectations.sometimes).collect();
+    let declared = catalogue.entry_of(scenario).map(CatalogueEntry::points).unwrap_or_default();
+    let describe = |name: &'static str| {
+        let point = declared.iter().find(|point| point.name == name);
+        (scenario.renames().point(name), point.map_or("", |point| point.about))
+    };
+    names.into_iter().map(describe).collect()
 }
 
 /// Looks up the description of one of the protocol's properties.

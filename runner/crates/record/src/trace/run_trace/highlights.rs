@@ -1,4 +1,4 @@
-//! Records a node's highlights, which are the fields and log entries that its protocol selects for display. They are
+//! Records a node's highlights, which are the fields and shapes that its protocol selects for display. They are
 //! stored as extra entries of the node's state:
 //!
 //! | path | value |
@@ -6,17 +6,28 @@
 //! | `@field NAME` | the value of a field |
 //! | `@log first`, `@log last`, `@log committed` | an index |
 //! | `@log INDEX` | the term of an entry, a space, and its content |
+//! | `@number NAME` | a number to plot |
+//! | `@key KEY` | the value of a key |
+//! | `@ring tokens` | a line for each token, with its position (the upper 32 bits), a space, and its owner |
+//! | `@ring key KEY` | the position of a key |
+//! | `@chain tip`, `@chain secret` | the ID of a block |
+//! | `@block ID` | lines with the parent's ID, the label and the creator, and then two lines for each transaction |
+//! | `@note ID`, `@transaction TEXT` | what the node has done with a block, or because of a transaction |
+//! | `@is attacker` | nothing |
+//!
+//! A block is recorded once in a run, by the first process that displays it. Other values are recorded when they change.
 //!
 //! These paths cannot collide with those of ordinary state fields, which never contain a space.
 
 use std::any::Any;
-use std::collections::BTreeMap;
-use std::fmt::Debug;
+use std::cell::Cell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::{self, Debug, Display};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use sim_core::events::{Payload, ProcessView};
-use sim_core::subject::StateSummaryWriter;
+use sim_core::subject::{BlockSummary, StateSummaryWriter};
 
 use super::StateFieldChange;
 use crate::trace::named_environment::EnvironmentWithNames;
@@ -34,6 +45,10 @@ pub(super) struct DisplayedState {
     committed: Option<u64>,
 }
 
+/// The IDs of the blocks that a run has recorded. All processes share them, so that a restart does not record a whole
+/// chain again.
+pub(super) type RecordedBlocks = BTreeSet<u64>;
+
 impl DisplayedState {
     /// Reads the displayed fields and log entries after a step, and returns those that have changed.
     pub(super) fn update(
@@ -41,8 +56,9 @@ impl DisplayedState {
         highlight: DisplayedStateFn,
         process: &ProcessView<'_>,
         environment: &EnvironmentWithNames,
+        blocks: &mut RecordedBlocks,
     ) -> Vec<StateFieldChange> {
-        let mut update = StateChangeCollector::of(self, environment);
+        let mut update = StateChangeCollector::of(self, environment, blocks);
         highlight(process.state, &mut update);
         update.finish()
     }
@@ -57,15 +73,35 @@ struct StateChangeCollector<'a> {
     /// here when the update ends no longer exists in the node's state.
     unreported: BTreeMap<Rc<str>, Rc<str>>,
     changed: Vec<StateFieldChange>,
+    blocks: &'a mut RecordedBlocks,
+    /// The lines of `@ring tokens`.
+    tokens: Vec<String>,
+    /// The number of items that have been reported for each prefix of a path.
+    item_counts: BTreeMap<&'static str, usize>,
 }
 
 impl<'a> StateChangeCollector<'a> {
-    fn of(known: &'a mut DisplayedState, environment: &'a EnvironmentWithNames) -> Self {
+    fn of(
+        known: &'a mut DisplayedState,
+        environment: &'a EnvironmentWithNames,
+        blocks: &'a mut RecordedBlocks,
+    ) -> Self {
         let unreported = std::mem::take(&mut known.values);
-        Self { known, environment, unreported, changed: Vec::new() }
+        Self {
+            known,
+            environment,
+            unreported,
+            changed: Vec::new(),
+            blocks,
+            tokens: Vec::new(),
+            item_counts: BTreeMap::new(),
+        }
     }
 
     fn finish(mut self) -> Vec<StateFieldChange> {
+        if !self.tokens.is_empty() {
+            self.set("@ring tokens", &self.tokens.join("\n"));
+        }
         self.changed
             .extend(self.unreported.into_keys().map(|path| StateFieldChange { path, is: None }));
         self.changed
@@ -82,9 +118,64 @@ impl<'a> StateChangeCollector<'a> {
         self.known.values.insert(path, value);
     }
 
+    /// Sets one item of a collection, unless the collection is full.
+    fn set_item(
+        &mut self,
+        prefix: &'static str,
+        name: &dyn Display,
+        value: impl FnOnce() -> String,
+    ) {
+        let count = self.item_counts.entry(prefix).or_default();
+        *count += 1;
+        if *count <= MAX_ITEMS {
+            let path = self.environment.names.format(format_args!("{prefix} {name}"));
+            self.set(&path, &value());
+        }
+    }
+
+    /// Sets the tip of a chain, and records its new blocks, each after its parent.
+    fn set_chain(&mut self, path: &str, tip: u64, block: &dyn Fn(u64) -> Option<BlockSummary>) {
+        let start = self.changed.len();
+        let mut id = tip;
+        while !self.blocks.contains(&id) {
+            let lines = BlockLines { id, block, parent: Cell::new(None) };
+            let text = self.environment.names.format(format_args!("{lines}"));
+            let Some(parent) = lines.parent.get() else { break };
+            self.blocks.insert(id);
+            self.changed.push(StateFieldChange {
+                path: format!("@block {id}").into(),
+                is: Some(text.into()),
+            });
+            id = parent;
+        }
+        self.changed[start..].reverse();
+        self.set(path, &tip.to_string());
+    }
+
     fn set_entry(&mut self, index: u64, text: Option<String>) {
         let path = format!("@log {index}").into();
         self.changed.push(StateFieldChange { path, is: text.map(Rc::from) });
+    }
+}
+
+/// Prints the value of `@block ID`. The protocol describes the block during formatting, because node IDs are only
+/// replaced with names if they are printed then.
+struct BlockLines<'a> {
+    id: u64,
+    block: &'a dyn Fn(u64) -> Option<BlockSummary>,
+    /// Receives the ID of the parent, if the block exists.
+    parent: Cell<Option<u64>>,
+}
+
+impl Display for BlockLines<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(block) = (self.block)(self.id) else { return Ok(()) };
+        self.parent.set(Some(block.parent));
+        write!(f, "{}", block.parent)?;
+        let creator = block.creator.map(|node| node.to_string()).unwrap_or_default();
+        let transactions = block.transactions.into_iter().flat_map(<[String; 2]>::from);
+        let mut lines = [block.label, creator].into_iter().chain(transactions);
+        lines.try_for_each(|line| write!(f, "\n{}", line.replace('\n', " ")))
     }
 }
 
@@ -131,7 +222,53 @@ impl StateSummaryWriter for StateChangeCollector<'_> {
         }
         self.known.committed = committed;
     }
+
+    fn number(&mut self, name: &str, value: u64) {
+        self.set(&format!("@number {name}"), &value.to_string());
+    }
+
+    fn key(&mut self, key: &dyn Display, value: &dyn Debug) {
+        let names = &self.environment.names;
+        self.set_item("@key", key, || on_one_line(&names.format(format_args!("{value:#?}"))));
+    }
+
+    fn ring_token(&mut self, position: u64, owner: &dyn Display) {
+        if self.tokens.len() < MAX_TOKENS {
+            let line = self.environment.names.format(format_args!("{} {owner}", position >> 32));
+            self.tokens.push(line.replace('\n', " "));
+        }
+    }
+
+    fn ring_key(&mut self, position: u64, key: &dyn Display) {
+        self.set_item("@ring key", key, || (position >> 32).to_string());
+    }
+
+    fn chain(&mut self, tip: u64, block: &dyn Fn(u64) -> Option<BlockSummary>) {
+        self.set_chain("@chain tip", tip, block);
+    }
+
+    fn secret_chain(&mut self, tip: u64, block: &dyn Fn(u64) -> Option<BlockSummary>) {
+        self.set_chain("@chain secret", tip, block);
+    }
+
+    fn transaction(&mut self, transaction: &dyn Display, action: &str) {
+        self.set_item("@transaction", transaction, || action.into());
+    }
+
+    fn block_note(&mut self, block: u64, action: &str) {
+        self.set_item("@note", &block, || action.into());
+    }
+
+    fn attacker(&mut self) {
+        self.set("@is attacker", "");
+    }
 }
+
+/// The maximum number of keys, transactions or notes of a process, which keeps the cost of a step constant.
+const MAX_ITEMS: usize = 64;
+
+/// The maximum number of tokens on a ring.
+const MAX_TOKENS: usize = 1_024;
 
 /// The maximum number of log entries to compare in one step. The limit is needed because a Byzantine node can make a
 /// log's last index arbitrarily large.
@@ -141,17 +278,57 @@ const MAX_COMPARED: usize = 10_000;
 mod tests {
     use super::*;
 
-    /// Reports a log whose entries have the given terms, and returns the changes that are detected.
-    fn step(known: &mut DisplayedState, terms: &[u64], committed: u64) -> Vec<String> {
+    /// Returns the changes that are detected in what `highlight` reports.
+    fn changes(
+        known: &mut DisplayedState,
+        blocks: &mut RecordedBlocks,
+        highlight: impl FnOnce(&mut dyn StateSummaryWriter),
+    ) -> Vec<String> {
         let environment = EnvironmentWithNames::anonymous();
-        let mut update = StateChangeCollector::of(known, &environment);
-        update.field("vote", &Some(7));
-        update.log(1..=terms.len() as u64, Some(committed), &|index| {
-            Some((terms[index as usize - 1], &'x'))
-        });
+        let mut update = StateChangeCollector::of(known, &environment, blocks);
+        highlight(&mut update);
         let line =
             |StateFieldChange { path, is }| format!("{path}: {}", is.as_deref().unwrap_or("gone"));
         update.finish().into_iter().map(line).collect()
+    }
+
+    /// Reports a log whose entries have the given terms, and returns the changes that are detected.
+    fn step(known: &mut DisplayedState, terms: &[u64], committed: u64) -> Vec<String> {
+        changes(known, &mut RecordedBlocks::new(), |update| {
+            update.field("vote", &Some(7));
+            update.log(1..=terms.len() as u64, Some(committed), &|index| {
+                Some((terms[index as usize - 1], &'x'))
+            });
+        })
+    }
+
+    #[test]
+    fn a_block_is_recorded_once_for_all_processes_and_after_its_parent() {
+        let mut blocks = RecordedBlocks::new();
+        let mut start_at = |tip| {
+            changes(&mut DisplayedState::default(), &mut blocks, |update| {
+                update.chain(tip, &|id| Some(BlockSummary::new("a\nb", id.checked_sub(1)?)));
+            })
+        };
+        assert_eq!(start_at(2), ["@block 1: 0\na b\n", "@block 2: 1\na b\n", "@chain tip: 2"]);
+        assert_eq!(start_at(3), ["@block 3: 2\na b\n", "@chain tip: 3"]);
+    }
+
+    #[test]
+    fn keys_and_tokens_are_limited_and_recorded_when_they_change() {
+        let mut known = DisplayedState::default();
+        let mut report = |count: u64| {
+            changes(&mut known, &mut RecordedBlocks::new(), |update| {
+                for index in 0..count {
+                    update.key(&index, &'x');
+                    update.ring_token(index << 32, &"A");
+                }
+            })
+        };
+        assert_eq!(report(2), ["@key 0: 'x'", "@key 1: 'x'", "@ring tokens: 0 A\n1 A"]);
+        assert_eq!(report(1), ["@ring tokens: 0 A", "@key 1: gone"]);
+        assert_eq!(report(2_000).len(), MAX_ITEMS);
+        assert_eq!(report(3_000), [""; 0]);
     }
 
     #[test]

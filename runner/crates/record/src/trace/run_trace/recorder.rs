@@ -25,7 +25,7 @@ use tracing::Level;
 
 use self::clients::PendingOperation;
 use super::forged::HonestMessages;
-use super::highlights::{DisplayedState, DisplayedStateFn};
+use super::highlights::{DisplayedState, DisplayedStateFn, RecordedBlocks};
 use super::in_flight::{DeliveryTracker, OutgoingMessage, PendingDelivery};
 use super::indexed_list::CountingList;
 use super::source_locations::{self, EffectSourceLocations, SourceLocationRecorder};
@@ -66,6 +66,7 @@ pub(crate) struct TraceRecorder {
     excerpt: TraceCaptureOptions,
     /// The protocol's function that selects fields and log entries for display, if those are being recorded.
     highlight: Option<DisplayedStateFn>,
+    blocks: RecordedBlocks,
     /// Set when the number of recorded events exceeds the limit in `excerpt`.
     is_full: Rc<Cell<bool>>,
     /// The total size of the states formatted so far, in bytes.
@@ -103,7 +104,7 @@ impl TraceRecorder {
         facts: &ProtocolMetadata,
         excerpt: &TraceCaptureOptions,
     ) -> Self {
-        let highlight = excerpt.has_highlights.then_some(facts.highlight);
+        let highlight = (excerpt.has_states && excerpt.has_highlights).then_some(facts.highlight);
         Self { highlight, ..Self::new(environment, facts.messages, excerpt.clone(), None) }
     }
 
@@ -146,6 +147,7 @@ impl TraceRecorder {
             lines: SourceLocationRecorder::default(),
             excerpt,
             highlight: None,
+            blocks: RecordedBlocks::new(),
             is_full: Rc::default(),
             printed: 0,
             states: None,

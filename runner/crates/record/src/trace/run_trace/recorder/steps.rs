@@ -140,9 +140,15 @@ impl TraceRecorder {
         if let Some((states, now)) = self.states.as_mut().zip(self.now) {
             states.record(seat, now, printed.as_deref());
         }
-        let mut changed = printed.map(|printed| state.state.becomes(printed));
-        if let Some((changed, highlight)) = changed.as_mut().zip(self.highlight) {
-            changed.extend(state.highlighted.update(highlight, process, &self.environment));
+        let mut changed = printed.map(|printed| state.state.becomes(printed)).unwrap_or_default();
+        // Highlights are cheap, so they continue after the states have reached their limit.
+        if let Some(highlight) = self.highlight {
+            changed.extend(state.highlighted.update(
+                highlight,
+                process,
+                &self.environment,
+                &mut self.blocks,
+            ));
         }
         let was = std::mem::replace(&mut state.role, role);
         if was != role {
@@ -161,7 +167,7 @@ impl TraceRecorder {
         self.trace_buffer.state_after(seat, process, &self.environment);
         if let Some(event) = self.now.and_then(|now| self.events.get(now.0)) {
             event.role = role;
-            event.changed = changed.unwrap_or_default();
+            event.changed = changed;
         }
         if self.excerpt.has_states && self.printed > MAX_STATE_BYTES {
             self.excerpt.has_states = false;
