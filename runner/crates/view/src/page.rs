@@ -99,15 +99,17 @@ pub fn write(
 }
 
 const BODY: &str = include_str!("page/body.html");
-const STYLES: [&str; 3] = [
+const STYLES: [&str; 4] = [
     include_str!("page/style.css"),
     include_str!("page/overview.css"),
     include_str!("page/cluster.css"),
+    include_str!("page/shapes.css"),
 ];
 /// The extra script for interactive timelines.
 const PLAY: &str = include_str!("page/play.js");
-const SCRIPTS: [&str; 17] = [
+const SCRIPTS: [&str; 26] = [
     include_str!("page/run.js"),
+    include_str!("page/highlights.js"),
     include_str!("page/words.js"),
     include_str!("page/view.js"),
     include_str!("page/draw.js"),
@@ -116,10 +118,18 @@ const SCRIPTS: [&str; 17] = [
     include_str!("page/explained.js"),
     include_str!("page/service.js"),
     include_str!("page/node_tracks.js"),
+    include_str!("page/event_tracks.js"),
+    include_str!("page/summary.js"),
+    include_str!("page/snapshot.js"),
     include_str!("page/overview.js"),
     include_str!("page/instant.js"),
     include_str!("page/network.js"),
     include_str!("page/logs.js"),
+    include_str!("page/numbers.js"),
+    include_str!("page/keys.js"),
+    include_str!("page/ring.js"),
+    include_str!("page/blocks.js"),
+    include_str!("page/block_tree.js"),
     include_str!("page/cluster.js"),
     include_str!("page/views.js"),
     include_str!("page/main.js"),

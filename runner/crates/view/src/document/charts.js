@@ -16,7 +16,7 @@ function colour(name) {
  * @property {number} height
  * @property {[number, number]} times The range of the horizontal axis, in nanoseconds.
  * @property {[number, number]} values The range of the vertical axis.
- * @property {"duration" | "count" | "percent"} unit Durations have a logarithmic axis.
+ * @property {"duration" | "count" | "integer" | "percent"} unit Durations have a logarithmic axis.
  * @property {uPlot.AlignedData} data
  * @property {uPlot.Series[]} series
  * @property {boolean} [showsValues] Whether a legend shows the values under the pointer.
@@ -27,21 +27,47 @@ function colour(name) {
 function timeChart(parent, { height, times, values, unit, data, series, showsValues = false, draw }) {
   const axis = { stroke: colour("soft"), font: "11px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: colour("faint"), width: 1 } };
   const compact = new Intl.NumberFormat("en", { notation: "compact" });
-  const label = { duration: rough, count: compact.format, percent: (/** @type {number} */ value) => value + "%" }[unit];
+  const label = { duration: inUnit(unitFor(Math.max(values[0], values[1] / 1e4), DECIMAL_UNITS)), count: compact.format, integer: compact.format, percent: (/** @type {number} */ value) => value + "%" }[unit];
   /** @type {uPlot.Axis} */
   const vertical = { ...axis, size: AXIS_WIDTH, space: 24, values: (_, splits) => splits.map((value) => label(value)) };
   if (unit === "duration") Object.assign(vertical, { splits: powersOfTen(values), filter: (/** @type {uPlot} */ _, /** @type {number[]} */ splits) => splits });
+  if (unit === "integer") Object.assign(vertical, { space: 16, incrs: powersOfTen([1, 1e20]).flatMap((power) => [power, 2 * power, 5 * power]) });
+  const horizontal = timeAxis(times, parent.clientWidth);
   return new uPlot({
     width: parent.clientWidth,
     height,
     padding: [8, RIGHT_MARGIN, 0, 0],
     scales: { x: { time: false, range: times }, y: { range: values, distr: unit === "duration" ? 3 : 1 } },
-    axes: [{ ...axis, size: 22, gap: 4, space: 70, values: (_, splits) => splits.map((time) => (time ? precise(time) : "0")) }, vertical],
+    axes: [{ ...axis, size: 22, gap: 4, splits: horizontal.ticks, values: (_, splits) => splits.map(horizontal.label) }, vertical],
     series: [{ label: "time", value: (_, time) => (time === null ? "–" : rough(time)) }, ...series],
     legend: { show: showsValues },
     cursor: { show: showsValues, y: false, drag: { x: false, y: false } },
     hooks: { draw: draw ? [draw] : [] },
   }, data, parent);
+}
+
+/** @typedef {[nanos: number, name: string]} TimeUnit */
+/** @type {TimeUnit[]} */
+const DECIMAL_UNITS = [[1, "ns"], [1e3, "µs"], [1e6, "ms"], [1e9, "s"]];
+
+/** The largest unit that does not exceed a duration. @param {number} nanos @param {TimeUnit[]} units */
+function unitFor(nanos, units) {
+  return units.findLast(([size]) => size <= nanos) ?? units[0];
+}
+
+/** Returns a function that formats all the labels of an axis in one unit. @param {TimeUnit} unit */
+function inUnit([size, name]) {
+  return (/** @type {number} */ nanos) => (nanos ? +(nanos / size).toPrecision(12) + name : "0");
+}
+
+/** The ticks of a time axis, at round multiples of one unit. @param {[number, number]} times @param {number} width The width of the chart. */
+function timeAxis([from, until], width) {
+  const unit = unitFor((until - from) / 3, [...DECIMAL_UNITS, [6e10, "min"], [36e11, "h"]]);
+  const least = Math.max(1, (until - from) / Math.max(2, (width - AXIS_WIDTH - RIGHT_MARGIN) / 70)) / unit[0];
+  const power = 10 ** Math.floor(Math.log10(least));
+  const step = Math.round(unit[0] * power * ([1, 2, 5].find((factor) => factor * power >= least) ?? 10));
+  const first = Math.ceil(from / step);
+  return { ticks: Array.from({ length: Math.floor(until / step) - first + 1 }, (_, index) => (first + index) * step), label: inUnit(unit) };
 }
 
 /** The powers of ten in a range. @param {[number, number]} range */

@@ -6,7 +6,7 @@
 /** Simulated seconds per real second. */
 const SPEEDS = [0.001, 0.01, 0.03, 0.1, 0.3, 1, 10, 100];
 const GROUP_HUES = ["#2f6fde", "#e0a100", "#1d8a5f", "#9a43c4", "#c2571a", "#13818f"];
-const MOST_LISTED = 6;
+const MOST_LISTED = 6, MOST_KEY_ROWS = 64;
 
 class Cluster {
   /** @param {HTMLElement} section @param {Page} page */
@@ -18,7 +18,7 @@ class Cluster {
     this.chosen = -1;
     /** The request for the next animation frame, while the run plays. @type {number | null} */
     this.frame = null;
-    /** The cache key of the log table, which is expensive to build and changes only when an event occurs. */
+    /** The cache key of the logs and other shapes, which are expensive to build and change only when an event occurs. */
     this.logsKey = "";
     this.network = new Network(run, page.painter, (place) => this.choose(place));
     this.playButton = button("Play", () => this.togglePlaying(), { id: "play", title: "Play or pause (space)" });
@@ -33,13 +33,14 @@ class Cluster {
     // Highlighted fields tend to be short, so more of their cards fit side by side.
     this.cards = make("div", { id: "cards", className: run.texts.some((text) => text.startsWith(FIELD_PATH)) ? "compact" : "" });
     this.logs = make("div", { id: "logs" });
+    this.shapes = make("div", { id: "shapes" });
     this.state = make("div", { id: "whole-state" });
     // These elements are redrawn during playback, so a button may be replaced before its click event fires.
     this.cards.onpointerdown = ({ target }) => this.chooseAt(target);
     this.cards.onclick = ({ target, detail }) => detail === 0 && this.chooseAt(target);
     section.append(this.controls(), make("div", { className: "stage" },
       make("div", { className: "left" }, this.network.element, this.flying),
-      make("div", { className: "right" }, this.faults, this.cards, this.logs, this.state)));
+      make("div", { className: "right" }, this.faults, this.cards, this.logs, this.shapes, this.state)));
     keepDrawn(section, () => this.refresh());
   }
 
@@ -143,9 +144,9 @@ class Cluster {
 
     const groups = this.network.isCrowded ? groupsOf(instant) : [];
     const groupHues = new Map(groups.flatMap(({ places }, rank) => places.map((place) => [place, GROUP_HUES[rank]])));
-    const roleHue = (/** @type {number} */ place) => painter.hueOfRole.get(instant.nodes[place].role);
+    const roleHue = (/** @type {number} */ place) => (instant.attackerLabel(place) ? ATTACKER_HUE : painter.hueOfRole.get(instant.nodes[place].role));
     const flying = instant.inFlight();
-    this.network.draw(instant, flying, groups.length ? (place) => groupHues.get(place) : roleHue, this.chosen);
+    this.network.draw(instant, flying, groups.length ? (place) => (instant.attackerLabel(place) ? ATTACKER_HUE : groupHues.get(place)) : roleHue, this.chosen);
     this.listMessages(flying.toSorted((a, b) => a.progress - b.progress).map(({ id }) => id));
     const cards = groups.length ? [this.groupTable(groups)] : run.nodes.map((place) => this.card(instant, place, roleHue(place)));
     if (groups.length && this.chosen >= 0) cards.push(this.card(instant, this.chosen, groupHues.get(this.chosen)));
@@ -156,6 +157,7 @@ class Cluster {
     this.logsKey = key;
     const withLog = groups.length ? groups.slice(0, MOST_CARDS).map(({ places }) => places[0]) : run.nodes;
     this.logs.replaceChildren(...logTable(instant, withLog, this.logs.clientWidth));
+    this.shapes.replaceChildren(...new BlockTree(page.blocks, instant).elements(this.shapes.clientWidth), ...page.ring.elements(instant), ...keyTable(instant, withLog, MOST_KEY_ROWS));
     this.state.replaceChildren(...this.wholeState(instant));
   }
 

@@ -29,7 +29,7 @@ class Painter {
   roles() {
     /** @type {Map<string, string>} */
     const hues = new Map();
-    for (const { role } of this.run.turns.flat().sort((a, b) => a.id - b.id)) {
+    for (const { role } of this.run.turns.flatMap((turns, place) => turns.filter(({ id }) => !(this.run.attackers.get(place)?.event <= id))).sort((a, b) => a.id - b.id)) {
       const name = this.run.text(role);
       if (!name || name === "down" || role === this.run.plainRole || hues.has(name)) continue;
       hues.set(name, ROLE_HUES[hues.size % ROLE_HUES.length]);
@@ -137,7 +137,7 @@ class Painter {
       turns.forEach(({ id, role }, i) => {
         const top = view.y(id), bottom = i + 1 < turns.length ? view.y(turns[i + 1].id) : end;
         if (bottom < from || top > until) return;
-        const name = run.text(role), hue = this.hueOfRole.get(name);
+        const name = run.text(role), hue = run.attackers.get(place)?.event < (turns[i + 1]?.id ?? run.count) ? ATTACKER_HUE : this.hueOfRole.get(name);
         const isDown = name === "down";
         context.strokeStyle = isDown ? this.colour.bad : hue || this.colour.line;
         context.lineWidth = isDown ? 1.5 : hue ? 7 : isClient ? 1.5 : 3;

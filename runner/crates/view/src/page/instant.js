@@ -88,7 +88,13 @@ class Instant {
     const suffers = (/** @type {string} */ kind) => this.bands().some((band) => band.kind === kind && band.groups.flat().includes(place));
     if (!hasStarted) return ["not started"];
     if (role === "down") return [role];
-    return [roleName(role), ...(suffers("pause") ? ["paused"] : []), ...(suffers("corrupt") ? ["Byzantine"] : [])];
+    return [roleName(role), ...(suffers("pause") ? ["paused"] : []), this.attackerLabel(place)].filter(Boolean);
+  }
+
+  /** "Byzantine" or "attacker" if the node has become one, or else the empty string. @param {number} place */
+  attackerLabel(place) {
+    const attacker = this.run.attackers.get(place);
+    return attacker && attacker.event <= this.event ? attacker.label : "";
   }
 
   /** The links between nodes on which nothing gets through, as `[from, to]`. */
@@ -120,11 +126,12 @@ class Instant {
   /** The fields that the protocol highlights, or else the outermost ones that ever change. @param {number} place @returns {[string, string][]} */
   keyFields(place) {
     const parts = [...this.nodes[place].parts];
-    const highlighted = parts.filter(([path]) => path.startsWith(FIELD_PATH));
-    if (highlighted.length) return highlighted.map(([path, value]) => [path.slice(FIELD_PATH.length), value]);
+    const highlighted = parts.filter(([path]) => path.startsWith(FIELD_PATH) || path.startsWith(NUMBER_PATH));
+    if (highlighted.length) return highlighted.map(([path, value]) => [path.slice(path.indexOf(" ") + 1), value]);
     const changing = (this.changing ??= changingPaths(this.run));
     const depth = (/** @type {string} */ path) => path.split(/[.[]/).length;
-    const fields = parts.filter(([path]) => changing.has(path) && !path.startsWith(LOG_PATH) && !PRINTED_LOG.test(path) && !/^role\b/.test(path));
+    const hasLog = logOf(this.nodes[place].parts) !== null;
+    const fields = parts.filter(([path]) => changing.has(path) && !isHighlight(path) && !(hasLog && PRINTED_LOG.test(path)) && !/^role\b/.test(path));
     return fields.sort(([a], [b]) => depth(a) - depth(b)).slice(0, MOST_KEY_FIELDS)
       // If the node is an enum, strip the prefix for its variant's only field.
       .map(([path, value]) => [path.replace(/^\[0\]\./, ""), value]);

@@ -35,7 +35,7 @@ function printedLog(parts) {
   const entries = new Map();
   let name = null;
   for (const [path, value] of parts) {
-    const match = PRINTED_LOG.exec(path);
+    const match = isHighlight(path) ? null : PRINTED_LOG.exec(path);
     const index = match?.[2] ?? match?.[3];
     if (!match || (index === undefined && !/^\[.*\]$/.test(value)) || match[1] !== (name ??= match[1])) continue;
     if (index === undefined) listItems(value).forEach((content, at) => entries.set(at, { term: null, content }));

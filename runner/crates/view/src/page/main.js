@@ -16,6 +16,8 @@ class Page {
     this.now = 0;
     this.event = -1;
     this.instant = new Instant(this.run);
+    this.blocks = new BlockHistory(this.run);
+    this.ring = new RingHistory(this.run);
     this.panel = new Panel(this);
     this.views = new Views(this);
     at("lanes").dataset.unit = this.run.isSlow ? "h" : this.run.isLong ? "s" : "ms";

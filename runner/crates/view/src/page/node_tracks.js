@@ -12,6 +12,7 @@ const FAULT_LANES = [
   { name: "cut off", hue: "#e0a100", kinds: /^(partition|cut)$/, about: "partition or cut link" },
   { name: "link", hue: "#2a9db5", kinds: /^(clog|link|drop|delay|copy)$/, about: "stalled, slow or lossy link" },
   { name: "disk", hue: "#9a62d6", kinds: /^disk/, about: "disk fault" },
+  { name: "attack", hue: ATTACKER_HUE, kinds: /^corrupt$/, about: "Byzantine behaviour" },
   { name: "other", hue: "#7d8799", kinds: /^/, about: "clock or other fault" },
 ];
 
@@ -36,7 +37,7 @@ class NodeTracks {
     const faultsOf = (/** @type {number} */ node) => faults.filter((fault) => fault.nodes.includes(node) && !isShared(fault));
     const paused = new Set(run.bands.flatMap(({ kind, groups }) => (kind === "pause" ? groups.flat() : [])));
     const isPlain = (/** @type {number} */ node) =>
-      run.turns[node].length === 1 && run.turns[node][0].role === run.plainRole && !paused.has(node) && !faultsOf(node).length;
+      run.turns[node].length === 1 && run.turns[node][0].role === run.plainRole && !paused.has(node) && !run.attackers.has(node) && !faultsOf(node).length;
     const plain = run.nodes.length > MOST_TRACKS ? run.nodes.filter(isPlain) : [];
     const own = run.nodes.filter((node) => !plain.length || !isPlain(node));
     const isThin = own.length > 2 * MOST_TRACKS;
@@ -55,6 +56,7 @@ class NodeTracks {
     const interruptions = [["down", "down"], ["pause", "paused"]].filter(([kind]) => service.faults.some((fault) => fault.kind === kind));
     const roles = [...page.painter.hueOfRole.keys(), ...interruptions.map(([, role]) => role)];
     heading.append(...roles.map((role) => make("span", {}, make("i", this.roleStyle(role, "")), " " + role)));
+    if (this.run.attackers.size) heading.append(make("span", {}, make("i", attackerStyle("")), " " + shortList([...this.run.attackers.values()].map(({ label }) => label))));
     return heading;
   }
 
@@ -86,10 +88,14 @@ class NodeTracks {
     for (const { kind, groups, from, until } of run.bands) {
       if (kind === "pause" && groups.flat().includes(node)) periods.push({ role: "paused", start: run.time[from], end: until === null ? run.ended : run.time[until] });
     }
-    const segments = periods.filter(({ start, end }) => overview.share(end) > overview.share(start)).map((period) => {
-      const title = `${name}: ${period.role} from ${rough(period.start)} to ${rough(period.end)}`;
-      const fits = !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * period.role.length + 10;
-      return make("div", { ...this.roleStyle(period.role, overview.covering(period)), title }, fits ? period.role : "");
+    const attacker = run.attackers.get(node), turned = attacker ? run.time[attacker.event] : Infinity;
+    const split = periods.flatMap((period) => (period.start < turned && turned < period.end ? [{ ...period, end: turned }, { ...period, start: turned }] : [period]));
+    const segments = split.filter(({ start, end }) => overview.share(end) > overview.share(start)).map((period) => {
+      const attacks = period.start >= turned && period.role !== "down" && period.role !== "paused";
+      const label = attacks ? `${period.role} (${attacker?.label})` : period.role, position = overview.covering(period);
+      const title = `${name}: ${label} from ${rough(period.start)} to ${rough(period.end)}`;
+      const fits = !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * label.length + 10;
+      return make("div", { ...(attacks ? attackerStyle(position) : this.roleStyle(period.role, position)), title }, fits ? label : "");
     });
     return make("div", { className: isThin ? "track roles thin" : "track roles" }, isThin ? null : make("span", { className: "track-name" }, name), ...segments);
   }
@@ -102,6 +108,11 @@ class NodeTracks {
     const isStriped = [...hueOfRole.keys()].reverse().indexOf(role) % 2 === 1;
     return { className: isStriped ? "segment striped" : "segment", style: `${position} --hue: ${hue}` };
   }
+}
+
+/** @param {string} position */
+function attackerStyle(position) {
+  return { className: "segment attacks", style: `${position} --hue: ${ATTACKER_HUE}` };
 }
 
 /** @typedef {Period & { faults: FaultPeriod[], next: number }} FaultGroup Overlapping faults, and the start of the next group. */

@@ -1,7 +1,7 @@
 // @ts-check
 "use strict";
 
-// The whole run at a glance: faults, latency, throughput and roles on one time axis.
+// The whole run at a glance: its summary, its shapes, and tracks and charts that share one time axis.
 
 /** The marker of each outcome in the latency chart, and the name of its colour. */
 const OUTCOMES = /** @type {const} */ ({
@@ -10,7 +10,7 @@ const OUTCOMES = /** @type {const} */ ({
   unknown: { symbol: "✕", hue: "bad", text: "timed out" },
   open: { symbol: "○", hue: "soft", text: "still waiting at the end" },
 });
-const MOST_OUTAGES_TOLD = 3, MOST_OUTAGES_MARKED = 20;
+const MOST_OUTAGES_MARKED = 20;
 
 class Overview {
   /** @param {HTMLElement} section @param {Page} page */
@@ -18,77 +18,92 @@ class Overview {
     this.page = page;
     this.run = page.run;
     this.service = new Service(page.run);
+    this.points = expectedPoints(page.run);
+    this.snapshot = chooseSnapshot(this);
     /** @type {[number, number]} */
-    this.times = [this.run.from, Math.max(this.run.until, this.run.from + 1)];
+    this.times = [this.run.from, Math.max(this.endOfActivity(), this.run.from + 1)];
     /** @type {uPlot[]} */
     this.charts = [];
     this.cursor = make("div", { className: "cursor", hidden: true }, make("span"));
     this.selection = make("div", { className: "selection", hidden: true });
-    this.overlay = make("div", { className: "overlay" }, ...this.faultEdges(), ...this.outageMarks(), this.selection, this.cursor);
+    this.overlay = make("div", { className: "overlay" });
     this.tracks = make("div", {
       id: "tracks", tabIndex: 0, role: "group",
       "aria-label": "Charts of the run. The left and right arrow keys choose a time, and Enter opens the sequence diagram there.",
     });
-    section.append(this.summary(), this.tracks,
+    this.tree = make("div", { id: "tree" });
+    this.aside = make("aside", { id: "snapshot", hidden: !this.snapshot });
+    const longestName = this.run.nodes.reduce((most, place) => Math.max(most, this.run.places[place].name.length), 0);
+    section.style.setProperty("--indent", Math.max(0, Math.min(80, 10 * longestName + 8 - AXIS_WIDTH)) + "px");
+    section.append(new Summary(this).element(), this.tree, make("div", { className: "columns" }, make("div", {}, this.rangeNotice(), this.tracks), this.aside),
       make("p", { className: "hint" }, "Click or drag to open the sequence diagram there, or choose a time with ← and → and press Enter."));
-    const ending = this.run.what.indexOf(ENDING);
-    if (ending >= 0) section.append(make("p", { className: "hint" }, `The load stops at ${precise(this.run.time[ending])}. The ending then checks that the system still works.`));
+    if (this.run.ending < this.run.count) section.append(make("p", { className: "hint" }, `The load stops at ${precise(this.run.loadEnd)}. The ending then checks that the system still works.`));
     if (this.run.about.about) section.append(make("h3", {}, "The scenario"), make("p", { className: "about" }, this.run.about.about));
     this.listen();
     keepDrawn(this.tracks, () => this.draw());
   }
 
-  /** Builds a description of the outages, and the headline figures. */
-  summary() {
-    const { requests, answered, outages } = this.service;
-    const longest = outages.slice(0, MOST_OUTAGES_TOLD).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);
-    const text = make("div", { className: "outages" }, ...longest.map((outage, rank) => this.describe(outage, rank === 0)));
-    if (outages.length > longest.length) text.append(make("p", { className: "shorter" }, `The run also has ${counted(outages.length - longest.length, "shorter outage")}.`));
-    const ended = requests.filter(({ outcome }) => outcome !== "open").length, failed = ended - answered.length;
-    if (!outages.length && !answered.length) text.append(make("h2", {}, requests.length ? "No request was answered" : "No client sent a request"));
-    else if (!outages.length) {
-      const but = failed ? `, but ${counted(failed, "request")} failed.` : ".";
-      text.append(make("h2", {}, "No outage"), make("p", {}, `Service never stopped for longer than ${rough(this.service.patience)}${but}`));
+  /** Where the time axis ends. If most of the run is idle, that part would squeeze everything else into a corner. */
+  endOfActivity() {
+    const { run, service } = this;
+    if (run.verdict !== "passed" || run.about.play) return run.until;
+    let last = run.from;
+    for (let id = 0; id < run.ending; id++) {
+      const changesState = run.changed[id].length > 0 || run.places[run.place[id]]?.client;
+      if (changesState || this.page.words.isMilestone(id)) last = Math.max(last, run.time[id]);
     }
-    const [p50, p99] = [this.service.latency(0.5), this.service.latency(0.99)];
-    /** @type {[string, string][]} */
-    const figures = ended ? [[percent(answered.length, ended), `of ${counted(ended, "request")} answered`]] : [];
-    if (p50 !== undefined && p99 !== undefined) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
-    return make("div", { className: "summary" }, text, tiles(figures));
+    for (const { end } of [...service.load, ...service.outages]) last = Math.max(last, end);
+    return last > run.from && last - run.from < (run.until - run.from) / 2 ? last + (last - run.from) / 20 : run.until;
   }
 
-  /** @param {Period} outage @param {boolean} isLongest */
-  describe(outage, isLongest) {
-    const { start, end } = outage;
-    const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
-    const isFinal = end >= this.run.until;
-    // Late in a long run, three digits would not tell the start from the end.
-    const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
-    const until = !isFinal ? "to " + time(end) : this.run.is_whole ? "until the end of the run" : "until the end of the part shown";
-    const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
-    /** @type {(string | Node)[]} */
-    const why = [];
-    if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length && isLongest ? [", during ", ...faultNames(inForce)] : []), ". ");
-    else if (ended.length) why.push("It began at the end of ", ...faultNames(ended), ". ");
-    else if (inForce.length) why.push("It began during ", ...faultNames(inForce), ". ");
-    else if (!this.service.answered.some((request) => request.end <= start)) why.push("The cluster had not answered any request yet. ");
-    else why.push(this.run.message.end.includes(END.lost) ? "No fault was in force, but this network loses messages. " : "No fault was in force. ");
-    if (repaired.length && isLongest && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
-    const look = button("See the cluster", () => this.page.open("cluster", (start + end) / 2), { className: "link" });
-    if (!isLongest) return make("p", { className: "shorter" }, `Also ${when}. `, ...why, look);
-    return make("div", {}, make("h2", {}, "No request was answered " + when), make("p", {}, ...why, look));
+  /** Says that the idle part of the run is hidden, and offers to show it. */
+  rangeNotice() {
+    if (this.times[1] >= this.run.until) return null;
+    const notice = make("p", { className: "range hint" }, `The cluster is idle from ${rough(this.times[1])}. `, button("Show the whole run", () => {
+      this.times[1] = this.run.until;
+      notice.remove();
+      this.draw();
+    }, { className: "link" }));
+    return notice;
   }
 
   draw() {
+    const { page, snapshot, service } = this;
+    if (snapshot) {
+      this.tree.replaceChildren(...new BlockTree(page.blocks, snapshot.instant).elements(this.tree.clientWidth));
+      this.aside.replaceChildren(...snapshotElements(page, snapshot, this.aside.clientWidth));
+    }
     this.charts.splice(0).forEach((chart) => chart.destroy());
-    this.tracks.replaceChildren(this.overlay);
-    this.tracks.append(...new NodeTracks(this).elements());
-    if (this.service.requests.length) {
+    this.overlay.replaceChildren(...this.faultEdges(), ...this.outageMarks(), ...this.snapshotMark(), this.selection, this.cursor);
+    this.tracks.replaceChildren(this.overlay, this.ruler(), ...pointTracks(this), ...new NodeTracks(this).elements(), ...ringTracks(this), ...requestTracks(this));
+    addNumberCharts(this);
+    if (service.hasSteadyLoad) {
       this.latencyChart();
-      const { answered, requests } = this.service;
-      this.rateChart("Throughput per second", [answered.map(({ end }) => end), requests.map(({ start }) => start)], [["━", "past", "replies"], ["┅", "soft", "requests sent"]]);
+      this.throughputChart();
     }
     this.messageChart();
+  }
+
+  /** The labels of the time axis, above the tracks. */
+  ruler() {
+    const { ticks, label } = timeAxis(this.times, this.tracks.clientWidth);
+    return make("div", { className: "track ruler" }, ...ticks.map((time) => make("span", { style: `left: ${100 * this.share(time)}%` }, label(time))));
+  }
+
+  /** Marks the violation, or else the time of the snapshot. */
+  snapshotMark() {
+    const { run } = this, isViolation = run.verdict === "violated" && !run.isBlocked;
+    const time = isViolation ? run.time[run.opens] : this.snapshot?.instant.time;
+    if (time === undefined || time > this.times[1]) return [];
+    return [make("div", { className: isViolation ? "moment bad" : "moment", style: `left: ${100 * this.share(time)}%` }, isViolation ? make("span", {}, "violation") : null)];
+  }
+
+  throughputChart() {
+    const { answered, requests, byReply } = this.service;
+    const replies = byReply.size ? [...byReply].map(([reply, group]) => ({ text: `“${reply}”`, group })) : [{ text: "replies", group: answered }];
+    /** @type {[string, string, string][]} */
+    const legend = replies.map(({ text }, rank) => [rank ? "┅" : "━", ["past", "future", "ink"][rank], text]);
+    this.rateChart("Throughput per second", [...replies.map(({ group }) => group.map(({ end }) => end)), requests.map(({ start }) => start)], [...legend, ["┅", "soft", "requests sent"]]);
   }
 
   /** The position of a time, as a fraction of the axis. @param {number} time */
@@ -114,7 +129,7 @@ class Overview {
   }
 
   latencyChart() {
-    const { requests } = this.service;
+    const requests = this.service.requests.filter(({ start }) => start <= this.times[1]);
     const present = Object.entries(OUTCOMES).filter(([outcome]) => requests.some((request) => request.outcome === outcome));
     const values = durationRange(requests.filter(({ outcome }) => outcome !== "open").map(({ start, end }) => end - start));
     const draw = (/** @type {uPlot} */ chart) => {
@@ -133,7 +148,7 @@ class Overview {
       ctx.restore();
     };
     const heading = trackHeading("Latency of each request, by when it was sent", present.map(([, { symbol, hue, text }]) => [symbol, hue, text]));
-    this.addChart(heading, { height: 180, values, unit: "duration", data: [this.times, values], series: [{ paths: () => null, points: { show: false } }], draw });
+    this.addChart(heading, { height: 150, values, unit: "duration", data: [this.times, values], series: [{ paths: () => null, points: { show: false } }], draw });
   }
 
   messageChart() {
@@ -152,8 +167,8 @@ class Overview {
   /**
    * A chart of how often something happened.
    * @param {string} title
-   * @param {number[][]} moments The times of the events of one or two series.
-   * @param {[string, string, string][]} legend The legend entries, if there are two series.
+   * @param {number[][]} moments The times of the events of each series.
+   * @param {[string, string, string][]} legend The legend entries, if there are several series.
    */
   rateChart(title, moments, legend) {
     const [from, until] = this.times;
@@ -165,7 +180,7 @@ class Overview {
     const count = Math.max(1, Math.round((until - from) / round)), width = (until - from) / count;
     const rates = moments.map((times) => {
       const rate = new Array(count).fill(0);
-      for (const time of times) if (time >= from) rate[Math.min(count - 1, Math.floor((time - from) / width))] += 1e9 / width;
+      for (const time of times) if (time >= from && time <= until) rate[Math.min(count - 1, Math.floor((time - from) / width))] += 1e9 / width;
       return [...rate, rate[count - 1]];
     });
     const series = [steps("past", { fill: colour("past") + "26" }), ...legend.slice(1).map(([, hue]) => steps(hue, { dash: [4, 3], width: 1.2 }))];
@@ -196,8 +211,8 @@ class Overview {
 
   listen() {
     const { tracks, selection, page } = this;
-    const [from, until] = this.times;
     const timeAt = (/** @type {PointerEvent} */ event) => {
+      const [from, until] = this.times;
       const box = this.overlay.getBoundingClientRect();
       return Math.round(from + (until - from) * Math.max(0, Math.min(1, (event.clientX - box.left) / box.width)));
     };
@@ -247,14 +262,6 @@ class Overview {
       Enter: () => page.open("sequence", page.now),
     };
   }
-}
-
-/** Lists the names of a few faults, for use in a sentence. @param {FaultPeriod[]} faults */
-function faultNames(faults) {
-  /** @type {(string | Node)[]} */
-  const names = faults.slice(-3).map(({ text }) => make("b", { className: "fault-name" }, text));
-  if (faults.length > 3) names.push(faults.length - 3 + " more");
-  return names.flatMap((name, index) => (index ? [index + 1 < names.length ? ", " : " and ", name] : [name]));
 }
 
 /** @param {CanvasRenderingContext2D} context @param {string} outcome @param {number} x @param {number} y @param {number} size */

@@ -208,7 +208,8 @@ class Panel {
       ["o", "hide unrelated events"], ["x", "give each client a lane of its own"], ["/", "find"], ["Esc", "clear the selection"]];
     return [
       make("h3", {}, "Messages"), make("ul", { className: "swatches" }, ...run.kinds.map((kind) => swatch(painter.hue(kind), kind))),
-      make("h3", {}, "Roles"), make("ul", { className: "swatches" }, ...[...painter.hueOfRole].map(([role, hue]) => swatch(hue, role))),
+      make("h3", {}, "Roles"), make("ul", { className: "swatches" }, ...[...painter.hueOfRole].map(([role, hue]) => swatch(hue, role)),
+        this.run.attackers.size ? swatch(ATTACKER_HUE, "attacker or Byzantine") : null),
       make("h3", {}, "Symbols"), make("p", {}, "A dot marks a received message, a clock face a timer, a square a disk event, a triangle a start, and a cross a crash. A small cylinder means that the step writes to disk. The wide red band traces the causes of the violation. An arrow that ends in a red cross is a message that was not delivered, and a dashed arrow is one that was lost, held back or duplicated. Bars in client lanes are operations; the red ones are involved in the violation. Tinted lanes are on one side of a partition, or affected by another fault."),
       make("p", {}, make("span", { className: "past" }, "Blue"), " to the left of a lane marks the events that the selected event depends on. ", make("span", { className: "future" }, "Orange"), " marks the events that depend on it."),
       make("h3", {}, "Keyboard shortcuts"), make("dl", { className: "keys" }, ...keys.flatMap(([key, text]) => [make("dt", {}, key), make("dd", {}, text)])),

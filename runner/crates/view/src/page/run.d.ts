@@ -11,9 +11,21 @@ interface Band {
 }
 
 interface Run {
-  about: { about: string; play: object | null };
+  about: {
+    about: string;
+    play: object | null;
+    promise: string | null;
+    flaw: [name: string, about: string] | null;
+    points: [name: string, about: string][];
+    has_clients: boolean;
+  };
+  verdict: string;
+  property: string;
+  says: string;
+  explanation: object | null;
+  twins: number[];
   places: { name: string; client: boolean }[];
-  operations: { from: number; until: number | null; ok: boolean; told: string | null }[];
+  operations: { from: number; until: number | null; ok: boolean; blamed: boolean; asked: string; told: string | null }[];
   texts: string[];
   is_whole: boolean;
   bands: Band[];

@@ -7,11 +7,11 @@ const FAULT = 6, FAULT_OVER = 7, INVOKED = 8, WAITED = 9, VIOLATION = 10, ENDING
 const END = { received: 0, lost: 1, cut: 2, down: 3, forgotten: 4, held: 5, underWay: 6 };
 const SENT = 0, SET_TIMER = 1, CANCEL_TIMER = 2, WRITE = 3, CHECKPOINT = 4, SYNC = 5, FLUSH = 6, REACHED = 7, BECOMES = 8, COMPLETED = 9, NOTE = 10;
 
-/** The prefixes of the paths that a protocol highlights. `chronicle/highlights.rs` describes them. */
+/** The prefixes of the paths that a protocol highlights. `run_trace/highlights.rs` describes them. */
 const FIELD_PATH = "@field ", LOG_PATH = "@log ";
 
 function isHighlight(path) {
-  return path.startsWith(FIELD_PATH) || path.startsWith(LOG_PATH);
+  return /^@[a-z]+ /.test(path);
 }
 
 /**
@@ -75,6 +75,10 @@ class Run {
     this.began = this.count ? Math.min(data.began, this.time[0]) : data.began;
     this.ended = this.count ? Math.max(data.ended, this.time[this.count - 1]) : data.ended;
     this.lasted = this.ended - this.began;
+    /** The first event of the ending, or the number of events if the run has none. */
+    this.ending = this.what.includes(ENDING) ? this.what.indexOf(ENDING) : this.count;
+    this.loadEnd = this.time[this.ending] ?? this.until;
+    this.attackers = findAttackers(this);
     this.findOrder();
     const present = new Set([...new Set(this.message.kind)].map((kind) => this.texts[kind]));
     this.allKinds = [...new Set([...data.kinds, "request", "reply", "redirect", ...present])];

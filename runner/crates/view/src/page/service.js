@@ -4,13 +4,15 @@
 // The service that clients received during a run: their requests, the outages, and the faults around each outage.
 
 /**
- * @typedef {{ start: number, end: number, outcome: "answered" | "refused" | "unknown" | "open" }} ClientRequest
+ * @typedef {{ start: number, end: number, reply: string, outcome: "answered" | "refused" | "unknown" | "open" }} ClientRequest
  * @typedef {{ start: number, end: number }} Period
  * @typedef {Period & { text: string, kind: string, event: number, nodes: number[] }} FaultPeriod
  */
 
 /** Waiting counts as an outage once it lasts this many times the median latency, and at least `SHORTEST_OUTAGE`. */
 const OUTAGE_FACTOR = 5, SHORTEST_OUTAGE = 50e6;
+/** With fewer requests than this, a gap between replies says nothing, and the overview shows each request instead. */
+const STEADY_LOAD = 25;
 
 class Service {
   /** @param {Run} run */
@@ -20,13 +22,27 @@ class Service {
     this.requests = run.operations.map(({ from, until, ok, told }) => ({
       start: run.time[from],
       end: until === null ? run.until : run.time[until],
+      reply: told ?? "",
       outcome: ok ? "answered" : until === null ? "open" : told === "refused" ? "refused" : "unknown",
     }));
     this.answered = this.requests.filter(({ outcome }) => outcome === "answered");
     this.latencies = Float64Array.from(this.answered, ({ start, end }) => end - start).sort();
     this.patience = Math.max(SHORTEST_OUTAGE, OUTAGE_FACTOR * (this.latency(0.5) ?? 0));
     this.faults = faultPeriods(run);
-    this.outages = this.findOutages();
+    /** The requests of the scenario itself, without those of the ending. */
+    this.load = this.requests.filter((_, index) => run.operations[index].from < run.ending);
+    this.hasSteadyLoad = run.about.has_clients && this.load.length >= STEADY_LOAD;
+    this.outages = this.hasSteadyLoad ? this.findOutages() : [];
+    this.byReply = this.groupByReply();
+  }
+
+  /** Groups the answered requests if there are only two or three different replies, such as `committed` and `aborted`. */
+  groupByReply() {
+    /** @type {Map<string, ClientRequest[]>} */
+    const groups = new Map();
+    for (const request of this.answered) entryOf(groups, request.reply, () => []).push(request);
+    if (groups.size < 2 || groups.size > 3 || [...groups.keys()].some((reply) => reply.length > 24)) groups.clear();
+    return groups;
   }
 
   /** The latency of answered requests at the given quantile. @param {number} share @returns {number | undefined} */

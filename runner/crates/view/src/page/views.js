@@ -18,12 +18,12 @@ class Views {
     for (const name of VIEWS) byId("show-" + name).onclick = () => this.show(name);
   }
 
-  /** Shows the view named in the URL. By default, failing runs open in the sequence diagram and others in the overview. */
+  /** Shows the view named in the URL. The default is the overview, but an explanation refers to the sequence diagram. */
   begin() {
     const { page } = this;
     const [name, time] = location.hash.slice(1).split("@");
     if (Number(time) >= 0 && Math.round(Number(time)) !== page.now) page.seek(Number(time));
-    this.show(VIEWS.includes(name) ? name : page.run.violation === null || page.run.isBlocked ? "overview" : "sequence");
+    this.show(VIEWS.includes(name) ? name : page.run.explanation ? "sequence" : "overview");
   }
 
   /** The URL fragment for the current view at a time. */

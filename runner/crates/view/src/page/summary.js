@@ -1,0 +1,128 @@
+// @ts-check
+"use strict";
+
+// The text at the top of the overview, which leads with what the run is about.
+
+const MOST_OUTAGES_TOLD = 3;
+
+class Summary {
+  /** @param {Overview} overview */
+  constructor({ page, run, service, points }) {
+    this.page = page;
+    this.run = run;
+    this.service = service;
+    this.points = points;
+  }
+
+  element() {
+    const { service } = this;
+    const verdict = this.verdict();
+    // An outage in a run without faults is a symptom of what the coverage points describe.
+    const outageLeads = !verdict.length && service.outages.length > 0 && (service.faults.length > 0 || !this.points[0]?.events.length);
+    const lead = verdict.length || outageLeads ? verdict : [make("h2", {}, this.headline())];
+    const text = make("div", { className: "lead" }, ...lead, make("div", { className: "outages" }, ...this.outages(outageLeads)), ...this.attackers());
+    return make("div", { className: "summary" }, text, tiles(this.figures()));
+  }
+
+  /** Describes the violation, or why the run is undecided. */
+  verdict() {
+    const { run, page } = this;
+    if (run.violation === null && !run.says) return [];
+    const says = run.says.includes("\n") ? make("pre", { className: "says" }, run.says) : make("p", { className: "says" }, run.says);
+    if (run.violation === null || run.verdict !== "violated") return [make("h2", {}, run.property + " could not be checked"), says];
+    const { promise, flaw } = run.about;
+    const look = button("See the events that led to it", () => {
+      page.choose(run.opens, false);
+      page.panel.open = "why";
+      page.panel.draw();
+      page.views.show("sequence");
+    }, { className: "link" });
+    const outcome = run.isBlocked ? " is blocked by a fault that you added" : " was violated at " + rough(run.time[run.opens]);
+    return [make("h2", { className: run.isBlocked ? "" : "bad" }, run.property + outcome), says,
+      make("p", { className: "shorter" }, promise ? `The property: ${promise}. ` : "", flaw ? `The flaw ${flaw[0]} is enabled: ${flaw[1]}. ` : "", look)];
+  }
+
+  /** The headline of a run that has neither a violation nor an outage to lead with. */
+  headline() {
+    const { load, hasSteadyLoad } = this.service, [point] = this.points;
+    const failed = load.filter(({ outcome }) => outcome === "unknown" || outcome === "refused");
+    const outcomes = [...new Set(failed.map(({ outcome }) => (outcome === "unknown" ? "timed out" : failed.length > 1 ? "were refused" : "was refused")))];
+    if (failed.length && !hasSteadyLoad) return `${failed.length} of ${counted(load.length, "request")} ${outcomes.join(" or ")}`;
+    if (point?.events.length) return `${point.about ? capitalised(point.about) : point.name + " was reached"} (${counted(point.events.length, "time")})`;
+    return "No property was violated";
+  }
+
+  /** @param {boolean} leads Whether the longest outage is the headline. */
+  outages(leads) {
+    const { outages, hasSteadyLoad, answered } = this.service;
+    if (!outages.length) {
+      const text = answered.length ? "No outage: clients kept receiving replies." : "No request was answered.";
+      return hasSteadyLoad && this.run.violation === null ? [make("p", { className: "shorter" }, text)] : [];
+    }
+    const longest = outages.slice(0, leads ? MOST_OUTAGES_TOLD : 1).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);
+    const rest = outages.length - longest.length;
+    return [...longest.map((outage, rank) => this.describe(outage, rank === 0, leads)),
+      ...(rest ? [make("p", { className: "shorter" }, `The run also has ${counted(rest, "shorter outage")}.`)] : [])];
+  }
+
+  /** @param {Period} outage @param {boolean} isLongest @param {boolean} leads */
+  describe(outage, isLongest, leads) {
+    const { start, end } = outage;
+    const { began, inForce, ended, repaired } = this.service.faultsAround(outage);
+    const isFinal = end >= this.run.until;
+    // Late in a long run, three digits would not tell the start from the end.
+    const time = (/** @type {number} */ nanos) => precise(+nanos.toPrecision(Math.max(3, 2 + Math.floor(Math.log10(end / (end - start))))));
+    const until = !isFinal ? "to " + time(end) : this.run.is_whole ? "until the end of the run" : "until the end of the part shown";
+    const when = `for ${rough(end - start)}, from ${start ? time(start) : "the start"} ${until}`;
+    /** @type {(string | Node)[]} */
+    const why = [];
+    if (began.length) why.push("It began with ", ...faultNames(began), ...(inForce.length && isLongest ? [", during ", ...faultNames(inForce)] : []), ". ");
+    else if (ended.length) why.push("It began at the end of ", ...faultNames(ended), ". ");
+    else if (inForce.length) why.push("It began during ", ...faultNames(inForce), ". ");
+    else if (!this.service.answered.some((request) => request.end <= start)) why.push("The cluster had not answered any request yet. ");
+    else why.push(this.run.message.end.includes(END.lost) ? "No fault was in force, but this network loses messages. " : "No fault was in force. ");
+    if (repaired.length && isLongest && !isFinal) why.push(`Service resumed ${rough(end - repaired[0].end)} after `, ...(repaired.length > 1 ? ["these faults"] : faultNames(repaired)), " ended. ");
+    const look = button("See the cluster", () => this.page.open("cluster", (start + end) / 2), { className: "link" });
+    if (!isLongest || !leads) return make("p", { className: "shorter" }, `${isLongest ? "No request was answered" : "Also"} ${when}. `, ...why, look);
+    return make("div", {}, make("h2", {}, "No request was answered " + when), make("p", {}, ...why, look));
+  }
+
+  /** Names the nodes that forged messages, and quotes the first message that replaced an honest one. */
+  attackers() {
+    const { run } = this, { words } = this.page;
+    const { lies, from, to, text } = run.message;
+    const forged = [...lies.keys()];
+    if (!forged.length) return [];
+    const first = forged.find((id) => run.text(lies.get(id))) ?? forged[0], honest = run.text(lies.get(first));
+    return [make("p", { className: "forgeries" },
+      make("b", { className: "attacker" }, `Byzantine ${nodeNames(run, forged.map((id) => from[id]))} forged ${counted(forged.length, "message")}. `),
+      `For example, ${words.place(from[first])} sent ${words.place(to[first])} `, make("code", {}, run.text(text[first])),
+      ...(honest ? [" instead of ", make("code", {}, honest)] : []), ".")];
+  }
+
+  /** The headline figures, which mean little without steady load. */
+  figures() {
+    const { service } = this;
+    if (!service.hasSteadyLoad) return [];
+    const ended = service.requests.filter(({ outcome }) => outcome !== "open").length;
+    const [p50, p99] = [service.latency(0.5), service.latency(0.99)];
+    /** @type {[string, string][]} */
+    const figures = [...service.byReply].map(([reply, { length }]) => [percent(length, ended), `returned “${reply}”`]);
+    if (ended && !figures.length) figures.push([percent(service.answered.length, ended), `of ${counted(ended, "request")} answered`]);
+    if (p50 !== undefined && p99 !== undefined) figures.push([rough(p50), "p50"], [rough(p99), "p99"]);
+    return figures;
+  }
+}
+
+/** Lists the names of a few faults, for use in a sentence. @param {{ text: string }[]} faults */
+function faultNames(faults) {
+  /** @type {(string | Node)[]} */
+  const names = faults.slice(-3).map(({ text }) => make("b", { className: "fault-name" }, text));
+  if (faults.length > 3) names.push(faults.length - 3 + " more");
+  return names.flatMap((name, index) => (index ? [index + 1 < names.length ? ", " : " and ", name] : [name]));
+}
+
+/** @param {string} text */
+function capitalised(text) {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
