@@ -30,6 +30,7 @@ const ENTER: &str = "\r";
 const RIGHT: &str = "\x1b[C";
 const DOWN: &str = "\x1b[B";
 const LEFT: &str = "\x1b[D";
+const HOME: &str = "\x1b[H";
 const CTRL_C: &str = "\x03";
 
 /// How long to wait for expected output before failing.
@@ -82,6 +83,14 @@ impl TerminalSession {
         }
     }
 
+    /// Waits for the debugger to open at the violation, and goes to the first event. Returns the screen's contents.
+    #[track_caller]
+    fn rewind(&mut self) -> String {
+        self.wait_for("188.194ms D    VIOLATED");
+        self.press(HOME);
+        self.wait_for("position 1 of ")
+    }
+
     fn resize(&mut self, rows: u16, cols: u16) {
         let size = PtySize { rows, cols, pixel_width: 0, pixel_height: 0 };
         self.pty.resize(size).expect("the terminal can be resized");
@@ -113,7 +122,7 @@ fn sandbox() -> Sandbox {
 fn a_run_is_stepped_through_forward_and_backward() {
     let sandbox = sandbox();
     let mut terminal = TerminalSession::new(&sandbox, (24, 80), &[]);
-    let shown = terminal.wait_for("position 1 of ");
+    let shown = terminal.rewind();
     assert!(shown.contains("VIOLATED: one_leader_per_term"), "{shown}");
     assert!(shown.contains("pending"), "{shown}");
     terminal.press(RIGHT);
@@ -144,7 +153,7 @@ fn a_run_is_stepped_through_forward_and_backward() {
 fn a_decision_can_be_changed_saved_and_undone() {
     let sandbox = sandbox();
     let mut terminal = TerminalSession::new(&sandbox, (30, 110), &[]);
-    terminal.wait_for("position 1 of ");
+    terminal.rewind();
     terminal.press("/becomes candidate");
     terminal.press(ENTER);
     terminal.wait_for("no more events match");
@@ -183,7 +192,7 @@ fn a_decision_can_be_changed_saved_and_undone() {
 fn a_node_is_crashed_and_a_request_is_sent() {
     let sandbox = sandbox();
     let mut terminal = TerminalSession::new(&sandbox, (30, 110), &[]);
-    terminal.wait_for("position 1 of ");
+    terminal.rewind();
     terminal.press("f");
     terminal.wait_for("fault (for example `cut: A -> B`): crash: A");
     terminal.press("Z");

@@ -61,6 +61,7 @@ pub(super) struct PendingEvent {
 }
 
 impl<'a> DebuggerSession<'a> {
+    /// Opens a run at its violation, or at its first event if it has none.
     pub(super) fn new(original: EditableRun<'a>) -> anyhow::Result<Self> {
         let edited = original.with(&[])?;
         let run = edited.chronicle(original.seed);
@@ -68,8 +69,8 @@ impl<'a> DebuggerSession<'a> {
             original,
             changes: Vec::new(),
             edited,
+            at: run.violation.unwrap_or(EventId(0)),
             run,
-            at: EventId(0),
             selected: 0,
             shows_state: false,
             query: String::new(),
