@@ -35,6 +35,20 @@ fn a_failure_comes_first_and_fits_on_a_screen_with_every_unchecked_property() {
 }
 
 #[test]
+fn after_a_failure_one_line_says_what_held() {
+    let sandbox = Sandbox::new();
+    let command = "run raft/lost_vote --seeds 40 --set config.flaw=vote_not_durable";
+    let report = sim(&sandbox, command, 1).out;
+    let rest: Vec<_> = report.lines().skip_while(|line| !line.starts_with("held")).collect();
+    assert!(rest[0].ends_with(" properties (see --verbose)"), "{report}");
+    assert!(rest[1].starts_with("results"), "{report}");
+    let verbose = sim(&sandbox, &format!("{command} --verbose"), 1).out;
+    for part in ["log_matching", "split_vote", "not varied", "never seen"] {
+        assert!(verbose.contains(part), "{part}: {verbose}");
+    }
+}
+
+#[test]
 fn a_grid_shows_its_throughput_and_its_expected_violations() {
     let sandbox = Sandbox::new();
     let grid =

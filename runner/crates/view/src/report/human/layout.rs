@@ -23,7 +23,7 @@ pub(super) struct Layout {
     pub(super) names_unseen: bool,
     /// Whether to show the initial roles, and the settings that the failing seed drew.
     pub(super) has_context: bool,
-    /// Whether to name the properties that held and the expected coverage points, instead of counting them.
+    /// Whether to name the properties that held, instead of counting them.
     pub(super) names_results: bool,
     /// The number of lines of a violation's message. `sim replay` prints all of them.
     pub(super) message_lines: usize,

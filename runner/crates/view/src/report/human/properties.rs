@@ -34,11 +34,16 @@ pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String
             && row.broken > 0
             && Tally::of(row, summary).is_some()
     };
+    // A failure ends runs early, so the coverage points that they reached mean little.
+    let is_irrelevant = |row: &ExpectationResult| {
+        summary.has_failed()
+            && matches!(row.tense, ExpectationKind::Sometimes | ExpectationKind::Often)
+    };
     let (mut own_rows, mut shared) = (Vec::new(), BTreeMap::<SharedResult, Vec<String>>::new());
     for row in results {
         match SharedResult::of(&row, summary, &invariants) {
             Some(result) => shared.entry(result).or_default().push(name_of(&row, summary)),
-            None if is_in_verdict(&row) => {}
+            None if is_in_verdict(&row) || is_irrelevant(&row) => {}
             None => own_rows.push(row),
         }
     }
@@ -52,23 +57,24 @@ pub(super) fn properties(report: &SweepReport<'_>, layout: Layout) -> Vec<String
 enum SharedResult {
     /// The property held in every run that checked it. `reasons` says why the others did not.
     Held { unchecked: u64, reasons: Vec<String> },
+    /// The property held in a sweep that failed, where one line is enough for all such properties.
+    HeldInFailedSweep,
     /// The invariant held in every run until another property failed.
     Unfinished,
     /// Another property failed in every run before this one could be checked.
     Preempted,
     /// No run of a failed sweep checked the property, not even those that passed.
     Unchecked,
-    /// A failed sweep reached the coverage point. In other sweeps, how often it did so can be the main result.
-    Reached,
-    /// A failed sweep, whose runs ended early, did not reach the coverage point.
-    Missed,
 }
 
 impl SharedResult {
     fn of(row: &ExpectationResult, summary: &SweepSummary, invariants: &[&str]) -> Option<Self> {
-        use ExpectationKind::{Always, Eventually, Often, Sometimes};
+        use ExpectationKind::{Always, Eventually};
         let all_failed = summary.ran > 0 && summary.broken_runs() == summary.ran;
         Some(match (row.tense, &row.status) {
+            (Always | Eventually, CheckStatus::Held) if summary.has_failed() => {
+                Self::HeldInFailedSweep
+            }
             (Always | Eventually, CheckStatus::Held) => Self::Held {
                 unchecked: summary.ran.saturating_sub(row.runs),
                 reasons: why_partly_checked(row, summary),
@@ -87,8 +93,6 @@ impl SharedResult {
             {
                 Self::Unchecked
             }
-            (Sometimes | Often, CheckStatus::Held) if summary.has_failed() => Self::Reached,
-            (Sometimes | Often, _) if row.runs == 0 && summary.has_failed() => Self::Missed,
             _ => return None,
         })
     }
@@ -105,9 +109,9 @@ impl SharedResult {
                 labelled(label, &text)
             }
         };
-        let list_or_count = |label, lead: &str, noun: &str| match list(label, lead) {
-            lines if layout.names_results || lines.len() == 1 || names.len() == 1 => lines,
-            _ => labelled(label, &format!("{lead}{} {noun} (see --verbose)", names.len())),
+        let held = |lead: &str, may_wrap: bool| match list("held", lead) {
+            lines if may_wrap || lines.len() == 1 || names.len() == 1 => lines,
+            _ => labelled("held", &format!("{lead}{} properties (see --verbose)", names.len())),
         };
         match self {
             Self::Held { unchecked, reasons } => {
@@ -116,15 +120,14 @@ impl SharedResult {
                     0 => format!("in {runs}: "),
                     _ => format!("in {runs}, not checked in {}: ", grouped(unchecked)),
                 };
-                let mut lines = list_or_count("held", &lead, "properties");
+                let mut lines = held(&lead, layout.names_results);
                 lines.extend(reasons);
                 lines
             }
+            Self::HeldInFailedSweep => held("wherever checked: ", false),
             Self::Unfinished => list("unfinished", "no violation before the runs stopped: "),
             Self::Preempted => list("not checked", "because another property failed: "),
             Self::Unchecked => list("not checked", "in any run: "),
-            Self::Reached => list_or_count("reached", "", "expected coverage points"),
-            Self::Missed => list_or_count("not reached", "", "expected coverage points"),
         }
     }
 }
