@@ -29,6 +29,13 @@ fn initial_roles_are_reported_if_they_differ() {
 }
 
 #[test]
+fn only_a_node_outside_the_ring_is_reported_as_a_spare() {
+    assert_eq!(roles("dynamo", "3"), Ok(None));
+    let nodes = "[A, B, C, { name: D, config: { member: false } }]";
+    assert_eq!(roles("dynamo", nodes), Ok(Some("A, B and C as member; D as spare".into())));
+}
+
+#[test]
 fn a_node_gets_the_role_that_it_names() {
     let nodes = "[A, { name: B, role: manager }, C, { name: D, role: store }]";
     let expected = "B as manager; D as store; A and C as worker";

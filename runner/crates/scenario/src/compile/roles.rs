@@ -16,14 +16,34 @@ use crate::vocabulary::ProtocolVocabulary;
 use sim_text::names::NodeNames;
 use sim_text::words::{grouped, listed};
 
-/// The role of each node before any message arrives.
+/// The role of each node at the start of a run.
 pub struct InitialRoles(Vec<Option<&'static str>>);
 
 impl InitialRoles {
-    /// Starts the cluster's nodes and queries their roles.
+    /// Starts the cluster's nodes and queries their roles before any message arrives.
     pub fn of(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
-        let mut world = EnvironmentSettings::calm(cluster.size(), Time::from_nanos(1));
-        world.network.link.latency = Duration::from_secs(1).into();
+        Self::at(Time::from_nanos(1), Duration::from_secs(1), terms, cluster)
+    }
+
+    /// Like [`of`](Self::of), but if the nodes start in different roles, first delivers the messages that they send on
+    /// starting. The members of a ring, for example, only learn from its keeper that they are not spares.
+    pub fn announced(terms: &dyn ValueStore, cluster: &Cluster<ConfigId>) -> Self {
+        let roles = Self::of(terms, cluster);
+        if roles.distinct().len() < 2 {
+            return roles;
+        }
+        // The replies must not arrive, because what they decide can depend on the seed.
+        Self::at(Time::from_nanos(3), Duration::from_nanos(2), terms, cluster)
+    }
+
+    fn at(
+        time: Time,
+        latency: Duration,
+        terms: &dyn ValueStore,
+        cluster: &Cluster<ConfigId>,
+    ) -> Self {
+        let mut world = EnvironmentSettings::calm(cluster.size(), time);
+        world.network.link.latency = latency.into();
         let mut start = terms.simulator();
         start.begin(RunPlan::new(0, world, cluster.clone()));
         start.run();

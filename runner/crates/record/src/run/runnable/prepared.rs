@@ -73,7 +73,7 @@ impl PreparedScenario for RunnableScenario {
         // If a node panics while starting, ignore the panic here. Every run of the scenario will report it as a
         // violation.
         panics::quietly(|| {
-            let start = || sim_scenario::InitialRoles::of(&*self.terms, &cluster);
+            let start = || sim_scenario::InitialRoles::announced(&*self.terms, &cluster);
             roles = std::panic::catch_unwind(std::panic::AssertUnwindSafe(start)).ok();
         });
         roles?.describe(self.names())
