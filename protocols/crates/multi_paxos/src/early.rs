@@ -12,10 +12,26 @@ use sim_protocol_parts::prelude::*;
 use super::wire::{Message, Record, Timer};
 use super::{MultiPaxos, Role};
 
+/// The digests of the chosen log. The last one covers all entries, so comparing two logs takes constant time.
+struct ChosenLog<'a>(&'a [u64]);
+
+impl Hash for ChosenLog<'_> {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        self.0.last().hash(hasher);
+    }
+}
+
+impl fmt::Debug for ChosenLog<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Some(digest) = self.0.last() else { return f.write_str("no entries") };
+        write!(f, "entries up to slot {} with checksum {:08x}", self.0.len(), digest >> 32)
+    }
+}
+
 impl<M: StateMachine> DurableProtocol for MultiPaxos<M> {
     fn must_survive(&self, state: &mut DurableStateCollector) {
         state.part("promise", &self.promised);
-        state.part("chosen log", &self.digests.last());
+        state.part("chosen log", &ChosenLog(&self.digests));
         state.part(
             "accepted proposals",
             &self.accepted[self.chosen.next().row().min(self.accepted.len())..],
@@ -71,5 +87,19 @@ impl<M: StateMachine> TimerRequirements for MultiPaxos<M> {
         } else {
             Timer::Election
         });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::ChosenLog;
+
+    #[test]
+    fn a_chosen_log_is_described_by_its_length_and_checksum() {
+        assert_eq!(format!("{:?}", ChosenLog(&[])), "no entries");
+        assert_eq!(
+            format!("{:?}", ChosenLog(&[1, 0xabc << 32])),
+            "entries up to slot 2 with checksum 00000abc"
+        );
     }
 }
