@@ -11,7 +11,7 @@ swarm:
   clock: { skew: 0ms..500ms, drift: 0ppm..200ppm }
   config:
     targets: [in_turn, random]
-    helpers: [1, 3]
+    indirect_probes: [1, 3]
     suspicion: [500ms, 2s]
     period: [200ms, 400ms]
     timeout: [50ms, 100ms]

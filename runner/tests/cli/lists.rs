@@ -46,6 +46,16 @@ fn lists_include_every_item() {
 }
 
 #[test]
+fn a_protocol_lists_its_top_level_scenarios_and_no_warnings() {
+    let sandbox = Sandbox::new();
+    let list = |protocol| sandbox.sim(&["list", "scenarios", protocol]).assert_code(0);
+    let nakamoto = list("nakamoto").out;
+    let has = |name| nakamoto.lines().any(|line| line.starts_with(name));
+    assert!(has("double-spend") && !has("partition"), "{nakamoto}");
+    assert_eq!(list("swim").err, "");
+}
+
+#[test]
 fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let sandbox = Sandbox::new();
     let screen = sandbox.ring(&["list"]).assert_code(0).out;
