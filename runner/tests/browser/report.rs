@@ -66,3 +66,22 @@ fn the_offending_operations_are_drawn_and_lead_to_the_timeline() {
     assert_eq!(browser.text("page.run.property"), "linearizable");
     assert_eq!(browser.errors(), [""; 0]);
 }
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_grid_has_its_plots_its_table_and_its_failures() {
+    let matrix =
+        "--set=matrix={ case: { '</text><u>&': {}, flawed: { config.flaw: vote_not_durable } } }";
+    let page =
+        HtmlPage::of_sweep(&["raft/lost_vote", "--seeds=3", "--set=measure=[latency]", matrix]);
+    let mut browser = Chromium::start();
+    browser.size(390, 844, true);
+    browser.go(&page.file);
+    browser
+        .wait_until("[...document.images].filter((image) => image.naturalWidth > 0).length === 2");
+    assert_eq!(browser.texts("h2"), json!(["Cells that did not pass", "latency"]));
+    assert_eq!(browser.texts(".grid-table td:first-child"), json!(["</text><u>&", "flawed"]));
+    assert_eq!(browser.texts(".grid-table .bad"), json!(["FAILED"]));
+    assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0);
+    assert_eq!(browser.errors(), [""; 0]);
+}

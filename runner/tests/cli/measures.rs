@@ -84,3 +84,26 @@ fn a_grid_is_drawn_and_the_number_of_threads_changes_nothing() {
     assert!(table.starts_with("network.latency,config.ties,seeds,stale_blocks,"), "{table}");
     assert_eq!(table.lines().count(), 5);
 }
+
+#[test]
+fn throughput_does_not_depend_on_when_the_clients_send() {
+    let sandbox = Sandbox::new();
+    let scenario = "\
+protocol: multi_paxos
+nodes: 3
+network: { latency: 5ms }
+clients: { count: 1, think: 0ms, mix: { put: 1, get: 1 } }
+run: { for: 6s, seeds: 3 }
+matrix: { clients.from: [1s, 4s], clients.until: [5s, 6s] }
+expect: { always: all }
+";
+    sandbox.write("load.yaml", scenario);
+    sandbox.sim(&["run", "load.yaml"]).assert_code(0);
+    let table = sandbox.read("results/load/matrix.csv");
+    assert_eq!(table.lines().count(), 5);
+    for row in table.lines().skip(1) {
+        // A request takes 20 ms. The client loses at most one reply by first having to find the leader.
+        let throughput: f64 = row.split(',').nth(5).unwrap().parse().unwrap();
+        assert!((49.0..=50.0).contains(&throughput), "{table}");
+    }
+}

@@ -7,3 +7,4 @@ pub mod histogram;
 pub mod measure;
 pub(crate) mod round_trips;
 pub(crate) mod staleness;
+pub mod throughput;

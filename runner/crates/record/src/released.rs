@@ -23,6 +23,7 @@ use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind, Warnin
 pub use self::offending_operations::operations_in;
 use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
+use crate::measures::throughput::Throughput;
 use crate::run::outcome::OperationStats;
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::signature::FailureGroupKey;
@@ -198,6 +199,7 @@ impl From<RunOutcome> for RunReport {
             counters: outcome.counters,
             operations: outcome.operations,
             met_faults: Vec::new(),
+            throughput: Throughput::default(),
             readings: outcome.readings,
             taken: outcome.taken,
         }

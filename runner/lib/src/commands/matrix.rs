@@ -23,9 +23,11 @@ use sim_text::paths;
 use sim_text::words::many;
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::{self, MatrixRow};
+use sim_view::report::html::GridDetails;
+use sim_view::report::plot::{self, Plot};
 use sim_view::report::scenario_report::{self, ScenarioReport, UnmetExpectation};
 use sim_view::report::service::ServiceMetrics;
-use sim_view::report::{ExecutionDetails, SweepReport, human, plot};
+use sim_view::report::{ExecutionDetails, SweepReport, human};
 
 /// Returns an error if the command line has options that cannot be used with a `matrix` scenario.
 pub(super) fn check(args: &RunArgs) -> anyhow::Result<()> {
@@ -209,21 +211,21 @@ impl<'a> MatrixResults<'a> {
         self.cell_reports.extend(cell_reports);
     }
 
-    /// Writes the results of the cells that have run so far as CSV, JSON and SVG charts. Returns the output folder and
-    /// the JSON text.
-    fn place(&self) -> anyhow::Result<(PathBuf, String)> {
+    /// Writes the results of the cells that have run so far as CSV, JSON and SVG charts. Returns the output folder,
+    /// the JSON text and the charts.
+    fn place(&self) -> anyhow::Result<(PathBuf, String, Vec<Plot>)> {
         let Self { args, source, matrix, rows, .. } = self;
         let (csv, json) = (grid::csv(matrix, rows)?, grid::json(source, matrix, rows)?);
         let mut files = vec![("matrix.csv".into(), csv), (results::MATRIX.into(), json.clone())];
-        for measure in grid::measures(rows) {
-            files.extend(plot::drawings(matrix, rows, measure)?);
-        }
-        Ok((results::write_matrix_files(&ResultsFolder::new(&args.out, source), &files)?, json))
+        let plots = plot::plots(matrix, rows)?;
+        files.extend(plots.iter().map(Plot::file));
+        let folder = results::write_matrix_files(&ResultsFolder::new(&args.out, source), &files)?;
+        Ok((folder, json, plots))
     }
 
     /// Writes the result tables to disk, and returns the combined report for all cells.
     fn report(&self) -> anyhow::Result<ScenarioReport> {
-        let (folder, json) = self.place()?;
+        let (folder, json, plots) = self.place()?;
         let Self { source, matrix, rows, cell_reports, broken, clock, .. } = self;
         let verdict = grid::verdict(matrix, rows);
         let path = paths::shown(&source.path);
@@ -243,6 +245,7 @@ impl<'a> MatrixResults<'a> {
             json,
             broken: broken.clone(),
             details: None,
+            grid: Some(GridDetails::new(self.about, matrix, rows, plots, &cell_reports)),
             verdict,
             path,
         })

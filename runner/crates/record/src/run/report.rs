@@ -6,6 +6,7 @@ use sim_core::{MachineId, RequestId, Time};
 
 use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
+use crate::measures::throughput::Throughput;
 use crate::run::ending::EndingReport;
 use crate::run::outcome::OperationStats;
 use crate::run::signature::FailureGroupKey;
@@ -35,6 +36,8 @@ pub struct RunReport {
     pub counters: RunCounters,
     /// The results of the clients' operations.
     pub operations: OperationStats,
+    /// The replies that arrived while the clients were sending.
+    pub(crate) throughput: Throughput,
     /// The value of each quantity that the scenario measures.
     pub readings: Vec<MeasuredValue>,
     /// Whether a request met each written fault before the scheduled end.
@@ -131,6 +134,7 @@ impl RunReport {
             ended: Time::MAX,
             counters: RunCounters { steps: 1, ..RunCounters::default() },
             operations: OperationStats::default(),
+            throughput: Throughput::default(),
             met_faults: Vec::new(),
             readings: Vec::new(),
             taken: Vec::new(),

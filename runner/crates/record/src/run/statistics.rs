@@ -15,6 +15,7 @@ use super::report::{DetectionPoint, RunReport};
 use super::runnable::RunnableScenario;
 use crate::measures::availability::AvailabilityMeter;
 use crate::measures::round_trips::RoundTripRecorder;
+use crate::measures::throughput::{Throughput, ThroughputMeter};
 use crate::verdict::evidence::{EvidenceRule, SweepEvidence};
 
 /// Measures the runs of one scenario.
@@ -48,7 +49,7 @@ impl<'a> Statistics<'a> {
 
     /// Returns a report that has the statistics of a run, but no results yet.
     pub(super) fn measure(&self, simulation: &dyn Simulator, seed: u64) -> RunReport {
-        let operations = operations(simulation);
+        let (operations, throughput) = operations(simulation);
         let round_trips = self.round_trips.borrow().round_trips();
         let known = RunMeasurements { asked: &operations, round_trips };
         let (time, event) = (simulation.now(), simulation.counters().events);
@@ -59,6 +60,7 @@ impl<'a> Statistics<'a> {
             counters: simulation.counters().clone(),
             readings: self.meters.iter().map(|meter| meter.read(simulation, &known)).collect(),
             operations,
+            throughput,
             met_faults: fault_windows::met(&self.fault_windows, simulation),
             evidence: SweepEvidence::of_run(
                 simulation,
@@ -80,12 +82,14 @@ impl<'a> Statistics<'a> {
 
 /// Collects statistics about the results of the clients' operations, visiting the operations in the order in which they
 /// were requested.
-fn operations(simulation: &dyn Simulator) -> OperationStats {
+fn operations(simulation: &dyn Simulator) -> (OperationStats, Throughput) {
     let mut operations = OperationStats::default();
     let mut availability = AvailabilityMeter::default();
+    let mut throughput = ThroughputMeter::new(&simulation.world().clients, simulation.now());
     simulation.operations(&mut |operation| {
         let ended = operation.ended.map(|ended| ended.time);
         availability.add(operation.invoked.time, ended, operation.is_answered());
+        throughput.add(operation.invoked.time, ended, operation.is_answered());
         match (&operation.outcome, ended) {
             (OperationOutcome::Ok(_), Some(ended)) => {
                 operations.latencies.push(ended.since(operation.arrived))
@@ -96,5 +100,5 @@ fn operations(simulation: &dyn Simulator) -> OperationStats {
     });
     let load_end = simulation.world().clients.until;
     operations.served = availability.finish(&operations.latencies, load_end, simulation.now());
-    operations
+    (operations, throughput.finish())
 }

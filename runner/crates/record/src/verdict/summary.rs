@@ -22,6 +22,7 @@ use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::estimate::Estimate;
 use crate::measures::histogram::Histogram;
 use crate::measures::measure::MeasuredQuantity;
+use crate::measures::throughput::Throughput;
 use crate::run::fault_windows::FaultWindow;
 use crate::run::outcome::AvailabilitySamples;
 use crate::run::report::RunReport;
@@ -129,6 +130,9 @@ pub struct SweepSummary {
     pub unknown: u64,
     /// How much of the time with a pending request the system spent answering.
     pub served: AvailabilitySamples,
+    /// The replies that arrived while the clients were sending.
+    #[doc(hidden)]
+    pub throughput: Throughput,
     /// For each violated property, the seeds whose runs violated it, in ascending order.
     pub failures: BTreeMap<&'static str, FailingSeeds>,
     /// For each property, the seeds for which the checker could not decide whether the property held.
@@ -301,6 +305,7 @@ impl SweepSummary {
             refused: 0,
             unknown: 0,
             served: AvailabilitySamples::default(),
+            throughput: Throughput::default(),
             failures: BTreeMap::new(),
             undecided: BTreeMap::new(),
             remembered,
@@ -378,6 +383,7 @@ impl SweepSummary {
         self.unknown += outcome.operations.unknown;
         self.served.of += outcome.operations.served.of;
         self.served.tenths += outcome.operations.served.tenths;
+        self.throughput.merge(outcome.throughput);
         self.unchecked.add(outcome, &self.expectations);
         self.endings.add(outcome);
         self.add_met_faults(&outcome.met_faults);

@@ -93,6 +93,13 @@ impl EstimateReport {
         ]
     }
 
+    /// The upper bound of the confidence interval, limited to 100% for a share.
+    pub(crate) fn plausible_high(&self) -> Option<f64> {
+        let is_share =
+            self.sort == QuantityKind::Share && self.value.is_some_and(|value| value <= 1.0);
+        self.high.map(|high| if is_share { high.min(1.0) } else { high })
+    }
+
     /// Formats the value, confidence interval and prediction. The number of digits shown depends on the margin of
     /// error.
     pub(crate) fn shown(&self) -> FormattedEstimate {
@@ -102,11 +109,8 @@ impl EstimateReport {
         let show = |value| scale.show_with_error(value, spread.unwrap_or(0.0));
         // Clamp the confidence interval to the range of possible values. It is based on a normal approximation, which
         // can fall outside that range when there are few runs.
-        let is_share =
-            self.sort == QuantityKind::Share && self.value.is_some_and(|value| value <= 1.0);
-        let most = if is_share { 1.0 } else { f64::INFINITY };
-        let ends = self.low.zip(self.high);
-        let ends = ends.map(|(low, high)| (show(low.max(0.0)), show(high.min(most))));
+        let ends = self.low.zip(self.plausible_high());
+        let ends = ends.map(|(low, high)| (show(low.max(0.0)), show(high)));
         FormattedEstimate {
             value: self.value.map_or_else(none, show),
             interval: ends

@@ -4,6 +4,7 @@
 
 mod details;
 mod drawn_run;
+mod grid;
 
 use anstream::adapter::strip_str;
 use serde::Serialize;
@@ -17,6 +18,7 @@ use sim_record::verdict::lines::ListLength;
 use sim_text::durations::spent;
 
 pub use details::SweepStatistics;
+pub use grid::GridDetails;
 
 const STYLES: [&str; 1] = [include_str!("html/report.css")];
 const SCRIPTS: [&str; 4] = [
@@ -52,6 +54,7 @@ struct ScenarioData<'a> {
     /// The text version of the report, as printed in a terminal.
     text: String,
     details: Option<&'a SweepStatistics>,
+    grid: Option<&'a GridDetails>,
 }
 
 pub(super) fn text(suite: &SuiteReport<'_>) -> String {
@@ -95,6 +98,7 @@ impl<'a> ScenarioData<'a> {
             elapsed: spent(report.elapsed),
             text: strip_str(&report.summary).to_string(),
             details: report.details.as_ref(),
+            grid: report.grid.as_ref(),
         }
     }
 }

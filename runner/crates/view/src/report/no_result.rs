@@ -48,6 +48,7 @@ pub fn report(
         json: format!("{json:#}\n"),
         broken: vec![UnmetExpectation { line: 1, title: verdict.kind().name().into(), text: why }],
         details: None,
+        grid: None,
         verdict,
     }
 }

@@ -1,271 +1,291 @@
-//! SVG charts of the measurements in a scenario matrix.
+//! Chooses how to plot the measurements of a scenario matrix.
 
 #![expect(clippy::float_arithmetic, reason = "these are drawings")]
 
-use std::ops::Range;
+mod axis;
+mod chart;
+mod numbers;
 
-use super::grid::heading;
-use plotters::coord::Shift;
-use plotters::coord::ranged1d::{DefaultFormatting, KeyPointHint, Ranged};
-use plotters::prelude::*;
-use plotters::style::text_anchor::{HPos, Pos, VPos};
-use sim_core::Duration;
+use serde::Serialize;
 
-use crate::report::figures::EstimateReport;
-use crate::report::grid::MatrixRow;
+use self::axis::Axis;
+use self::chart::{COLOURS, Chart, Point, Series};
+use super::figures::EstimateReport;
+use super::grid::{MatrixRow, heading, measures};
 use sim_record::measures::estimate::DisplayUnit;
+use sim_record::measures::measure::QuantityKind;
 use sim_scenario::Matrix;
-use sim_text::durations::rough;
+
+/// The height of a chart whose vertical axis shows numbers, in pixels.
+const HEIGHT: u32 = 400;
+/// The ratio between the largest and the smallest measurement from which a logarithmic scale is useful.
+const WIDE_RANGE: f64 = 20.0;
+
+/// A finished chart.
+#[derive(Serialize)]
+pub struct Plot {
+    /// The quantity that the chart shows.
+    #[serde(skip)]
+    pub(super) measure: &'static str,
+    file_name: String,
+    description: String,
+    svg: String,
+}
+
+impl Plot {
+    /// Returns the name and the contents of the chart's file.
+    pub fn file(&self) -> (String, String) {
+        (self.file_name.clone(), self.svg.clone())
+    }
+}
 
 /// Returns the file names of the charts of a measurement's values and of its distribution.
 pub fn file_names(measure: &str) -> [String; 2] {
     [format!("{measure}.svg"), format!("{measure}_within.svg")]
 }
 
-/// Draws the charts for the measurement named `measure`. Returns the file name and contents of each chart.
-pub fn drawings(
-    matrix: &Matrix,
-    rows: &[MatrixRow<'_>],
-    measure: &str,
-) -> anyhow::Result<Vec<(String, String)>> {
-    let [of_values, of_distribution] = file_names(measure);
-    let mut drawings = vec![(of_values, values(matrix, rows, measure)?)];
-    let has_lengths =
-        |row: &MatrixRow<'_>| row.of(measure).is_some_and(|estimate| estimate.within.len() > 1);
-    // Skip the distribution chart if it would have more lines than there are colours to distinguish them.
-    if rows.len() <= COLOURS.len() && rows.iter().any(has_lengths) {
-        drawings.push((of_distribution, within(matrix, rows, measure)?));
-    }
-    Ok(drawings)
-}
-
-/// Plots a measurement against the first axis of the scenario matrix. The chart has one line for each combination of
-/// values on the remaining axes.
-fn values(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Result<String> {
-    let (categories, lines) = lines(rows, measure);
-    let cells = || lines.iter().flat_map(|line| line.cells.iter().map(|(_, cell)| *cell));
-    let ends = |cell: &EstimateReport| [cell.value, cell.high, cell.law.map(|law| law.value)];
-    let highest = cells().flat_map(ends).flatten().fold(0.0, f64::max);
-    let Some(first) = cells().next() else { anyhow::bail!("there is nothing to draw") };
-    let scale = DisplayUnit::of(first.sort, highest);
-    let source = cells().find_map(|cell| cell.law).map(|law| law.source);
-
-    let mut text = String::new();
-    {
-        let page = SVGBackend::with_string(&mut text, SIZE).into_drawing_area();
-        page.fill(&WHITE)?;
-        let top = if highest > 0.0 { highest * scale.factor * 1.05 } else { 1.0 };
-        let mut chart =
-            beside_legend(&page).build_cartesian_2d(CategoryAxis(categories.len()), 0.0..top)?;
-        let unit = if scale.unit.is_empty() { String::new() } else { format!(" ({})", scale.unit) };
-        chart
-            .configure_mesh()
-            .disable_x_mesh()
-            .bold_line_style(GRID)
-            .light_line_style(TRANSPARENT)
-            .x_desc(matrix.axes.first().map_or("", String::as_str))
-            .y_desc(format!("{}{unit}", heading(measure, rows)))
-            .x_label_formatter(&|position| categories[*position as usize].into())
-            .y_label_formatter(&|value| short(*value))
-            .label_style(FONT)
-            .axis_desc_style(FONT)
-            .draw()?;
-        for (line, colour) in lines.iter().zip(COLOURS.iter().cycle()) {
-            let at = |position: usize, value: f64| (position as f64, value * scale.factor);
-            let each = || line.cells.iter().copied();
-            let law = each().filter_map(|(position, cell)| Some(at(position, cell.law?.value)));
-            let measured = || each().filter_map(|(position, cell)| Some(at(position, cell.value?)));
-            // The line shows the theoretical prediction if there is one, and otherwise connects the measurements.
-            let drawn: Vec<_> = if source.is_some() { law.collect() } else { measured().collect() };
-            chart.draw_series(LineSeries::new(drawn, colour.stroke_width(2)))?;
-            chart.draw_series(measured().map(|at| Circle::new(at, 3, colour.filled())))?;
-            chart.draw_series(each().filter_map(|(position, cell)| {
-                let ends = [cell.low?, cell.value?, cell.high?].map(|value| at(position, value).1);
-                let [low, value, high] = ends;
-                Some(ErrorBar::new_vertical(position as f64, low, value, high, colour.filled(), 8))
-            }))?;
+/// Draws the charts of every measured quantity.
+pub fn plots(matrix: &Matrix, rows: &[MatrixRow<'_>]) -> anyhow::Result<Vec<Plot>> {
+    let mut plots = Vec::new();
+    for measure in measures(rows) {
+        let cells = rows.iter().filter_map(|row| Some((&row.cell.labels[..], row.of(measure)?)));
+        let data = Measurements {
+            name: heading(measure, rows),
+            axes: &matrix.axes,
+            cells: cells.collect(),
+        };
+        let charts = [Some(data.values()), data.distribution()];
+        for (file_name, chart) in file_names(measure).into_iter().zip(charts) {
+            let Some(chart) = chart else { continue };
+            let description = format!("A plot of {} against {}", chart.y.title, chart.x.title);
+            plots.push(Plot { measure, file_name, description, svg: chart.svg()? });
         }
-        let mut legend = Legend::on(&page);
-        if matrix.axes.len() > 1 {
-            legend.lines(&matrix.axes[1..], lines.iter().map(|line| line.name.as_str()))?;
-        }
-        legend.add_entry("measured, 95 %", LegendSymbol::Point)?;
-        source.map_or(Ok(()), |source| legend.add_entry(source, LegendSymbol::Line(GREY)))?;
-        page.present()?;
     }
-    Ok(text)
+    Ok(plots)
 }
 
-/// Plots the cumulative distribution of a duration, with one line for each cell of the matrix.
-fn within(matrix: &Matrix, rows: &[MatrixRow<'_>], measure: &str) -> anyhow::Result<String> {
-    let lines = || rows.iter().filter_map(|row| Some((row, &row.of(measure)?.within)));
-    let lengths = || lines().flat_map(|(_, within)| within.iter().map(|(length, _)| *length));
-    let ends = lengths().fold(f64::MAX, f64::min).max(1e-9)..lengths().fold(1e-9, f64::max);
-    // Ticks are placed at powers of the base. A narrow range contains too few powers of two, so use a smaller base in
-    // that case.
-    let base = if ends.end < 8.0 * ends.start { 1.1 } else { 2.0 };
-
-    let mut text = String::new();
-    {
-        let page = SVGBackend::with_string(&mut text, SIZE).into_drawing_area();
-        page.fill(&WHITE)?;
-        let mut chart =
-            beside_legend(&page).build_cartesian_2d(ends.log_scale().base(base), 0.0..100.0)?;
-        chart
-            .configure_mesh()
-            .bold_line_style(GRID)
-            .light_line_style(TRANSPARENT)
-            .x_labels(12)
-            .x_desc("within")
-            .y_desc(format!("{} (%)", heading(measure, rows)))
-            .x_label_formatter(&|secs| rough(Duration::from_nanos((secs * 1e9).round() as u64)))
-            .y_label_formatter(&|value| short(*value))
-            .label_style(FONT)
-            .axis_desc_style(FONT)
-            .draw()?;
-        for ((_, within), colour) in lines().zip(&COLOURS) {
-            let mut before = 0.0;
-            let steps = within.iter().flat_map(|(length, share)| {
-                let share = share * 100.0;
-                [(*length, std::mem::replace(&mut before, share)), (*length, share)]
-            });
-            chart.draw_series(LineSeries::new(steps, colour.stroke_width(2)))?;
-        }
-        let names: Vec<String> = lines().map(|(row, _)| row.cell.labels.join(", ")).collect();
-        Legend::on(&page).lines(&matrix.axes, names.iter().map(String::as_str))?;
-        page.present()?;
-    }
-    Ok(text)
+/// The measurements of one quantity.
+struct Measurements<'a> {
+    name: &'a str,
+    axes: &'a [String],
+    /// The labels and the estimate of each cell that measured the quantity. There is at least one.
+    cells: Vec<(&'a [String], &'a EstimateReport)>,
 }
 
-/// One line in a chart. It connects the matrix cells that differ only in their value on the first axis.
-struct ChartLine<'a> {
-    name: String,
-    /// The cells on this line, each paired with its position along the x axis.
-    cells: Vec<(usize, &'a EstimateReport)>,
-}
+/// The name of a series, and its estimates with their positions on an axis.
+type Group<'a> = (String, Vec<(f64, &'a EstimateReport)>);
 
-/// Groups the rows into chart lines. Returns the labels for the x axis, and the lines.
-fn lines<'a>(rows: &'a [MatrixRow<'_>], measure: &str) -> (Vec<&'a str>, Vec<ChartLine<'a>>) {
-    let (mut categories, mut lines): (Vec<&str>, Vec<ChartLine<'_>>) = (Vec::new(), Vec::new());
-    for row in rows {
-        let Some((value, others)) = row.cell.labels.split_first() else { continue };
-        let Some(figures) = row.of(measure) else { continue };
-        let position = categories.iter().position(|known| known == value).unwrap_or_else(|| {
-            categories.push(value);
-            categories.len() - 1
+impl Measurements<'_> {
+    /// Plots the estimates against the first numeric axis of the grid, or else against its first axis.
+    fn values(&self) -> Chart {
+        let numeric = (0..self.axes.len()).find_map(|axis| {
+            let (positions, unit) = numbers::in_one_unit(&self.labels(axis))?;
+            Some(self.line_chart(axis, &positions, unit))
         });
-        let (name, cell) = (others.join(", "), (position, figures));
-        match lines.iter_mut().find(|line| line.name == name) {
-            Some(line) => line.cells.push(cell),
-            None => lines.push(ChartLine { name, cells: vec![cell] }),
+        numeric.unwrap_or_else(|| self.dot_chart())
+    }
+
+    /// Draws a line for each combination of values on the other axes. It shows the theoretical prediction if there is
+    /// one, and otherwise connects the measurements.
+    fn line_chart(&self, axis: usize, positions: &[f64], unit: &str) -> Chart {
+        let x = Axis::of_setting(positions).titled(&self.axes[axis], unit);
+        // If only the setting had a logarithmic scale, a linear cost would look exponential.
+        let (y, factor) = self.value_axis(x.is_logarithmic);
+        let prediction = self.prediction();
+        let series = self.groups(axis, positions).into_iter().map(|group| {
+            let at = |position, value: f64| (position, value * factor);
+            let line = group.1.iter().map(|&(position, cell)| {
+                Some(at(position, if prediction.is_some() { cell.law?.value } else { cell.value? }))
+            });
+            // A cell without a value leaves a gap.
+            let line: Vec<Option<Point>> = line.collect();
+            let parts = line.split(Option::is_none).filter(|part| part.len() > 1);
+            let lines = parts.map(|part| part.iter().flatten().copied().collect()).collect();
+            Series { lines, ..measured(&group, at) }
+        });
+        let legend_title = others(self.axes, axis);
+        Chart { x, y, height: HEIGHT, series: series.collect(), legend_title, prediction }
+    }
+
+    /// Draws a row for each name on the first axis. Nothing lies between two names, so no line connects them.
+    fn dot_chart(&self) -> Chart {
+        let labels = self.labels(0);
+        // The vertical axis starts at the bottom, and the rows should be in the same order as in the table.
+        let rows: Vec<_> = labels.chunk_by(|one, next| one == next).collect();
+        let names: Vec<&str> = rows.iter().rev().map(|row| row[0]).collect();
+        let positions = rows.iter().zip((0..rows.len()).rev());
+        let positions = positions.flat_map(|(row, index)| vec![index as f64; row.len()]);
+        let groups = self.groups(0, &positions.collect::<Vec<_>>());
+        let (x, factor) = self.value_axis(false);
+        // The series share the middle of each row, so that equal values do not hide each other.
+        let lane = 0.6 / groups.len() as f64;
+        let series = groups.iter().enumerate().map(|(index, group)| {
+            let offset = 0.3 - lane * (index as f64 + 0.5);
+            let at = |position: f64, value: f64| (value * factor, position + offset);
+            let predicted = group.1.iter().filter_map(|&(position, cell)| {
+                let value = cell.law?.value;
+                Some(vec![at(position - lane / 2.0, value), at(position + lane / 2.0, value)])
+            });
+            Series { lines: predicted.collect(), ..measured(group, at) }
+        });
+        Chart {
+            x,
+            y: Axis::of_names(&names).titled(&self.axes[0], ""),
+            height: (names.len() * (20 + 14 * groups.len())).max(200) as u32,
+            series: series.collect(),
+            legend_title: others(self.axes, 0),
+            prediction: self.prediction(),
         }
     }
-    (categories, lines)
-}
 
-type Canvas<'a> = DrawingArea<SVGBackend<'a>, Shift>;
-
-/// Returns a chart builder that leaves room for a legend on the right.
-fn beside_legend<'a, 'b>(page: &'a Canvas<'b>) -> ChartBuilder<'a, 'b, SVGBackend<'b>> {
-    let mut chart = ChartBuilder::on(page);
-    chart.margin(16).margin_right(LEGEND).x_label_area_size(48).y_label_area_size(64);
-    chart
-}
-
-/// Draws a chart's legend, one entry at a time from top to bottom.
-struct Legend<'a, 'b> {
-    page: &'a Canvas<'b>,
-    y: i32,
-}
-
-enum LegendSymbol {
-    None,
-    Line(RGBColor),
-    Point,
-}
-
-impl<'a, 'b> Legend<'a, 'b> {
-    const fn on(page: &'a Canvas<'b>) -> Self {
-        Self { page, y: 28 }
-    }
-
-    /// Adds a legend entry for each line in the chart, under a heading that names the matrix axes on which the lines
-    /// differ.
-    fn lines<'n>(
-        &mut self,
-        axes: &[String],
-        names: impl Iterator<Item = &'n str>,
-    ) -> anyhow::Result<()> {
-        self.add_entry(&axes.join(", "), LegendSymbol::None)?;
-        for (name, colour) in names.zip(COLOURS.iter().cycle()) {
-            self.add_entry(name, LegendSymbol::Line(*colour))?;
+    /// Plots the cumulative distribution in each cell, unless there are more cells than colours to distinguish them.
+    fn distribution(&self) -> Option<Chart> {
+        if self.cells.len() > COLOURS.len() || self.estimates().all(|cell| cell.within.len() < 2) {
+            return None;
         }
-        self.y += 22;
-        Ok(())
-    }
-
-    fn add_entry(&mut self, what: &str, mark: LegendSymbol) -> anyhow::Result<()> {
-        let (left, y) = (i32::try_from(SIZE.0 - LEGEND)? + 16, self.y);
-        let text = if matches!(mark, LegendSymbol::None) { left } else { left + 28 };
-        match mark {
-            LegendSymbol::None => {}
-            LegendSymbol::Line(colour) => {
-                let ends = vec![(left, y), (left + 20, y)];
-                self.page.draw(&PathElement::new(ends, colour.stroke_width(2)))?;
+        let (low, high) =
+            extremes(self.estimates().flat_map(|cell| &cell.within).map(|step| step.0));
+        let (kind, title, samples) = match self.cells[0].1.sort {
+            QuantityKind::Point => {
+                (QuantityKind::Lengths, format!("time until {}", self.name), "runs")
             }
-            LegendSymbol::Point => {
-                self.page.draw(&Circle::new((left + 10, y), 3, GREY.filled()))?
+            kind => (kind, self.name.into(), "measurements"),
+        };
+        let DisplayUnit { factor, unit } = DisplayUnit::of(kind, high);
+        let x = match low > 0.0 && high >= WIDE_RANGE * low {
+            true => Axis::logarithmic(low * factor, high * factor),
+            false => Axis::linear(low * factor, high * factor),
+        };
+        let series = self.cells.iter().map(|(labels, cell)| {
+            let mut before = 0.0;
+            let steps = cell.within.iter().flat_map(|(value, share)| {
+                [std::mem::replace(&mut before, *share), *share]
+                    .map(|share| (value * factor, share * 100.0))
+            });
+            Series { name: labels.join(", "), lines: vec![steps.collect()], ..Series::default() }
+        });
+        Some(Chart {
+            x: x.titled(&title, unit),
+            y: Axis::linear(0.0, 100.0).titled(&format!("cumulative share of {samples}"), "%"),
+            height: HEIGHT,
+            series: series.collect(),
+            legend_title: self.axes.join(", "),
+            prediction: None,
+        })
+    }
+
+    /// Returns the axis for the estimates, and the factor that converts them to its unit.
+    fn value_axis(&self, may_be_logarithmic: bool) -> (Axis, f64) {
+        let marks = |cell: &EstimateReport| {
+            [cell.value, cell.plausible_high(), cell.law.map(|law| law.value)]
+        };
+        let (low, high) = extremes(self.estimates().flat_map(marks).flatten());
+        let DisplayUnit { factor, unit } = DisplayUnit::of(self.cells[0].1.sort, high);
+        let axis = match may_be_logarithmic && low > 0.0 && high >= WIDE_RANGE * low {
+            true => Axis::logarithmic(low * factor, high * factor),
+            false => Axis::linear(0.0, high * factor),
+        };
+        (axis.titled(self.name, unit), factor)
+    }
+
+    /// Groups the cells that differ only on `axis`, and sorts each group by the cells' `positions` on it.
+    fn groups(&self, axis: usize, positions: &[f64]) -> Vec<Group<'_>> {
+        let mut groups: Vec<Group<'_>> = Vec::new();
+        for (&(labels, estimate), &position) in self.cells.iter().zip(positions) {
+            let name = others(labels, axis);
+            match groups.iter_mut().find(|(known, _)| *known == name) {
+                Some((_, cells)) => cells.push((position, estimate)),
+                None => groups.push((name, vec![(position, estimate)])),
             }
         }
-        let style = FONT.into_text_style(self.page).pos(Pos::new(HPos::Left, VPos::Center));
-        self.page.draw_text(what, &style, (text, y))?;
-        self.y += 22;
-        Ok(())
+        for (_, cells) in &mut groups {
+            cells.sort_by(|one, other| one.0.total_cmp(&other.0));
+        }
+        groups
+    }
+
+    fn labels(&self, axis: usize) -> Vec<&str> {
+        self.cells.iter().map(|(labels, _)| labels[axis].as_str()).collect()
+    }
+
+    fn estimates(&self) -> impl Iterator<Item = &EstimateReport> {
+        self.cells.iter().map(|(_, estimate)| *estimate)
+    }
+
+    fn prediction(&self) -> Option<&'static str> {
+        self.estimates().find_map(|cell| Some(cell.law?.source))
     }
 }
 
-/// Formats a number with up to four decimals and no trailing zeros.
-fn short(value: f64) -> String {
-    let text = format!("{value:.4}");
-    text.trim_end_matches('0').trim_end_matches('.').into()
+/// Returns a series with the estimates of a group and their confidence intervals. `at` places a position and a value.
+fn measured((name, cells): &Group<'_>, at: impl Fn(f64, f64) -> Point) -> Series {
+    let mut series = Series { name: name.clone(), ..Series::default() };
+    for &(position, cell) in cells {
+        series.points.extend(cell.value.map(|value| at(position, value)));
+        let ends = cell.low.zip(cell.plausible_high());
+        series.intervals.extend(ends.map(|(low, high)| [at(position, low), at(position, high)]));
+    }
+    series
 }
 
-/// A chart axis with evenly spaced categories. The field is the number of categories.
-struct CategoryAxis(usize);
-
-impl Ranged for CategoryAxis {
-    type FormatOption = DefaultFormatting;
-    type ValueType = f64;
-
-    fn map(&self, position: &f64, (from, to): (i32, i32)) -> i32 {
-        let share = (position + 0.5) / self.0 as f64;
-        from + (share * f64::from(to - from)).round() as i32
-    }
-
-    fn key_points<Hint: KeyPointHint>(&self, _: Hint) -> Vec<f64> {
-        (0..self.0).map(|position| position as f64).collect()
-    }
-
-    fn range(&self) -> Range<f64> {
-        -0.5..self.0 as f64 - 0.5
-    }
+/// Joins all names except the one at `index`.
+fn others(names: &[String], index: usize) -> String {
+    [&names[..index], &names[index + 1..]].concat().join(", ")
 }
 
-const SIZE: (u32, u32) = (880, 480);
-/// The width reserved for the legend.
-const LEGEND: u32 = 210;
-const FONT: (&str, u32) = ("sans-serif", 15);
-const GREY: RGBColor = RGBColor(100, 100, 100);
-const GRID: RGBColor = RGBColor(220, 220, 220);
+/// Returns the smallest and the largest of some values that are not negative.
+fn extremes(values: impl Iterator<Item = f64>) -> (f64, f64) {
+    values.fold((f64::INFINITY, 0.0), |(low, high), value| (low.min(value), value.max(high)))
+}
 
-/// A colour-blind-safe palette (Okabe and Ito 2008).
-const COLOURS: [RGBColor; 7] = [
-    RGBColor(0, 114, 178),
-    RGBColor(213, 94, 0),
-    RGBColor(0, 158, 115),
-    RGBColor(204, 121, 167),
-    RGBColor(230, 159, 0),
-    RGBColor(86, 180, 233),
-    RGBColor(0, 0, 0),
-];
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim_record::measures::estimate::Estimate;
+    use sim_record::measures::measure::{MeasuredQuantity, MeasuredValue};
+
+    /// Plots cells that each have two labels, and possibly a value.
+    fn chart(cells: &[(&str, &str, Option<u64>)]) -> Chart {
+        let cells = cells.iter().map(|&(system, nodes, value)| {
+            let quantity = MeasuredQuantity { name: "cost", sort: QuantityKind::Number, law: None };
+            let mut estimate = Estimate::new(quantity);
+            estimate.add(&MeasuredValue::Ratio(value.unwrap_or(0), value.is_some().into()));
+            ([system, nodes].map(String::from), EstimateReport::of(&estimate))
+        });
+        let cells: Vec<_> = cells.collect();
+        let cells = cells.iter().map(|(labels, estimate)| (&labels[..], estimate)).collect();
+        Measurements { name: "cost", axes: &["system", "nodes"].map(String::from), cells }.values()
+    }
+
+    #[test]
+    fn a_line_follows_the_numeric_axis_in_order_and_stops_at_a_gap() {
+        let chart = chart(&[
+            ("a", "5", Some(8)),
+            ("a", "3", Some(4)),
+            ("a", "7", None),
+            ("a", "9", Some(16)),
+        ]);
+        assert_eq!([chart.x.title, chart.legend_title], ["nodes", "system"]);
+        assert_eq!(chart.series[0].lines, [[(3.0, 4.0), (5.0, 8.0)]]);
+        assert_eq!(chart.series[0].points.len(), 3);
+    }
+
+    #[test]
+    fn no_line_connects_names() {
+        let chart = chart(&[("raft", "4", Some(8)), ("pbft", "4", Some(24))]);
+        assert_eq!(chart.series[0].points, [(24.0, 0.0), (8.0, 1.0)]);
+        assert_eq!(chart.y.label(1.0), "raft");
+        assert!(chart.series[0].lines.is_empty());
+    }
+
+    #[test]
+    fn a_linear_cost_stays_straight_on_a_logarithmic_axis() {
+        let chart = chart(&[("a", "1", Some(2)), ("a", "10", Some(20)), ("a", "100", Some(200))]);
+        assert!(chart.x.is_logarithmic && chart.y.is_logarithmic);
+    }
+
+    #[test]
+    fn a_chart_without_values_is_drawn_with_escaped_labels() {
+        assert!(chart(&[("<b>", "3", None)]).svg().unwrap().contains("&lt;b&gt;"));
+    }
+}

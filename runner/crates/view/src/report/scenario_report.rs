@@ -3,7 +3,7 @@
 
 use sim_core::Duration;
 
-use super::html::SweepStatistics;
+use super::html::{GridDetails, SweepStatistics};
 use super::json::JsonSweepReport;
 use super::{ExecutionDetails, SweepReport, human};
 use sim_record::run::catalogue::Catalogue;
@@ -45,8 +45,10 @@ pub struct ScenarioReport {
     pub json: String,
     /// The expectations that were not met.
     pub broken: Vec<UnmetExpectation>,
-    /// The statistics for the HTML report. This is `None` for a scenario matrix, whose text `summary` is shown instead.
+    /// The statistics for the HTML report. This is `None` for a scenario matrix.
     pub details: Option<SweepStatistics>,
+    /// The tables and plots for the HTML report of a scenario matrix.
+    pub grid: Option<GridDetails>,
 }
 
 impl ScenarioReport {
@@ -77,6 +79,7 @@ impl ScenarioReport {
             json: json + "\n",
             broken: broken(&report, session, written),
             details: Some(SweepStatistics::of(&report, session, options)),
+            grid: None,
             verdict: report.verdict,
         })
     }

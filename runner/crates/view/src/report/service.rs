@@ -20,6 +20,10 @@ pub struct ServiceMetrics {
     pub(crate) served: AvailabilitySamples,
     /// The simulated time of all runs, in nanoseconds.
     pub(crate) simulated_ns: u128,
+    /// The time in which the clients were sending, in nanoseconds.
+    pub(crate) sending_ns: u128,
+    /// The number of replies that arrived in that time.
+    pub(crate) answered_while_sending: u64,
     /// The median latency, or `None` if there were no replies.
     pub(crate) p50_latency: Option<Duration>,
     /// The 99th-percentile request latency, or `None` if there were no replies.
@@ -36,6 +40,8 @@ impl ServiceMetrics {
             unanswered: summary.refused + summary.unknown,
             served: summary.served,
             simulated_ns: summary.simulated_ns,
+            sending_ns: summary.throughput.sending_ns,
+            answered_while_sending: summary.throughput.replies,
             p50_latency: asked.permille(500),
             p99_latency: asked.permille(990),
         }
@@ -50,7 +56,7 @@ impl ServiceMetrics {
         ["messages", "half in", "99% in", "answers/s", "available"];
 
     /// Formats the five metrics: the total number of messages divided by the number of replies, the p50 latency, the
-    /// p99 latency, the replies per simulated second, and the availability. Availability is the share of the time with a
+    /// p99 latency, the replies per second of sending, and the availability. Availability is the share of the time with a
     /// pending request in which the system was answering.
     pub(crate) fn figures(&self) -> [String; 5] {
         let none = || String::from("–");
@@ -60,7 +66,8 @@ impl ServiceMetrics {
             ratio(self.sent.into(), answered, 1).unwrap_or_else(none),
             self.p50_latency.map_or_else(none, rough),
             self.p99_latency.map_or_else(none, rough),
-            ratio(answered * 1_000_000_000, self.simulated_ns, 1).unwrap_or_else(none),
+            ratio(u128::from(self.answered_while_sending) * 1_000_000_000, self.sending_ns, 1)
+                .unwrap_or_else(none),
             ratio(u128::from(tenths) * 100, of.into(), 1)
                 .map_or_else(none, |share| format!("{share}%")),
         ]
@@ -86,14 +93,22 @@ mod tests {
             answered: 300,
             unanswered: 1,
             served: AvailabilitySamples { of: 70, tenths: 69 },
-            simulated_ns: 7_000_000_000,
+            simulated_ns: 9_000_000_000,
+            sending_ns: 7_000_000_000,
+            answered_while_sending: 293,
             p50_latency: ms(12),
             p99_latency: ms(250),
         };
-        assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "42.9", "98.6%"]);
+        assert_eq!(service.figures(), ["4.1", "12.0ms", "250ms", "41.9", "98.6%"]);
         let served = AvailabilitySamples { tenths: 0, ..service.served };
-        let silent =
-            ServiceMetrics { answered: 0, served, p50_latency: None, p99_latency: None, ..service };
+        let silent = ServiceMetrics {
+            answered: 0,
+            answered_while_sending: 0,
+            served,
+            p50_latency: None,
+            p99_latency: None,
+            ..service
+        };
         assert_eq!(silent.figures(), ["–", "–", "–", "0.0", "0.0%"]);
     }
 }

@@ -18,6 +18,7 @@ use super::over_time::TimeSeries;
 use super::{Failure, FailureGroup, SweepSummary, add_to_group};
 use crate::measures::coverage::{Coverage, HitCounts};
 use crate::measures::histogram::Histogram;
+use crate::measures::throughput::Throughput;
 use crate::released::{warning_from_text, warning_keys};
 use crate::run::file_parts::StoredViolation;
 use crate::run::outcome::AvailabilitySamples;
@@ -65,6 +66,8 @@ pub struct ShardSummary {
     endings: EndingTally,
     #[serde(default)]
     met_faults: Vec<bool>,
+    #[serde(default)]
+    throughput: Throughput,
     #[serde(skip)]
     older_runs: u64,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -180,6 +183,7 @@ impl ShardSummary {
             refused: summary.refused,
             unknown: summary.unknown,
             served: summary.served,
+            throughput: summary.throughput,
             failures: failures.collect(),
             undecided: undecided
                 .map(|(&name, found)| (InternedName(name), (found.count, found.lowest.clone())))
@@ -257,6 +261,7 @@ impl ShardSummary {
         summary.unknown += self.unknown;
         summary.served.of += self.served.of;
         summary.served.tenths += self.served.tenths;
+        summary.throughput.merge(self.throughput);
         summary.over_time.merge(self.over_time);
         summary.evidence.merge(&self.evidence);
         for text in &self.warnings {
@@ -482,6 +487,7 @@ mod tests {
         let mut report = RunReport {
             seed,
             met_faults: vec![seed.is_multiple_of(50), false],
+            throughput: Throughput { replies: seed % 9, sending_ns: seed.into() },
             fingerprint: draw.word(),
             detected,
             culprit: (draw.below(2) == 0).then(|| String::from("B")),

@@ -1,4 +1,4 @@
-// The data of a report, as `html.rs` and `html/details.rs` write it. Durations are in nanoseconds.
+// The data of a report, as `html.rs` and its submodules write it. Durations are in nanoseconds.
 
 interface SweepReport {
   verdict: Verdict;
@@ -19,6 +19,26 @@ interface Scenario {
   elapsed: string;
   text: string;
   details: Details | null;
+  grid: Grid | null;
+}
+
+interface Grid {
+  about: string;
+  failures: string;
+  sections: { table: GridTable; plots: GridPlot[] }[];
+  note: string | null;
+}
+
+interface GridTable {
+  title: string;
+  headings: string[];
+  rows: string[][];
+}
+
+interface GridPlot {
+  file_name: string;
+  description: string;
+  svg: string;
 }
 
 type Counts = [name: string, count: number][];

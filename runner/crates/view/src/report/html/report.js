@@ -34,14 +34,53 @@ function collapsible(scenario, open) {
 }
 
 /** @param {HTMLElement} parent @param {Scenario} scenario */
-function showScenario(parent, { verdict, ran, elapsed, text, details }) {
-  if (!details) return parent.append(make("pre", { className: "text" }, text));
+function showScenario(parent, scenario) {
+  const { verdict, text, details, grid } = scenario;
+  const asText = make("pre", { className: "text" }, text);
+  if (!details && !grid) return parent.append(asText);
+  if (verdict.list.length) parent.append(make("ul", { className: "remarks" }, ...verdict.list.map((entry) => make("li", {}, entry))));
+  if (details) showSweep(parent, scenario, details);
+  if (grid) showGrid(parent, scenario, grid);
+  parent.append(make("details", { className: "as-text" }, make("summary", {}, "The report as text"), asText));
+}
+
+/** @param {string} title @param {(Node | null)[]} inside */
+function section(title, ...inside) {
+  return make("section", {}, make("h2", {}, title), ...inside);
+}
+
+/** @param {string} words */
+function hint(words) {
+  return make("p", { className: "hint" }, words);
+}
+
+/** @param {HTMLElement} parent @param {Scenario} scenario @param {Grid} grid */
+function showGrid(parent, { ran, elapsed }, { about, failures, sections, note }) {
+  parent.append(hint(`${ran} in ${elapsed}`), make("p", { className: "about" }, about));
+  if (failures) parent.append(section("Cells that did not pass", make("pre", { className: "text" }, failures)));
+  parent.append(...sections.map(({ table, plots }) => section(table.title, ...plots.map(gridPlot), gridTable(table))));
+  if (note) parent.append(hint(note));
+  if (sections.every(({ plots }) => !plots.length)) parent.append(hint("For plots, list quantities in the scenario, as in measure: [latency]."));
+}
+
+/** The SVG is shown as an image, so that its labels never become part of the document. @param {GridPlot} plot */
+function gridPlot({ file_name: fileName, description, svg }) {
+  const src = "data:image/svg+xml;charset=utf-8," + encodeURIComponent(svg);
+  return make("div", { className: "grid-plot" }, make("img", { src, alt: description, title: fileName }));
+}
+
+/** @param {GridTable} table */
+function gridTable({ headings, rows }) {
+  return make("div", { className: "grid-table" }, make("table", {},
+    make("tr", {}, ...headings.map((heading) => make("th", { scope: "col" }, heading))),
+    ...rows.map((row) => make("tr", {}, ...row.map((text, column) => make("td", { className: column < headings.length ? "" : "bad" }, text))))));
+}
+
+/** @param {HTMLElement} parent @param {Scenario} scenario @param {Details} details */
+function showSweep(parent, { ran, elapsed }, details) {
   const { over_time: overTime } = details;
   const charts = make("div", { className: "over-time" });
-  const section = (/** @type {string} */ title, /** @type {(Node | null)[]} */ ...inside) => make("section", {}, make("h2", {}, title), ...inside);
-  const hint = (/** @type {string} */ words) => make("p", { className: "hint" }, words);
   parent.append(
-    ...(verdict.list.length ? [make("ul", { className: "remarks" }, ...verdict.list.map((entry) => make("li", {}, entry)))] : []),
     ...(details.replay_undecided ? [make("p", {}, "To see an inconclusive run: ", copyButton(details.replay_undecided))] : []),
     hint([`Protocol ${details.protocol}, ${ran} in ${elapsed}`, ...details.overrides].join(" · ")),
     make("p", { className: "about" }, details.about),
@@ -60,8 +99,7 @@ function showScenario(parent, { verdict, ran, elapsed, text, details }) {
         details.points.length ? bars(details.points, (runs) => percent(runs, details.runs), details.runs) : hint("No run reached a coverage point."),
         details.handled.length ? handledTable(details.handled) : hint("With --coverage, this also shows which role handled which message and timer.")),
       section("Never varied or reached", hint("This sweep says nothing about the following."), ...details.never.flatMap(([heading, names]) =>
-        [make("h3", {}, heading), make("ul", { className: "names" }, ...names.map((name) => make("li", {}, name)))]))),
-    make("details", {}, make("summary", {}, "The report as text"), make("pre", { className: "text" }, text)));
+        [make("h3", {}, heading), make("ul", { className: "names" }, ...names.map((name) => make("li", {}, name)))]))));
   if (overTime) drawOverTime(charts, overTime);
 }
 

@@ -1,0 +1,44 @@
+//! The tables and plots of a scenario matrix, as embedded in the HTML report.
+
+use anstream::adapter::strip_str;
+use serde::Serialize;
+
+use crate::report::grid::{MatrixRow, Table, rounding_note, tables};
+use crate::report::plot::Plot;
+use sim_scenario::Matrix;
+
+/// What the HTML report shows of a scenario matrix. Keep this in sync with `report.d.ts`.
+#[derive(Serialize)]
+pub struct GridDetails {
+    about: String,
+    failures: String,
+    sections: Vec<Section>,
+    note: Option<&'static str>,
+}
+
+/// A table, and the plots of the same quantity.
+#[derive(Serialize)]
+struct Section {
+    table: Table,
+    plots: Vec<Plot>,
+}
+
+impl GridDetails {
+    /// Collects the results of a matrix. `failures` is the terminal report of the cells that did not pass.
+    pub fn new(
+        about: &str,
+        matrix: &Matrix,
+        rows: &[MatrixRow<'_>],
+        mut plots: Vec<Plot>,
+        failures: &str,
+    ) -> Self {
+        let tables = tables(matrix, rows);
+        let note = rounding_note(&tables);
+        let sections = tables.into_iter().map(|table| Section {
+            plots: plots.extract_if(.., |plot| Some(plot.measure) == table.measure).collect(),
+            table,
+        });
+        let failures = strip_str(failures.trim_end()).to_string();
+        Self { about: about.into(), failures, sections: sections.collect(), note }
+    }
+}
