@@ -1,7 +1,7 @@
 about: >
   At the eventual level, a partitioned cache node keeps serving a stale value, but for at most one TTL. Compare
-  partition.yaml, where it refuses. Writes do not wait for invalidations, so reads can be stale even without a
-  partition.
+  partition.yaml, where the read times out. Writes do not wait for invalidations, so reads can be stale even without
+  a partition.
 protocol: cache
 nodes: [database, A, B, C]
 config: { level: eventual, ttl: 3s }

@@ -1,6 +1,6 @@
 about: >
-  At the strong level, a partitioned cache node refuses to serve its stale copy. C is cut off from the database
-  and from the other two replicas, while A and B continue to answer every request.
+  At the strong level, a partitioned cache node lets requests time out instead of serving its stale copy. C is cut
+  off from the database and from the other two replicas, while A and B continue to answer every request.
 protocol: cache
 nodes: [database, A, B, C]
 config: { ttl: 10s }

@@ -1,8 +1,9 @@
 about: >
-  The CAP theorem in one run: the network splits into A,B | C, then B crashes, and then all faults heal. At
-  `quorum` the store is consistent, because the minority side refuses requests. At `one` it is available: each
-  side carries on independently, and A serves reads even when it is alone. Both sides write x, both values
-  survive the partition, and a client that has read them replaces them with one value.
+  The CAP theorem in one run: the network splits into A,B | C, then B crashes, and then all faults heal. At `quorum`
+  the store gives up availability: requests on the minority side time out. A write that timed out still takes effect
+  after the partition, as `dynamo/timed_out_write` shows. At `one` the store is available: each side carries on
+  independently, and A serves reads even when it is alone. Both sides write x, both values survive the partition,
+  and a client that has read them replaces them with one value.
 protocol: dynamo
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

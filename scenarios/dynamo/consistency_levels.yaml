@@ -1,7 +1,7 @@
 about: >
-  Shows the three consistency levels, `one`, `quorum` and `all`, while a replica is down. There are five nodes,
-  and each key has three replicas. While node4, a replica of x, is down, x can be read and written at `one` and
-  `quorum`, but not at `all`.
+  Shows the three consistency levels, `one`, `quorum` and `all`, while a replica is down. There are five nodes, and
+  each key has three replicas. While node4, a replica of x, is down, x can be read and written at `one` and
+  `quorum`, but a read at `all` times out.
 protocol: dynamo
 nodes: [node1, node2, node3, node4, node5]
 config: { replicas: 3, patience: 500ms }

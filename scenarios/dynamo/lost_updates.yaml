@@ -1,8 +1,8 @@
 about: >
   Measures lost updates at each consistency level when clients read a number and write it back incremented. The
   numbers are either the likes of a single post or the balances of a hundred accounts. No level prevents lost
-  updates, because two clients can read the same number. A partition lasts for a third of the run, during which
-  the stronger levels refuse some requests.
+  updates, because two clients can read the same number. A partition lasts for a third of the run, during which some
+  requests at the stronger levels time out.
 protocol: dynamo
 nodes: [A, B, C]
 network: { latency: 1ms..10ms }

@@ -1,7 +1,7 @@
 about: >
   With sloppy quorums, writes succeed even on the minority side of a partition. Other nodes stand in for the
-  unreachable replicas, and pass the write on when those come back (hinted hand-off). No write is refused, but a
-  quorum read on the other side misses it.
+  unreachable replicas, and pass the write on when those come back (hinted hand-off). Every write is acknowledged,
+  but a quorum read on the other side misses it.
 protocol: dynamo
 nodes: [A, B, C, D, E, F]
 config: { sloppy: true }

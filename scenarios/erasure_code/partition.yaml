@@ -1,7 +1,7 @@
 about: >
-  During a partition, an object store like MinIO stays consistent at the cost of availability. The side with
-  four of the six disks serves reads and writes, and the other side refuses both. After the partition heals,
-  every node reads the latest value.
+  During a partition, an object store like MinIO stays consistent at the cost of availability. The side with four of
+  the six disks serves reads and writes, and both time out on the other side. After the partition heals, every node
+  reads the latest value.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 config: { parity: 2 }

@@ -1,7 +1,8 @@
 about: >
   Regional consensus in a geo-distributed database: all three replicas of a row pinned to Europe are in Europe. A
-  write takes 12 ms, even while Europe is cut off from the other regions, which cannot write the row during that time.
-  With `--set config.pinned=0` each region has one replica, so a write takes 92 ms and fails during the partition.
+  write takes 12 ms, even while Europe is cut off from the other regions, which cannot write the row during that
+  time. With `--set config.pinned=0` each region has one replica, so a write takes 92 ms and times out during the
+  partition.
 protocol: regions
 nodes:
   - { name: eu1, region: eu }
