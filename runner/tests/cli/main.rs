@@ -50,6 +50,7 @@ mod shrinks;
 mod signals;
 mod streams;
 mod suites;
+mod summaries;
 mod sweeps;
 mod test_api;
 mod usage;

@@ -5,7 +5,7 @@
 use std::fs;
 
 use super::native::{PROGRAM, sandbox, server};
-use super::sandbox::Sandbox;
+use super::sandbox::{Sandbox, assert_in_order};
 
 const CRASHES: &str = "tests/cli/crashes.c";
 
@@ -13,14 +13,6 @@ const CRASHES: &str = "tests/cli/crashes.c";
 fn position_of(text: &str) -> String {
     let index = include_str!("crashes.c").lines().position(|line| line.contains(text));
     format!("crashes.c:{}", index.expect("the program has such a line") + 1)
-}
-
-#[track_caller]
-fn assert_in_order(text: &str, parts: &[&str]) {
-    let mut rest = text;
-    for part in parts {
-        rest = rest.split_once(part).unwrap_or_else(|| panic!("`{part}` is missing in {text}")).1;
-    }
 }
 
 #[test]

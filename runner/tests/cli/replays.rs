@@ -46,7 +46,9 @@ fn a_replay_ends_like_the_run_that_it_shows() {
     assert!(output.out.contains("Token"), "{}", output.out);
     let plot = sandbox.ring(&replay).assert_code(0);
     assert!(plot.out.lines().count() * 2 < output.out.lines().count(), "{}", plot.out);
-    assert!(plot.out.contains("passed: ") && !plot.out.contains("Token"), "{}", plot.out);
+    assert!(plot.out.contains("passed: "), "{}", plot.out);
+    let mut tokens = plot.out.lines().filter(|line| line.contains("Token"));
+    assert!(tokens.all(|line| line.contains("events omitted")), "{}", plot.out);
     let flaw =
         ["replay", "scenarios/ring.yaml", "--seed", "3", "--set", "config.flaw=keeps_a_copy"];
     let output = sandbox.ring(&flaw).assert_code(1);

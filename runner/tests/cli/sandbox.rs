@@ -220,3 +220,12 @@ pub(super) fn files(folder: &Path) -> Vec<(PathBuf, String)> {
     found.sort();
     found
 }
+
+/// Asserts that `text` contains all of `parts`, in this order.
+#[track_caller]
+pub(super) fn assert_in_order(text: &str, parts: &[&str]) {
+    let mut rest = text;
+    for part in parts {
+        (_, rest) = rest.split_once(part).unwrap_or_else(|| panic!("`{part}` is missing: {text}"));
+    }
+}

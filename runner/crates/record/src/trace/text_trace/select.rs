@@ -244,7 +244,7 @@ impl EventSelection {
 /// Counts consecutive events that are not shown, for the placeholder line that replaces them.
 #[derive(Default)]
 pub(super) struct OmittedEvents {
-    events: u64,
+    pub(super) events: u64,
     /// The sequence number of the last omitted event. This is used to avoid counting an event twice when it spans
     /// several blocks of lines.
     last: u64,

@@ -27,6 +27,8 @@ pub(super) const HOW_TO_SEE_MORE: &str =
 
 /// A failing run with at most this many events, as most shrunk runs are, is shown in full.
 const MAX_SHORT_RUN: usize = 30;
+/// The length of the longest text that is printed again on the next line.
+const MAX_REPEATED_TEXT: usize = 30;
 /// Replaces a long message that a step stores or forwards unchanged.
 const SAME_AS_ABOVE: &str = "(the same)";
 
@@ -97,6 +99,13 @@ impl<'a> Summary<'a> {
             // A Byzantine node may deviate in every step, so one example has to do.
             if shows_faults && block.has(LineTopic::Deviation) && deviating.insert(block.actor) {
                 self.show_step(index);
+                // The forged messages may only be sent after a sync.
+                let next = (index + 1..self.end).find(|it| self.blocks[*it].actor == block.actor);
+                if let Some(next) =
+                    next.filter(|it| self.blocks[*it].lines[0].sort == LineKind::Disk)
+                {
+                    self.show_step(next);
+                }
             }
         }
     }
@@ -169,18 +178,18 @@ fn is_scripted(trace: &TextTrace<'_>, id: RequestId) -> bool {
     trace.scripted.contains(&id.client.0) && id.client.0 < trace.trace_buffer.clients
 }
 
-/// Shortens lines that would not fit in `room` columns, by omitting a latency or a repetition of the line above.
+/// Omits long repetitions of the line above, and latencies that would make a line wider than `room` columns.
 fn shorten(lines: &mut [TraceLine], room: usize) {
     let mut above = String::new();
     for line in lines {
         let is_repeated = line.text == above && line.sort != LineKind::Note;
         above.clone_from(&line.text);
-        if line.text.chars().count() <= room {
-            continue;
-        }
-        if is_repeated {
+        let length = line.text.chars().count();
+        if is_repeated && length > MAX_REPEATED_TEXT {
             line.text = SAME_AS_ABOVE.into();
-        } else if let LineTopic::Reply { latency_bytes } = line.topic {
+        } else if let LineTopic::Reply { latency_bytes } = line.topic
+            && length > room
+        {
             let result = line.text.len() - latency_bytes;
             if line.text[..result].chars().count() <= room {
                 line.text.truncate(result);

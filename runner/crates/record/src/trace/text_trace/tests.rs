@@ -140,7 +140,7 @@ fn no_line_is_wider_than_the_page_whatever_the_names() {
 }
 
 #[test]
-fn a_long_failing_run_shows_its_last_events_and_faults() {
+fn a_long_failing_run_shows_its_requests_and_faults() {
     let script = |last| {
         let mut script: Vec<_> =
             (0..11).map(|n| scripted_request(2 + 8 * n, 0, Request::Put(n))).collect();
@@ -148,10 +148,9 @@ fn a_long_failing_run_shows_its_last_events_and_faults() {
         script
     };
     let output = run(with_faults(), script(13), TextTraceOptions::default());
-    assert!(
-        output.contains("        ⋮  26 events omitted\n───── 20.000ms  partition A,B | C ─"),
-        "{output}"
-    );
+    for part in ["c1#1 Put(0) = 0", "20.000ms  partition A,B | C ─", "<= c1#12"] {
+        assert!(output.contains(part), "{part}: {output}");
+    }
     assert!(!output.contains("Copy { value: 0 }"), "{output}");
     assert!(output.contains("VIOLATED  no_thirteen"), "{output}");
     let options = TextTraceOptions {
@@ -195,8 +194,8 @@ fn a_history_violation_shows_the_offending_operations() {
     let script = (0..9).map(|n| scripted_request(2 + 11 * n, 0, Request::Put(n))).collect();
     let options = TextTraceOptions::default();
     let output = render(&NodeNames::letters(3), world(), &world(), script, options, Some(says));
-    assert!(output.contains("c1#2 Put(1) = 1 after 6ms\n        ⋮  "), "it ends there\n{output}");
-    assert!(!output.contains("c1#5 Put(4)"), "{output}");
+    assert!(output.contains("<= c1#2") && output.contains("c1#2 Put(1) = 1 after"), "{output}");
+    assert!(!output.contains("<= c1#5"), "later steps of the nodes are omitted\n{output}");
 }
 
 #[test]
@@ -282,12 +281,12 @@ fn a_passing_run_is_summarised() {
     let lines = [
         " 30.000ms  c2         => C      c2#1 Put(7)\n",
         " 69.000ms  A primary  becomes   busy (previously primary)\n",
-        " 71.000ms  B backup   crash     volatile state lost\n",
+        "───── 71.000ms  crash B ─",
         " 74.000ms  A busy     note      a majority has it value=42\n",
         "                      reached   copied\n",
         "                      becomes   primary (previously busy)\n",
         " 74.000ms  c1         <= A      c1#1 Put(42) = 42 after 6ms\n",
-        "                      warning   was down\n",
+        " 90.000ms  B backup   warning   was down\n",
     ];
     for line in lines {
         assert!(output.contains(line), "{line} is not in\n{output}");
@@ -295,7 +294,7 @@ fn a_passing_run_is_summarised() {
     for detail in ["timer", "disk ", "-> *", "<- A", "  A primary  start"] {
         assert!(!output.contains(detail), "{detail}: {output}");
     }
-    // The trace of a failing run is only summarised if the options explicitly ask for it.
+    // Unlike the default summary, `plot` omits the steps that led to a violation.
     let broken = || {
         vec![scripted_request(30, 2, Request::Put(7)), scripted_request(68, 0, Request::Put(13))]
     };
@@ -403,4 +402,29 @@ fn headlines_name_nodes_as_protocols_do() {
     for headline in expected {
         assert!(headlines.iter().any(|line| line.trim() == headline), "{headlines:?}");
     }
+}
+
+#[test]
+fn only_log_messages_are_kept_on_one_line() {
+    use super::layout::{ColumnLayout, TracePrinter};
+    use crate::trace::line::{LineKind, LineStyle, TraceLine};
+    use crate::trace::named_environment::EnvironmentWithNames;
+    use crate::trace::text_trace_options::LogLayout;
+    use crate::trace::trace_buffer::TraceBuffer;
+
+    let rows = |kind, log_layout| {
+        let environment = EnvironmentWithNames::new(NodeNames::letters(3), world());
+        let mut buffer = TraceBuffer::new(&environment, &everything());
+        let line = TraceLine::new("note", "word ".repeat(14), kind, LineStyle::Plain);
+        buffer.begin(ms(1), Some(seats(&[0])[0]), "", line);
+        let columns = ColumnLayout::of(&buffer.blocks, &environment, 80);
+        let mut output = Vec::new();
+        TracePrinter { color: false, width: 80, log_layout }
+            .block(&mut output, &environment, &columns, &buffer.blocks[0], |_| true)
+            .expect("writing to a vector cannot fail");
+        String::from_utf8_lossy(&output).lines().count()
+    };
+    assert_eq!(rows(LineKind::Note, LogLayout::OneLine), 1);
+    assert_eq!(rows(LineKind::Note, LogLayout::Wrapped), 2);
+    assert_eq!(rows(LineKind::Disk, LogLayout::OneLine), 2);
 }

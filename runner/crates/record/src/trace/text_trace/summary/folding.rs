@@ -19,18 +19,19 @@ const MAX_MESSAGE_TYPES: usize = 3;
 const COMPARED_EVENTS: usize = 1_000;
 
 impl Summary<'_> {
-    /// Whether a step only exchanges messages and sets timers, and the node has recently taken an identical step.
+    /// Whether a step neither writes, logs, serves a client nor changes a role, and the node has recently taken an identical step.
     pub(super) fn is_repetition(&self, index: usize) -> bool {
         fn content(line: &TraceLine) -> (&str, &str) {
             (&line.op, &line.text)
         }
         let step = &self.blocks[index];
         let mut earlier = self.blocks.range(..index).rev().take(COMPARED_EVENTS);
-        step.lines.iter().all(|line| matches!(line.sort, LineKind::Message(_) | LineKind::Timer))
-            && earlier.any(|other| {
-                other.actor == step.actor
-                    && other.lines.iter().map(content).eq(step.lines.iter().map(content))
-            })
+        step.lines.iter().all(|line| {
+            matches!(line.sort, LineKind::Message(_) | LineKind::Timer | LineKind::Reached)
+        }) && earlier.any(|other| {
+            other.actor == step.actor
+                && other.lines.iter().map(content).eq(step.lines.iter().map(content))
+        })
     }
 
     /// Describes the longest stretches of omitted events in `room` columns each, by the index of their first block.
@@ -60,6 +61,8 @@ impl Summary<'_> {
                 *messages.entry(name).or_default() += 1;
             }
         }
+        // A node handles all the messages that arrived during a sync in one engine event.
+        omitted.events = omitted.events.max(messages.values().sum());
         let mut messages: Vec<_> = messages.into_iter().collect();
         messages.sort_by_key(|(_, count)| Reverse(*count));
         let mut text = omitted.with_operations();

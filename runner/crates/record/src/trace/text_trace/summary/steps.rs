@@ -52,9 +52,10 @@ impl Summary<'_> {
         let mut answered = BTreeSet::new();
         let is_wanted = |id: &RequestId| trace.offending.contains(id) || is_scripted(trace, *id);
         for (index, block) in self.blocks.range(..self.end).enumerate() {
-            // Only the last attempt before the reply matters. Earlier ones were redirected or lost.
+            // A client may retry many times, so only the last attempt that a node accepted is shown.
             if let Some(id) = receives_request(block).filter(is_wanted)
                 && !answered.contains(&id)
+                && !block.lines.iter().any(is_redirect)
             {
                 steps.insert(id, vec![index]);
             }
@@ -98,6 +99,10 @@ impl Summary<'_> {
 /// Returns the request that a node receives in this step.
 fn receives_request(block: &EventLines) -> Option<RequestId> {
     block.lines[0].request.filter(|_| matches!(block.actor, Some(Endpoint::Seat(_))))
+}
+
+fn is_redirect(line: &TraceLine) -> bool {
+    line.sort == LineKind::Client && line.line_style == LineStyle::Warning
 }
 
 fn is_reply(line: &TraceLine) -> bool {
