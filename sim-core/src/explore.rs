@@ -208,6 +208,13 @@ impl Exploration {
         self
     }
 
+    /// Replaces the expectations of the script with a `ScriptChecker` for the client's results.
+    #[cfg(feature = "serde")]
+    pub(crate) fn with_script_checker(mut self, checker: Box<dyn std::any::Any>) -> Self {
+        self.search.steps.set_script_checker(checker);
+        self
+    }
+
     /// Searches until a violation is found or all states have been visited. `watch` receives progress reports, and can
     /// stop the search.
     ///

@@ -11,6 +11,7 @@ mod operations;
 mod quantity;
 mod renames;
 mod review;
+mod usage;
 
 use std::any::Any;
 use std::hash::Hash;
@@ -141,8 +142,9 @@ pub use self::renames::{NameKind, Rename, Renames};
 #[doc(hidden)]
 pub use self::review::Finding;
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
+pub use self::usage::{RequestUsage, SettingUsage, Usage};
 use crate::check::{ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
-use crate::contract::client::Client;
+use crate::contract::client::{Client, ReplyKind};
 use crate::contract::protocol::{Cluster, MessageKindId, Protocol};
 use crate::environment::adversary::ForgeFn;
 use crate::explore::{Exploration, ExplorationModel};
@@ -169,6 +171,9 @@ pub type InvocationOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Pro
 pub type ResultOf<S> = <<S as Subject>::Client as Client<<S as Subject>::Protocol>>::Told;
 /// The [`OperationTable`] for the clients of `S`.
 pub type OperationsOf<S> = OperationTable<TaskOf<S>, InvocationOf<S>, ResultOf<S>>;
+
+/// The [kinds of reply](Subject::REPLY_KINDS) of `S`.
+pub type ReplyKindsOf<S> = &'static [ReplyKind<ResultOf<S>>];
 
 /// A function that prepares an exhaustive search of the protocol `S`.
 pub type ExploreOf<S> =
@@ -234,6 +239,10 @@ pub trait Subject: 'static {
     const RUNS_PROGRAMS: bool = false;
     /// The operations that clients can request.
     const OPERATIONS: OperationsOf<Self> = OperationTable::NONE;
+    /// The words with which a script can expect any of several replies, such as `committed` for every commit number.
+    const REPLY_KINDS: ReplyKindsOf<Self> = &[];
+    /// The requests, settings and example that `sim list` shows.
+    const USAGE: Usage = Usage::NONE;
     /// Lets the config declare further operations and coverage points.
     #[doc(hidden)]
     const EXTENSION: Option<&'static dyn Extension<ConfigOf<Self>, TaskOf<Self>>> = None;
@@ -244,6 +253,8 @@ pub trait Subject: 'static {
     const SITES: &'static [CoveragePoint] = &[];
     /// The properties that can be checked.
     const PROPERTIES: &'static [Property<Self>];
+    /// The properties that `always: all` leaves out, because they only serve to show what the protocol does not provide.
+    const OPT_IN_PROPERTIES: &'static [&'static str] = &[];
     /// The faults that the protocol tolerates, and the settings and cluster sizes to test. This determines what is
     /// randomised when a scenario uses `swarm: all`.
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY;
@@ -301,7 +312,7 @@ pub trait Subject: 'static {
 
     /// Returns whether a result reports a failure, such as "unavailable" or "aborted". Such a reply shows that a node is
     /// alive, but not that the system works. An answer that a working system may give forever, such as "absent" or
-    /// "sold out", is not a failure.
+    /// "sold out", is not a failure. In a script, a failure does not meet `expect: ok`.
     #[must_use]
     fn is_failure(result: &ResultOf<Self>) -> bool {
         let _ = result;

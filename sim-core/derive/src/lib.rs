@@ -98,6 +98,7 @@ pub fn roles(input: TokenStream) -> TokenStream {
 /// | `flaws` | An enum that derives `Flaws`. | none |
 /// | `fault_model` | A `FaultModel`. | `FaultModel::CRASH_RECOVERY` |
 /// | `fault_model_for` | A function that returns the `FaultModel` of a configured `&Cluster`. | returns `fault_model` |
+/// | `usage` | The `Usage` that `sim list` shows. | the names of the operations and settings |
 /// | `is_failure` | A function that returns whether a `&Reply` reports a failure. | none does |
 /// | `readiness` | A function that returns the `Readiness` of a node. | always ready |
 /// | `data_accesses`, `read_request` | Functions for these methods of `Subject`, with which a run reads its data back. | the workload's |

@@ -14,7 +14,7 @@ use crate::ending::EndingMethod;
 const KEYS: &str = "`name`, `workload`, `guarantees`, `operations`, `always`, `eventually`, \
     `invariants`, `liveness`, `properties`, `messages`, `timers`, `roles`, `points`, `sites`, \
     `flaws`, `fault_model`, `fault_model_for`, `is_failure`, `readiness`, `data_accesses`, \
-    `read_request`, `protocol`, `client` or `explore`";
+    `read_request`, `usage`, `protocol`, `client` or `explore`";
 
 pub(super) fn derive(input: &DeriveInput) -> Result<TokenStream> {
     let DeriveInput { attrs, ident, generics, .. } = input;
@@ -103,6 +103,10 @@ impl Options {
             "sites" => self.constants.push(rows(quote!(SITES), quote!(CoveragePoint))?),
             "flaws" => self.constants.push(rows(quote!(FLAWS), quote!(Flaw))?),
             "operations" => self.constants.push(operations(&expression(key.value()?)?)),
+            "usage" => {
+                let usage = expression(key.value()?)?;
+                self.constants.push(quote!(const USAGE: #subject::Usage = #usage;));
+            }
             "fault_model" => {
                 let model = expression(key.value()?)?;
                 self.constants.push(quote!(const FAULT_MODEL: #subject::FaultModel = #model;));

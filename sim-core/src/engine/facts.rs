@@ -6,7 +6,7 @@ use super::TraceCodec;
 use crate::contract::protocol::{Never, Protocol};
 use crate::subject::{
     CheckerFactory, CoveragePoint, FaultModel, Flaw, MeasurementFn, Renames, StateSummaryWriter,
-    Subject,
+    Subject, Usage,
 };
 
 /// Static metadata about a protocol, including all names that a scenario can use.
@@ -44,6 +44,12 @@ pub struct ProtocolMetadata {
     /// The number of operations that clients use by default. If the scenario specifies no `mix`, clients choose from
     /// the first `usual_operations` entries of `operations`.
     pub usual_operations: usize,
+    /// The names of the [kinds of reply](Subject::REPLY_KINDS).
+    pub reply_kinds: Vec<&'static str>,
+    /// How to write a scenario for the protocol.
+    pub usage: Usage,
+    /// The properties that `always: all` leaves out.
+    pub opt_in_properties: &'static [&'static str],
     /// The protocol's coverage points.
     pub points: &'static [CoveragePoint],
     /// The protocol's [`buggify`](crate::Context::buggify) sites.
@@ -208,6 +214,9 @@ impl ProtocolMetadata {
             roles: S::ROLES,
             operations: S::OPERATIONS.names,
             usual_operations: S::OPERATIONS.usual(),
+            reply_kinds: S::REPLY_KINDS.iter().map(|(name, _)| *name).collect(),
+            usage: S::USAGE,
+            opt_in_properties: S::OPT_IN_PROPERTIES,
             points: S::POINTS,
             sites: S::SITES,
             is_explorable: S::EXPLORE.is_some(),

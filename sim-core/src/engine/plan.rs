@@ -3,7 +3,7 @@
 use std::fmt::{self, Debug};
 use std::rc::Rc;
 
-use crate::contract::client::ScriptedTask;
+use crate::contract::client::{ScriptExpectations, ScriptedTask};
 use crate::contract::decide::SharedDecider;
 use crate::contract::protocol::Cluster;
 use crate::environment::fault::FaultPlan;
@@ -94,6 +94,9 @@ pub struct RunPlan {
     pub swaps_a_reply: bool,
     /// Scripted client tasks that run at fixed times, with their expected results.
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
+    /// If this is not empty and `demands` lists the property `script`, it replaces the expected results in `script`.
+    #[doc(hidden)]
+    pub expectations: ScriptExpectations<ResultId>,
     /// The properties to check. History properties are checked separately after the run, by calling
     /// [`judge`](super::Simulator::judge).
     pub demands: Vec<RequiredProperty>,
@@ -212,6 +215,7 @@ impl RunPlan {
             begins_when_free: false,
             swaps_a_reply: false,
             script: Vec::new(),
+            expectations: ScriptExpectations::new(),
             demands: Vec::new(),
             reply_within: None,
             decider: None,

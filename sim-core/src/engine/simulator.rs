@@ -394,6 +394,10 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
         let traffic = std::mem::take(&mut plan.traffic);
         let (begins_when_free, swaps_a_reply) = (plan.begins_when_free, plan.swaps_a_reply);
         let faults = plan.faults.take();
+        let has_expectations = !plan.expectations.is_empty()
+            && plan.demands.iter().any(|demand| demand.property == builtin::SCRIPT);
+        let script_checker =
+            has_expectations.then(|| self.terms.script_checker(&plan.expectations));
         let setup = self.setup(plan);
         let simulation = match &mut self.simulation {
             Some(simulation) => {
@@ -402,6 +406,9 @@ impl<S: Subject> Simulator for TypedSimulator<'_, S> {
             }
             empty => empty.insert(Simulation::with_plan(setup, faults)),
         };
+        if let Some(checker) = script_checker {
+            simulation.script_checker = checker;
+        }
         simulation.limit(traffic);
         simulation.set_tries_every_node(tries_every_node);
         if let Some(limit) = crash_limit {

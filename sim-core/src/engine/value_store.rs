@@ -7,7 +7,7 @@ use super::drawn::{RequestGeneratorArgs, distinct_requests};
 use super::plan::{ConfigId, ResultId, TaskId};
 use super::simulator::{Simulator, TypedSimulator};
 use crate::check::builtin;
-use crate::contract::client::{ExpectedOutcome, ScriptedTask};
+use crate::contract::client::{ExpectedOutcome, ScriptChecker, ScriptExpectations, ScriptedTask};
 use crate::contract::protocol::{Cluster, Protocol};
 use crate::environment::world::EnvironmentSettings;
 use crate::explore::{Exploration, ExplorationModel, StateSpaceBounds};
@@ -75,6 +75,18 @@ pub trait ValueStore {
     ///
     /// Returns an error if `text` is not a valid result. The error message describes the expected syntax.
     fn result(&mut self, text: &str) -> Result<ResultId, String>;
+    /// Whether a stored result [reports a failure](Subject::is_failure).
+    #[doc(hidden)]
+    fn is_failure(&self, result: ResultId) -> bool {
+        let _ = result;
+        false
+    }
+    /// Returns a stored config, for printing.
+    #[doc(hidden)]
+    fn stored_config(&self, config: ConfigId) -> Option<&dyn std::fmt::Debug> {
+        let _ = config;
+        None
+    }
     /// Parses a task and prints it in canonical form. Returns `None` if the text is invalid.
     fn reprint(&self, text: &str, node: NodeByName<'_>) -> Option<String>;
     /// Returns the protocol's warnings and errors about a cluster's configuration. See [`Subject::review`].
@@ -120,6 +132,16 @@ pub trait ValueStore {
         properties: &[&'static str],
         budget: &StateSpaceBounds,
     ) -> Option<Exploration>;
+    /// Replaces the expected results of an [exploration](Self::exploration). Returns `None` if the store cannot do so.
+    #[doc(hidden)]
+    fn with_expectations(
+        &self,
+        exploration: Exploration,
+        expected: &ScriptExpectations<ResultId>,
+    ) -> Option<Exploration> {
+        let _ = (exploration, expected);
+        None
+    }
     /// Creates a simulator that uses this store to look up the config, task and result IDs in each `RunPlan`.
     fn simulator(&self) -> Box<dyn Simulator + '_>;
 }
@@ -207,6 +229,23 @@ impl<S: Subject> TypedValueStore<S> {
         });
         let task = self.task_of(line.task).clone();
         ScriptedTask { at: line.at, through: line.through, task, expect }
+    }
+
+    pub(super) fn script_checker(
+        &self,
+        expectations: &ScriptExpectations<ResultId>,
+    ) -> ScriptChecker<ResultOf<S>> {
+        let mut expected = ScriptExpectations::new();
+        for (position, expectation) in expectations {
+            expected.insert(*position, expectation.map(|result| self.results[result.0].clone()));
+        }
+        ScriptChecker {
+            expected,
+            is_failure: S::is_failure,
+            is_of_kind: |reply, kind| {
+                S::REPLY_KINDS.iter().any(|(name, matches)| *name == kind && matches(reply))
+            },
+        }
     }
 
     fn parse(&self, text: &str, node: NodeByName<'_>) -> Result<TaskOf<S>, String> {
@@ -357,6 +396,22 @@ where
             }
         }
         Some(begin(model).checking_clients(checkers, properties.contains(&builtin::SCRIPT)))
+    }
+
+    fn with_expectations(
+        &self,
+        exploration: Exploration,
+        expected: &ScriptExpectations<ResultId>,
+    ) -> Option<Exploration> {
+        Some(exploration.with_script_checker(Box::new(self.script_checker(expected))))
+    }
+
+    fn is_failure(&self, result: ResultId) -> bool {
+        S::is_failure(&self.results[result.0])
+    }
+
+    fn stored_config(&self, config: ConfigId) -> Option<&dyn std::fmt::Debug> {
+        Some(self.config_of(config))
     }
 
     fn simulator(&self) -> Box<dyn Simulator + '_> {

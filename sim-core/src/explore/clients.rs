@@ -7,7 +7,7 @@
 use std::fmt::Debug;
 
 use crate::check::{HistoryChecker, builtin};
-use crate::contract::client::ExpectedOutcome;
+use crate::contract::client::{ScriptChecker, ScriptPosition};
 use crate::observe::history::{History, Outcome};
 use crate::values::id::{ClientId, RequestId};
 use crate::values::report::PropertyResult;
@@ -28,12 +28,11 @@ pub(super) enum ClientEvent<O, R> {
     Complete(ClientId, Outcome<R>),
 }
 
-/// A scripted client request, with its start time and expected outcome.
-pub(super) struct ScriptLine<R> {
+/// A scripted client request, with its start time.
+pub(super) struct ScriptLine {
     pub(super) client: ClientId,
     pub(super) at: Time,
     pub(super) task: String,
-    pub(super) expect: Option<ExpectedOutcome<R>>,
 }
 
 /// What the clients have observed so far on one execution path.
@@ -58,7 +57,8 @@ enum ScriptLineStatus {
 
 /// Checks the results that clients receive, and tracks which of those checks the search has actually exercised.
 pub(super) struct ClientChecks<O, R> {
-    script: Vec<ScriptLine<R>>,
+    script: Vec<ScriptLine>,
+    pub(super) script_checker: ScriptChecker<R>,
     checkers: HistoryCheckers<O, R>,
     checks_script: bool,
     /// For each checker, the reason why it could not reach a verdict on some history, or `None` if it always could.
@@ -71,10 +71,18 @@ pub(super) struct ClientChecks<O, R> {
 
 impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
     /// Creates an instance with all checks disabled.
-    pub(super) fn new(script: Vec<ScriptLine<R>>) -> Self {
+    pub(super) fn new(script: Vec<ScriptLine>, script_checker: ScriptChecker<R>) -> Self {
         let compared = vec![false; script.len()];
         let (checkers, undecided) = (Vec::new(), Vec::new());
-        Self { script, checkers, checks_script: false, undecided, has_reply: false, compared }
+        Self {
+            script,
+            script_checker,
+            checkers,
+            checks_script: false,
+            undecided,
+            has_reply: false,
+            compared,
+        }
     }
 
     pub(super) fn enable(&mut self, checkers: HistoryCheckers<O, R>, checks_script: bool) {
@@ -145,10 +153,11 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
             ClientEvent::Complete(client, outcome) => {
                 let Some(index) = running(*client) else { return Ok(()) };
                 observed.lines[index] = ScriptLineStatus::Done;
-                let ScriptLine { task, expect, .. } = &self.script[index];
-                if let Some(expected) = expect.as_ref().filter(|_| !observed.is_reordered) {
+                let task = &self.script[index].task;
+                let expected = self.script_checker.expected.get(&ScriptPosition::Line(index));
+                if let Some(expected) = expected.filter(|_| !observed.is_reordered) {
                     self.compared[index] = true;
-                    if !expected.is_met_by(outcome) {
+                    if !self.script_checker.is_met(expected, outcome) {
                         let message = format!("{task}: expected {expected}, got {outcome}");
                         return Err((builtin::SCRIPT, message));
                     }
@@ -194,11 +203,14 @@ impl<O: Clone + Debug, R: Clone + Debug + PartialEq> ClientChecks<O, R> {
             let no_reply = (!self.has_reply).then(|| "no request is answered in any run".into());
             unchecked.extend(no_reply.or_else(|| undecided.clone()).map(|why| (*property, why)));
         }
-        let needs_result = |line: &ScriptLine<R>| {
-            line.expect.as_ref().is_some_and(|expected| !expected.is_met_by(&Outcome::Unknown))
+        let needs_result = |index: usize| {
+            let expected = self.script_checker.expected.get(&ScriptPosition::Line(index));
+            expected.is_some_and(|expected| !expected.allows_unfinished(true))
         };
-        let mut lines = self.script.iter().zip(&self.compared).filter(|_| self.checks_script);
-        if let Some((line, _)) = lines.find(|(line, compared)| needs_result(line) && !**compared) {
+        let mut lines = self.script.iter().enumerate().filter(|_| self.checks_script);
+        if let Some((_, line)) =
+            lines.find(|&(index, _)| needs_result(index) && !self.compared[index])
+        {
             let reason = format!("`{}` does not complete in any run", line.task);
             unchecked.push((builtin::SCRIPT, reason));
         }

@@ -3,6 +3,8 @@
 //!
 //! Reads are commands too. Each protocol decides whether they may bypass the log.
 
+mod key_words;
+
 use sim_core::check::linearizable::{Model, RegisterAccess};
 
 use crate::machine::StateMachine;
@@ -16,6 +18,7 @@ use crate::client::ReadWriteRequest;
 use crate::operations::below;
 
 /// A key in the store. The first three keys are displayed as `x`, `y` and `z`, and the rest as `k3`, `k4` and so on.
+/// A key that was [parsed](parse_key) from another word is displayed as that word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u32);
 
@@ -295,18 +298,25 @@ pub fn parse_output(text: &str) -> Result<Output, String> {
     }
 }
 
-/// Parses a key: `x`, `y`, `z`, `k3`, `k4` and so on.
+/// Parses a key, which is any word. Random workloads use `x`, `y`, `z`, `k3`, `k4` and so on.
 ///
 /// # Errors
 /// Returns a message that describes the accepted syntax.
 pub fn parse_key(text: &str) -> Result<Key, String> {
+    numbered_key(text).map_or_else(|| key_words::key_of(text), Ok)
+}
+
+/// Parses one of the keys `x`, `y`, `z`, `k3`, `k4` and so on.
+#[doc(hidden)]
+#[must_use]
+pub fn numbered_key(text: &str) -> Option<Key> {
     let number = match text {
         "x" => Some(0),
         "y" => Some(1),
         "z" => Some(2),
         _ => text.strip_prefix('k').and_then(|number| number.parse().ok()).filter(|&k| k > 2),
     };
-    number.map(Key).ok_or_else(|| format!("`{text}` is not a key: write x, y, z, k3, k4, …"))
+    number.map(Key)
 }
 
 /// Parses a value.
@@ -356,7 +366,10 @@ impl fmt::Debug for Key {
             0 => f.write_str("x"),
             1 => f.write_str("y"),
             2 => f.write_str("z"),
-            number => write!(f, "k{number}"),
+            number => match key_words::word_of(*self) {
+                Some(word) => f.write_str(&word),
+                None => write!(f, "k{number}"),
+            },
         }
     }
 }
@@ -425,7 +438,7 @@ mod tests {
     fn parse_errors_name_the_accepted_forms() {
         for (text, hint) in [
             ("put x", "write `put x 1`"),
-            ("put k1 1", "`k1` is not a key"),
+            ("put 7 1", "`7` is not a key"),
             ("put x one", "`one` is not a value"),
         ] {
             let error = parse_command(text).expect_err(text);

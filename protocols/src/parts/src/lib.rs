@@ -39,6 +39,10 @@ pub mod testing;
 pub mod transactions;
 #[doc(hidden)]
 pub mod turns;
+#[doc(hidden)]
+pub mod usage;
 pub mod waiting;
+#[doc(hidden)]
+pub mod weak_stores;
 #[doc(hidden)]
 pub mod words;

@@ -56,7 +56,7 @@ mod tests {
             assert_eq!(written, [access(key, DataEffect::Sets(Value::Number(7)))]);
             assert_eq!(get(&written[0].object), Some(Command::Get { key }));
         }
-        assert_eq!(get(&Value::Name("log".into())), None);
+        assert_eq!(get(&Value::Name("the log".into())), None);
     }
 
     #[test]

@@ -1,6 +1,7 @@
 //! Requests and replies for a cluster with dynamic membership.
 
 use sim_core::check::linearizable::{Model, RegisterAccess};
+use sim_core::client::ReplyKind;
 use sim_core::history::GenericOperation;
 use sim_core::subject::NodeByName;
 
@@ -88,6 +89,11 @@ pub const OPERATIONS: OperationTable<Request<Command>, Request<Command>, Reply<O
         parse_told: |text| kv::parse_output(text).map(Reply::Applied),
         reading: |_, request, reply| reading(request, reply),
     };
+
+/// Lets `done` stand for the reply to an administrative command as well as to a write, because both are printed that way.
+#[doc(hidden)]
+pub const REPLY_KINDS: &[ReplyKind<Reply<Output>>] =
+    &[("done", |reply| matches!(reply.output(), None | Some(Output::Done)))];
 
 fn draw(
     operation: usize,

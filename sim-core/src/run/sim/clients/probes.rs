@@ -10,7 +10,9 @@ use crate::values::time::Duration;
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     /// Drops the tasks that have not started. The script has been checked already, so its expectations lapse too.
     pub(in crate::run::sim) fn stop_clients(&mut self) {
+        self.script_checker.expected.clear();
         for client in &mut self.clients {
+            client.expected = None;
             client.queue.clear();
             client.busy = client.busy.and(Some(None));
         }
@@ -95,6 +97,12 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(crate) fn give_task(&mut self, client: ClientId, task: C::Task) {
         let state = &mut self.clients[client.index()];
         state.tasks += 1;
-        state.queue.push_back(QueuedTask { task, line: None, generated: None, at: None });
+        state.queue.push_back(QueuedTask {
+            task,
+            line: None,
+            expected: None,
+            generated: None,
+            at: None,
+        });
     }
 }

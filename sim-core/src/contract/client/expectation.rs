@@ -1,0 +1,175 @@
+//! What a scenario's script expects of its requests.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use super::{ExpectedOutcome, ScriptedTask};
+use crate::values::id::RequestId;
+use crate::values::outcome::Outcome;
+
+/// The `expect` of a scripted request. Unlike an [`ExpectedOutcome`], it can depend on what a reply means.
+///
+/// ```
+/// use sim_core::client::{Expectation, ExpectedOutcome};
+///
+/// assert!(Expectation::Reply(7).needs_reply());
+/// assert_eq!(Expectation::<u64>::NoReply.to_released(), ExpectedOutcome::NotOk);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Expectation<R> {
+    /// A reply that does not report a failure.
+    Success,
+    /// Any reply.
+    Answered,
+    /// This reply.
+    Reply(R),
+    /// A reply of the [kind](ReplyKind) with this name.
+    Kind(&'static str),
+    /// The request definitely has no effect.
+    Refused,
+    /// The request is sent, but its outcome remains unknown.
+    NoReply,
+    /// The request is refused, or its outcome remains unknown.
+    NotOk,
+}
+
+/// A word that stands for several replies in a script, and the function that recognises them.
+pub type ReplyKind<R> = (&'static str, fn(&R) -> bool);
+
+/// Identifies a scripted request.
+///
+/// ```
+/// use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition};
+///
+/// let expected = ScriptExpectations::from([(ScriptPosition::Line(0), Expectation::Reply(7))]);
+/// assert!(!expected.contains_key(&ScriptPosition::Line(1)));
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ScriptPosition {
+    /// The [`ScriptedTask`] with this index.
+    Line(usize),
+    /// A task of a workload client. The tasks of each client are numbered from 1.
+    Listed(RequestId),
+}
+
+/// The expectations of a script.
+pub type ScriptExpectations<R> = BTreeMap<ScriptPosition, Expectation<R>>;
+
+impl<R> Expectation<R> {
+    /// Whether only a reply can meet the expectation.
+    pub const fn needs_reply(&self) -> bool {
+        !matches!(self, Self::Refused | Self::NoReply | Self::NotOk)
+    }
+
+    /// Returns the strictest [`ExpectedOutcome`] that accepts everything that this expectation accepts.
+    pub fn to_released(&self) -> ExpectedOutcome<R>
+    where
+        R: Clone,
+    {
+        match self {
+            Self::Success | Self::Answered | Self::Kind(_) => ExpectedOutcome::Ok,
+            Self::Reply(reply) => ExpectedOutcome::Value(reply.clone()),
+            Self::Refused => ExpectedOutcome::Refused,
+            Self::NoReply | Self::NotOk => ExpectedOutcome::NotOk,
+        }
+    }
+
+    /// Converts the expected reply, if there is one.
+    pub fn map<T>(self, convert: impl FnOnce(R) -> T) -> Expectation<T> {
+        match self {
+            Self::Success => Expectation::Success,
+            Self::Answered => Expectation::Answered,
+            Self::Reply(reply) => Expectation::Reply(convert(reply)),
+            Self::Kind(name) => Expectation::Kind(name),
+            Self::Refused => Expectation::Refused,
+            Self::NoReply => Expectation::NoReply,
+            Self::NotOk => Expectation::NotOk,
+        }
+    }
+
+    /// Whether a request that has not completed by the end of the run meets the expectation.
+    pub(crate) const fn allows_unfinished(&self, was_sent: bool) -> bool {
+        matches!((self, was_sent), (Self::NotOk, _) | (Self::NoReply, true))
+    }
+}
+
+impl<R: fmt::Debug> fmt::Display for Expectation<R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Success => "ok",
+            Self::Answered => "a reply",
+            Self::Reply(reply) => return write!(f, "{reply:?}"),
+            Self::Kind(name) => name,
+            Self::Refused => "refused",
+            Self::NoReply => "no reply",
+            Self::NotOk => "refused or unknown",
+        })
+    }
+}
+
+/// The expectations of a script, with the protocol's rules for interpreting replies.
+pub(crate) struct ScriptChecker<R> {
+    pub(crate) expected: ScriptExpectations<R>,
+    pub(crate) is_failure: fn(&R) -> bool,
+    pub(crate) is_of_kind: fn(&R, &str) -> bool,
+}
+
+impl<R: Clone + PartialEq> ScriptChecker<R> {
+    /// Creates a checker that knows nothing about the protocol, so that every reply is a success.
+    pub(crate) fn of<T>(script: &[ScriptedTask<T, R>]) -> Self {
+        let mut expected = BTreeMap::new();
+        for (index, line) in script.iter().enumerate() {
+            let expectation = match &line.expect {
+                None => continue,
+                Some(ExpectedOutcome::Ok) => Expectation::Success,
+                Some(ExpectedOutcome::Refused) => Expectation::Refused,
+                Some(ExpectedOutcome::NotOk) => Expectation::NotOk,
+                Some(ExpectedOutcome::Value(reply)) => Expectation::Reply(reply.clone()),
+            };
+            expected.insert(ScriptPosition::Line(index), expectation);
+        }
+        Self { expected, is_failure: |_| false, is_of_kind: |_, _| false }
+    }
+
+    pub(crate) fn is_met(&self, expected: &Expectation<R>, outcome: &Outcome<R>) -> bool {
+        let reply = outcome.result();
+        match expected {
+            Expectation::Success => reply.is_some_and(|reply| !(self.is_failure)(reply)),
+            Expectation::Answered => reply.is_some(),
+            Expectation::Reply(expected) => reply == Some(expected),
+            Expectation::Kind(name) => reply.is_some_and(|reply| (self.is_of_kind)(reply, name)),
+            Expectation::Refused => matches!(outcome, Outcome::Refused),
+            Expectation::NoReply => matches!(outcome, Outcome::Unknown),
+            Expectation::NotOk => reply.is_none(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_expectation_accepts_only_its_outcomes() {
+        let checker = ScriptChecker::<i32> {
+            expected: BTreeMap::new(),
+            is_failure: |reply| *reply < 0,
+            is_of_kind: |reply, _| reply % 2 == 0,
+        };
+        let outcomes = [Outcome::Ok(1), Outcome::Ok(-2), Outcome::Refused, Outcome::Unknown];
+        for (expected, accepted) in [
+            (Expectation::Success, [true, false, false, false]),
+            (Expectation::Answered, [true, true, false, false]),
+            (Expectation::Reply(-2), [false, true, false, false]),
+            (Expectation::Kind("even"), [false, true, false, false]),
+            (Expectation::Refused, [false, false, true, false]),
+            (Expectation::NoReply, [false, false, false, true]),
+            (Expectation::NotOk, [false, false, true, true]),
+        ] {
+            let met = outcomes.each_ref().map(|outcome| checker.is_met(&expected, outcome));
+            assert_eq!(met, accepted, "{expected}");
+        }
+    }
+}
