@@ -69,7 +69,7 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let scenarios = sandbox.ring(&["list", "scenarios"]).assert_code(0).out;
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
     let of_one = sandbox.ring(&["list", "token_ring"]).assert_code(0).out;
-    for part in ["Protocols", "Properties", "Coverage points", "Flaws"] {
+    for part in ["Nodes and roles", "Properties", "Coverage points", "Flaws"] {
         assert!(of_one.contains(&format!("{part} (")), "{part}: {of_one}");
     }
     assert_eq!(

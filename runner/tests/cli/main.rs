@@ -42,6 +42,7 @@ mod round_trips;
 mod sabotage;
 mod scenarios;
 mod schedules;
+mod scripts;
 mod servers;
 mod settings;
 mod shards;

@@ -50,3 +50,11 @@ fn a_shard_with_such_a_retry_merges_and_saves_its_failure() {
     assert_eq!(merged.last_line(), "FAILED: leader_completeness was violated in 1 of 1 run");
     sandbox.sim(&["replay", "results/s/failures/leader_completeness-23.json"]).assert_code(1);
 }
+
+#[test]
+fn ok_still_accepts_a_failure_reply() {
+    let old = replay("ok_accepts_aborted.json", 5, 5).assert_code(1).words();
+    assert!(old.contains("expected committed, got aborted"), "{old}");
+    let new = replay("ok_accepts_aborted.json", 5, 6).words();
+    assert!(new.contains("expected ok, got aborted"), "{new}");
+}

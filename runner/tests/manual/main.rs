@@ -13,6 +13,7 @@ mod stack;
 mod tables;
 #[cfg(unix)]
 mod tutorial;
+mod usage;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -199,6 +199,8 @@ pub struct OperationView<'a> {
     pub error: Option<&'a ErrorReply>,
     /// Whether the result [reports a failure](Subject::is_failure).
     pub reports_failure: bool,
+    /// Whether the script expects an outcome for the operation.
+    pub has_expectation: bool,
 }
 
 impl OperationView<'_> {

@@ -50,6 +50,7 @@ mod rounds;
 mod rules;
 mod scheduler;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -24,6 +24,7 @@ impl Subject for BrachaSubject {
         "all honest nodes deliver the same broadcasts, if fewer than a third are Byzantine";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;

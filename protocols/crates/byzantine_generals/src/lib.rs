@@ -55,6 +55,7 @@ mod signed;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_core::signed::Signed;

@@ -62,6 +62,7 @@ mod statistics;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use std::sync::Arc;

@@ -32,6 +32,7 @@ impl Subject for CacheSubject {
     const ROLES: &'static [&'static str] = &["database", "cache"];
     const OPERATIONS: OperationsOf<Self> =
         OperationTable { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;

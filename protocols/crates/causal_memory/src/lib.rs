@@ -72,6 +72,7 @@ mod siblings;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_causal_store::VersionVector;

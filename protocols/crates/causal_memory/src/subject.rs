@@ -11,6 +11,7 @@ use sim_protocol_parts::kv::{self, Output};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 use sim_protocol_parts::replies::ReplyConsistency;
+use sim_protocol_parts::weak_stores;
 
 use super::consistency::checker_for;
 use super::flaw::Flaw;
@@ -61,6 +62,8 @@ impl Subject for CausalMemorySubject {
             Some(kv::reading(command, output.as_ref()))
         },
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -166,6 +169,15 @@ const PROPERTIES: &[Property<CausalMemorySubject>] = &[
     ),
     Property::goal::<ReplicaConvergence<_>>(),
     Property::invariant::<DurabilityChecker<CausalMemoryNode>>(),
+    weak_stores::linearizability(|| {
+        weak_stores::checker(
+            |request: &Request| match request.command {
+                Command::Store(command) => Some(command),
+                Command::Retire => None,
+            },
+            |result: &OperationResult| result.values.values.clone(),
+        )
+    }),
 ];
 
 #[cfg(test)]

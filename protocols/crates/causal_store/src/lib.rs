@@ -70,6 +70,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod tree;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

@@ -6,6 +6,7 @@ use sim_protocol_parts::early::DurabilityChecker;
 use sim_protocol_parts::kv::{self, Command};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
+use sim_protocol_parts::weak_stores;
 
 use super::convergence::Convergence;
 use super::flaw::Flaw;
@@ -39,6 +40,8 @@ impl Subject for CausalStoreSubject {
         reading: |_, request, result| Some(reading(&request.command, result)),
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -155,6 +158,12 @@ const PROPERTIES: &[Property<CausalStoreSubject>] = &[
     ),
     Property::goal::<Convergence>(),
     Property::invariant::<DurabilityChecker<CausalStore>>(),
+    weak_stores::linearizability(|| {
+        weak_stores::checker(
+            |request: &Request| Some(request.command),
+            |result: &OperationResult| result.values.clone(),
+        )
+    }),
 ];
 
 #[cfg(test)]

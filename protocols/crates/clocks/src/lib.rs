@@ -77,6 +77,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod vector;
 mod wire;
 

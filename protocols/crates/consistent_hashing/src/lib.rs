@@ -39,6 +39,7 @@ mod renames;
 mod ring;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU16, NonZeroUsize};

@@ -31,6 +31,7 @@ impl Subject for ConsistentHashingSubject {
         parse_told: str::parse,
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = &[
         point("added", "a server was added to the ring"),
         point("removed", "a server was removed from the ring"),

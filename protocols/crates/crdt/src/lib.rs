@@ -72,6 +72,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod updating;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::measured::UnhashedMetrics;

@@ -8,6 +8,7 @@ use sim_protocol_parts::kv;
 use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
+use sim_protocol_parts::weak_stores;
 
 use super::flaw::Flaw;
 use super::quantities::{LAWS, QUANTITIES};
@@ -57,6 +58,8 @@ impl Subject for DynamoSubject {
             ClientOperation::Add(_) | ClientOperation::Remove(_) => None,
         },
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -220,6 +223,15 @@ const PROPERTIES: &[Property<DynamoSubject>] = &[
     Property::goal::<NoDeadMembers>(),
     Property::invariant::<DurabilityChecker<DynamoNode>>(),
     Property::invariant::<NoStaleQuorumReplies<DynamoNode>>(),
+    weak_stores::linearizability(|| {
+        weak_stores::checker(
+            |request: &Request| match request.ask {
+                ClientOperation::Command { command, .. } => Some(command),
+                ClientOperation::Add(_) | ClientOperation::Remove(_) => None,
+            },
+            |result: &OperationResult| result.values().unwrap_or_default(),
+        )
+    }),
 ];
 
 #[cfg(test)]
@@ -239,8 +251,7 @@ mod tests {
         for text in ["get x at two", "get x at", "cas x 1 2", "put x at one", ""] {
             assert!(printed(text).is_err_and(|help| help.starts_with("write `put x 1`")), "{text}");
         }
-        let other_key = "`key1` is not a key: write x, y, z, k3, k4, …";
-        assert_eq!(printed("put key1 1 at one"), Err(other_key.into()));
+        assert_eq!(printed("put key1 1 at one"), Ok("put key1 1 at one".into()));
         assert_eq!(
             printed("put x dark"),
             Err("`dark` is not a value: write a whole number".into())

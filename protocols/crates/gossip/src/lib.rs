@@ -68,6 +68,7 @@ mod serving;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::kv::Output;

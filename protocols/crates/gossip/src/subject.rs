@@ -9,6 +9,7 @@ use sim_protocol_parts::operations::{node_after, parse_node};
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::read_back;
 use sim_protocol_parts::replies::ReplyConsistency;
+use sim_protocol_parts::weak_stores;
 
 use super::flaw::Flaw;
 use super::laws::LAWS;
@@ -44,6 +45,8 @@ impl Subject for GossipSubject {
             Request::Add(_) | Request::Remove(_) => None,
         },
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const OPT_IN_PROPERTIES: &'static [&'static str] = weak_stores::OPT_IN;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -131,6 +134,18 @@ const PROPERTIES: &[Property<GossipSubject>] = &[
     Property::goal::<ReplicaConvergence>(),
     Property::goal::<RumourTermination>(),
     Property::invariant::<DurabilityChecker<GossipNode>>(),
+    weak_stores::linearizability(|| {
+        weak_stores::checker(
+            |request: &Request| match request {
+                Request::Command(command) => Some(*command),
+                Request::Add(_) | Request::Remove(_) => None,
+            },
+            |output: &kv::Output| match output {
+                kv::Output::Value(value) => vec![*value],
+                _ => Vec::new(),
+            },
+        )
+    }),
 ];
 
 #[cfg(test)]

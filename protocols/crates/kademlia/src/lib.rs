@@ -62,6 +62,7 @@ mod subject;
 mod table;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

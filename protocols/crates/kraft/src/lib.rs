@@ -54,6 +54,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};

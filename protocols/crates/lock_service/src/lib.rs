@@ -54,6 +54,7 @@ mod subject;
 mod table;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_core::check::Aspect;

@@ -32,6 +32,9 @@ impl Subject for LockServiceSubject {
     const ROLES: &'static [&'static str] =
         &["store", "follower", "pre-candidate", "candidate", "leader"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const REPLY_KINDS: subject::ReplyKindsOf<Self> =
+        &[("held", |reply| matches!(reply, Reply::Held { .. }))];
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY

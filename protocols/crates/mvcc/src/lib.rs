@@ -50,6 +50,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod versions;
 mod wire;
 

@@ -28,6 +28,9 @@ impl Subject for MvccSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["primary", "replica"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const REPLY_KINDS: subject::ReplyKindsOf<Self> =
+        &[("committed", |result| matches!(result, OperationResult::Committed(_)))];
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY

@@ -66,6 +66,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod tree;
+mod usage;
 mod validation;
 mod wallet;
 mod wire;

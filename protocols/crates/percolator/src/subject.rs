@@ -29,7 +29,8 @@ impl Subject for PercolatorSubject {
         "atomic transactions across many nodes, each reading from a single snapshot";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
-    const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS_ON_FRESH_KEYS;
+    const OPERATIONS: OperationsOf<Self> = transactions::OPERATIONS_WITH_SORTED_RESULTS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;

@@ -28,6 +28,7 @@ impl Subject for QueryTasksSubject {
     const ROLES: &'static [&'static str] = &["coordinator", "exchange", "worker"];
     const OPERATIONS: OperationsOf<Self> =
         OperationTable { names: &["sum"], draw, parse, parse_told, ..OperationTable::NONE };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY

@@ -69,6 +69,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

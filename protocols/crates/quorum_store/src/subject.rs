@@ -34,6 +34,7 @@ impl Subject for QuorumStoreSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> =
         OperationTable { names: kv::OPERATIONS.names.split_at(3).0, ..kv::OPERATIONS };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY

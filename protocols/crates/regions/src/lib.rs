@@ -78,6 +78,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod transactions;
+mod usage;
 mod wire;
 
 use sim_core::check::Aspect;

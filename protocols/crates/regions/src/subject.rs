@@ -47,6 +47,7 @@ impl Subject for RegionsSubject {
         parse_told: |text| Ok(Reply { output: parse_output(text)?, version: Version::default() }),
         reading,
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;

@@ -39,6 +39,7 @@ mod renames;
 mod rules;
 mod server;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -1,7 +1,7 @@
 //! Declares the operations, properties and fault model that `registry` scenarios can use.
 
 use sim_protocol_parts::early::{DurabilityChecker, NoMissingTimers};
-use sim_protocol_parts::kv::parse_key;
+use sim_protocol_parts::kv::numbered_key;
 use sim_protocol_parts::prelude::*;
 use sim_protocol_parts::words::parse_word;
 
@@ -28,6 +28,7 @@ impl Subject for RegistrySubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["registry", "service"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -61,7 +62,10 @@ const OPERATIONS: OperationsOf<RegistrySubject> = OperationTable {
         "none" => Ok(ServiceList::default()),
         keys => keys
             .split(',')
-            .map(|key| parse_key(key.trim()))
+            .map(|key| {
+                numbered_key(key.trim())
+                    .ok_or_else(|| "write `none`, or services such as `x` or `x,y`".to_owned())
+            })
             .collect::<Result<_, _>>()
             .map(ServiceList),
     },

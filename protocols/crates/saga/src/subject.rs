@@ -96,6 +96,7 @@ impl Subject for NamedSagaSubject {
         },
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;

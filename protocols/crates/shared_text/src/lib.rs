@@ -66,6 +66,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod text;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

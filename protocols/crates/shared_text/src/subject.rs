@@ -35,6 +35,7 @@ macro_rules! subject {
             const MESSAGES: &'static [&'static str] = Message::NAMES;
             const TIMERS: &'static [&'static str] = Timer::NAMES;
             const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+            const USAGE: subject::Usage = crate::usage::USAGE;
             const POINTS: &'static [CoveragePoint] = POINTS;
             const PROPERTIES: &'static [Property<Self>] = &properties();
             const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;

@@ -57,6 +57,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod views;
 mod wire;
 

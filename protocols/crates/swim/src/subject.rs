@@ -27,6 +27,7 @@ impl Subject for SwimSubject {
          has failed";
     const MESSAGES: &'static [&'static str] = ProbePayload::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;

@@ -60,6 +60,7 @@ mod store;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

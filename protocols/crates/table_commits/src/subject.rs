@@ -30,8 +30,9 @@ impl Subject for TableCommitsSubject {
     const ROLES: &'static [&'static str] = &["catalogue", "store", "engine"];
     const OPERATIONS: OperationsOf<Self> = OperationTable {
         names: transactions::OPERATIONS.names.split_at(2).0,
-        ..transactions::OPERATIONS_ON_FRESH_KEYS
+        ..transactions::OPERATIONS_WITH_SORTED_RESULTS
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = &[MetricDefinition {

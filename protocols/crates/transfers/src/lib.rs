@@ -49,6 +49,7 @@ mod renames;
 mod rules;
 mod shard;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU8, NonZeroU64};

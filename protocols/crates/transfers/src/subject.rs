@@ -33,6 +33,7 @@ impl Subject for TransfersSubject {
         parse_told,
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -170,7 +171,7 @@ mod tests {
         for text in ["done", "insufficient", "70", "70 and 130"] {
             assert_eq!(parse_told(text).map(|value| format!("{value:?}")), Ok(text.into()));
         }
-        for text in ["transfer -1 from x to y", "transfer x y 30", "balance", "audit x and w"] {
+        for text in ["transfer -1 from x to y", "transfer x y 30", "balance", "audit x and 7"] {
             assert!(parse(text).is_err(), "{text}");
         }
         assert!(parse_told("70 and").is_err());

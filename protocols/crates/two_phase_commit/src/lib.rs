@@ -51,6 +51,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -58,6 +58,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 
 use std::num::NonZeroU32;
 

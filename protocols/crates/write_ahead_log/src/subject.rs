@@ -23,6 +23,7 @@ impl Subject for WriteAheadLogSubject {
     const PROMISE: &'static str =
         "confirmed changes survive every crash, on a disk that loses unsynced data";
     const OPERATIONS: OperationsOf<Self> = kv::OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY

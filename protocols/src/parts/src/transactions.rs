@@ -54,6 +54,19 @@ pub const OPERATIONS: OperationTable<Transaction, Transaction, ReadResults> = Op
 pub const OPERATIONS_ON_FRESH_KEYS: OperationTable<Transaction, Transaction, ReadResults> =
     OperationTable { draw: draw_on_fresh_keys, ..OPERATIONS };
 
+/// Like [`OPERATIONS_ON_FRESH_KEYS`], for a protocol whose results are sorted by key. A script can expect them in any
+/// order, because its author cannot know how words are ordered as keys.
+#[doc(hidden)]
+pub const OPERATIONS_WITH_SORTED_RESULTS: OperationTable<Transaction, Transaction, ReadResults> =
+    OperationTable {
+        parse_told: |text| {
+            let mut results = parse_told(text)?;
+            results.0.sort_by_key(|(key, _)| *key);
+            Ok(results)
+        },
+        ..OPERATIONS_ON_FRESH_KEYS
+    };
+
 const REQUESTS_PER_KEY_SET: u32 = 1_000;
 
 /// Creates a checker for an isolation level. `required_order` adds a constraint on the order of transactions, such as

@@ -112,6 +112,12 @@ impl Subject for MaelstromSubject {
     const RENAMES: subject::Renames = renames::RENAMES;
     const PROMISE: &'static str = "your own program, in any language, under Maelstrom's workloads";
     const TIMERS: &'static [&'static str] = &["Wake"];
+    const USAGE: subject::Usage = subject::Usage::NONE
+        .nodes(
+            "Each node runs your program, so the replies depend on its workload. Keys are \
+         numbers. Without a program, the nodes run a built-in solution.",
+        )
+        .example(include_str!("example.yaml"));
     const OPERATIONS: OperationsOf<Self> = Operation::OPERATIONS;
     const ROLES: &'static [&'static str] = published::ROLES;
     const POINTS: &'static [CoveragePoint] = published::POINTS;

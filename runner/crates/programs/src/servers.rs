@@ -51,6 +51,10 @@ impl Subject for RealServerSubject {
         "real servers, such as etcd or PostgreSQL, under Maelstrom's workloads";
     const MESSAGES: &'static [&'static str] = Packet::KINDS;
     const TIMERS: &'static [&'static str] = &["Wake"];
+    const USAGE: sim_core::subject::Usage = sim_core::subject::Usage::NONE.nodes(
+        "Each node runs your server, so the replies depend on its adapter. Keys are \
+         numbers. `sim new --help` lists the starters, which include scenarios.",
+    );
     const OPERATIONS: OperationsOf<Self> = extension::OPERATIONS;
     const EXTENSION: Option<&'static dyn Extension<Config, Operation>> =
         Some(&extension::ServerExtension);

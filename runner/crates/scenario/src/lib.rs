@@ -11,6 +11,7 @@
 
 mod added_entries;
 mod added_names;
+mod bare_config;
 mod built_in;
 mod common_mistakes;
 mod compile;
@@ -58,7 +59,7 @@ use std::ops::Range;
 
 use serde::de::DeserializeOwned;
 use sim_core::chance::Probability;
-use sim_core::client::ScriptedTask;
+use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition, ScriptedTask};
 use sim_core::engine::{
     ConfigId, CrashLimit, ProtocolMetadata, ResultId, TaskId, TypedValueStore, ValueStore,
 };
@@ -75,9 +76,10 @@ use sim_yaml::{Node, Value};
 
 pub use self::added_entries::{AddedScenarioEntry, LISTS};
 pub use self::added_names::warn_of_added_names;
+pub use self::bare_config::{config_keys, parse_config};
 pub use self::built_in::BuiltInScenarios;
 pub use self::compile::published_state::required_point;
-pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles};
+pub use self::compile::{FaultOperandKind, FaultTypeDefinition, InitialRoles, parse_expectation};
 pub use self::config_usage::ConfigUsage;
 pub use self::config_variations::ConfigVariations;
 #[doc(hidden)]
@@ -142,6 +144,8 @@ pub struct CompiledScenario {
     pub script: Vec<ScriptedTask<TaskId, ResultId>>,
     /// The scripted requests of each workload client, in chronological order. Empty if there are none.
     pub asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
+    /// What the requests in `script` and `asks` must return. The `expect` of a line in `script` only approximates this.
+    pub expectations: ScriptExpectations<ResultId>,
     /// The capacity limits of links and nodes.
     pub traffic: TrafficLimits,
     /// If set, every request must be answered within this time, even while faults are active.
@@ -535,6 +539,8 @@ fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
 /// For `swarm: all`, the result holds the preset's ranges, faults and properties. A `Catalogue` makes further choices for
 /// each seed, so it draws different runs from the same scenario.
 ///
+/// A `Scenario` cannot express that a reply must be a success, so its script treats `expect: ok` like `answered`.
+///
 /// # Errors
 ///
 /// Returns all errors in the scenario.
@@ -561,6 +567,15 @@ where
         return Err(
             source.errors(vec![ScenarioDiagnostic::new(what).help("run it through a `Catalogue`")])
         );
+    }
+    let is_supported = |(position, expected): (&ScriptPosition, &Expectation<ResultId>)| {
+        matches!(position, ScriptPosition::Line(_))
+            && !matches!(expected, Expectation::NoReply | Expectation::Kind(_))
+    };
+    if !compiled.expectations.iter().all(is_supported) {
+        let what = "a `Scenario` does not support `no_reply`, `expect` with `by`, or a word that stands for several replies";
+        let help = "write `value` before an exact reply, or run it through a `Catalogue`";
+        return Err(source.errors(vec![ScenarioDiagnostic::new(what).help(help)]));
     }
     Ok(compiled.typed(&terms))
 }

@@ -117,7 +117,12 @@ impl NodeNames {
     /// Returns the ID of the node with the given name, if there is one.
     #[must_use]
     pub fn find(&self, name: &str) -> Option<NodeId> {
-        let position = self.nodes.iter().position(|known| known == name)?;
+        // In a cluster whose names continue with `n26` after `Z`, the lettered nodes can be given by number too.
+        let by_number = || {
+            self.nodes.get(25..=26).filter(|names| names[0] == "Z" && names[1] == "n26")?;
+            (0..26).find(|number| format!("n{number}") == name)
+        };
+        let position = self.nodes.iter().position(|known| known == name).or_else(by_number)?;
         u32::try_from(position).ok().map(NodeId)
     }
 

@@ -2,6 +2,7 @@
 //! scenario file.
 
 mod overview;
+mod usage;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -71,10 +72,14 @@ impl ListFormatter<'_> {
         bail!("unknown list or protocol `{of}`: {help}");
     }
 
-    /// Formats all non-empty lists, each under its heading.
+    /// Formats the protocol's usage, and then all non-empty lists, each under its heading.
     fn all(&self) -> Vec<String> {
-        let mut all = Vec::new();
-        for topic in ListTopic::ALL {
+        let protocol = self.of.and_then(|name| self.catalogue.usage_of(name));
+        let mut all = protocol.map_or_else(Vec::new, |protocol| usage::lines(protocol, self.width));
+        let mut topics = ListTopic::ALL;
+        // These lists are long, and are not needed to write a scenario.
+        topics.sort_by_key(|topic| matches!(topic, ListTopic::Scenarios | ListTopic::Flaws));
+        for topic in topics.into_iter().filter(|topic| *topic != ListTopic::Protocols) {
             let lines = self.lines(topic);
             if !lines.is_empty() {
                 all.extend((!all.is_empty()).then(String::new));
@@ -234,7 +239,14 @@ impl ListFormatter<'_> {
         let built_in = built_in.map(|(name, _)| PathBuf::from(name)).collect();
         let folder = |file: &Path| {
             let below = file.strip_prefix(FOLDER).unwrap_or(file);
-            self.of.is_none_or(|of| below != Path::new(of) && below.starts_with(of))
+            self.of.is_none_or(|of| match below.components().count() {
+                // A scenario outside the protocols' folders belongs to the protocol that it names.
+                1 => self
+                    .catalogue
+                    .read(file)
+                    .is_ok_and(|source| protocol_of(&source, &[of]).is_ok()),
+                _ => below.starts_with(of),
+            })
         };
         [files, built_in].map(|files| files.into_iter().filter(|file| folder(file)).collect())
     }
@@ -337,7 +349,8 @@ type TitledTable = (TableHeadings, Vec<[&'static str; 2]>);
 /// Returns the text to show next to a scenario, and the style to print it in. The text is the scenario's description
 /// or, if the scenario fails to load, the first error.
 fn about(catalogue: &Catalogue, file: &Path) -> (String, Style) {
-    let prepared = catalogue.read(file).and_then(|source| catalogue.prepare(&source));
+    let prepared =
+        catalogue.read(file).and_then(|source| catalogue.prepare(&source.without_warnings()));
     match prepared {
         Ok(scenario) => (first_sentence(scenario.about()), Style::new()),
         Err(errors) => {

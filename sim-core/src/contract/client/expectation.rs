@@ -116,7 +116,7 @@ pub(crate) struct ScriptChecker<R> {
     pub(crate) is_of_kind: fn(&R, &str) -> bool,
 }
 
-impl<R: Clone + PartialEq> ScriptChecker<R> {
+impl<R: Clone + PartialEq + fmt::Debug> ScriptChecker<R> {
     /// Creates a checker that knows nothing about the protocol, so that every reply is a success.
     pub(crate) fn of<T>(script: &[ScriptedTask<T, R>]) -> Self {
         let mut expected = BTreeMap::new();

@@ -14,6 +14,8 @@ pub(crate) struct RequestLog {
     pub(crate) tasks: Vec<Option<u32>>,
     /// The index of each scripted operation, with its line of the script.
     pub(super) lines: Vec<(usize, u32)>,
+    /// The indexes of the operations for which the script expects an outcome, in ascending order.
+    pub(crate) expected: Vec<usize>,
     /// The error reply to each operation. This list ends at the last operation that has one.
     pub(crate) errors: Vec<Option<ErrorReply>>,
 }
@@ -41,6 +43,7 @@ impl RequestLog {
         self.generated = 0;
         self.tasks.clear();
         self.lines.clear();
+        self.expected.clear();
         self.errors.clear();
     }
 }

@@ -86,6 +86,13 @@ impl Catalogue {
         self.protocol_of(source).map_or(Renames::NONE, |entry| entry.facts.renames)
     }
 
+    /// Returns the declarations and parsers of the protocol with this name.
+    #[doc(hidden)]
+    pub fn usage_of(&self, protocol: &str) -> Option<super::usage::ProtocolUsage<'_>> {
+        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol)?;
+        Some(super::usage::ProtocolUsage { facts: &entry.facts, terms: entry.engine.terms() })
+    }
+
     fn protocol_of(&self, source: &ScenarioSource) -> Option<&RegisteredProtocol> {
         let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
         let protocol = sim_scenario::protocol_of(source, &known).ok()?;

@@ -171,7 +171,7 @@ impl<'a> PropertyChecks<'a> {
                 limits.should_continue = should_continue;
                 let evaluate = AssertUnwindSafe(|| match self.scenario.scenario.answered_within {
                     Some(within) if property == builtin::ANSWERED_WITHIN => {
-                        reply_deadline::check(self.scenario, simulation, within)
+                        reply_deadline::check(simulation, within)
                     }
                     _ => simulation.evaluate_within(property, limits),
                 });

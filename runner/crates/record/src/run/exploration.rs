@@ -1,5 +1,6 @@
 //! Prepares the exhaustive search of a small scenario.
 
+use sim_core::client::ScriptPosition;
 use sim_core::engine::{ProtocolMetadata, ValueStore};
 use sim_core::explore::Exploration;
 
@@ -33,6 +34,9 @@ pub(crate) fn exploration(
             "an exhaustive search needs a safety property: list one under `expect.always`".into()
         );
     }
+    if scenario.expectations.keys().any(|position| matches!(position, ScriptPosition::Listed(_))) {
+        return Err("an exhaustive search has no `clients`, so it cannot check the `expect` of a request with `by`: use `through`".into());
+    }
     let world = &scenario.outline.world;
     let cluster = scenario.configs.cluster(world.nodes).with_regions(&world.network.regions.of);
     if let Some(name) = properties.iter().find(|name| terms.is_cluster_invariant(name, &cluster)) {
@@ -43,5 +47,11 @@ pub(crate) fn exploration(
     }
     let exploration = terms.exploration(&cluster, &scenario.script, properties, &bounds.budget);
     let exploration = exploration.expect("the protocol is explorable");
+    let exploration = match scenario.expectations.is_empty() {
+        true => exploration,
+        false => terms
+            .with_expectations(exploration, &scenario.expectations)
+            .ok_or("this protocol's engine cannot check `expect` in an exhaustive search")?,
+    };
     Ok((exploration.with_link_order(scenario.link_order()), bounds.depth.unwrap_or(u32::MAX)))
 }

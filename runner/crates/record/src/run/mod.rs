@@ -35,5 +35,6 @@ pub mod signals;
 pub mod signature;
 mod statistics;
 pub mod stopwatch;
+pub mod usage;
 pub mod variation;
 pub mod watch;

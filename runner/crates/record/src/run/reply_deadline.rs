@@ -5,26 +5,20 @@ use sim_core::history::Outcome;
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
 use sim_core::time::{Duration, Time};
 
-use super::runnable::RunnableScenario;
 use sim_text::durations::length;
 
 /// Checks that every operation in a finished run was answered within the time limit. An unanswered operation is allowed
 /// if its deadline has not passed yet. Scripted operations that specify an expected result are not checked.
-pub(super) fn check(
-    runs: &RunnableScenario,
-    simulation: &dyn Simulator,
-    within: Duration,
-) -> PropertyResult {
+pub(super) fn check(simulation: &dyn Simulator, within: Duration) -> PropertyResult {
     let late = |text| Evidence::new(FailureKind::LateReply, text);
     let end = simulation.now();
     let (mut overdue, mut has_checked, mut is_stuck) = (None, false, false);
     simulation.operations(&mut |operation| {
-        has_checked =
-            has_checked || operation.ended.is_some() && !runs.expects_result_of(operation.id);
+        has_checked = has_checked || operation.ended.is_some() && !operation.has_expectation;
         is_stuck |= operation.ended.is_none() && operation.arrived.as_nanos() < end.as_nanos() / 2;
         if overdue.is_none() {
             overdue = deadline_violation(operation, within, end)
-                .filter(|_| !runs.expects_result_of(operation.id))
+                .filter(|_| !operation.has_expectation)
                 .map(|text| late(text).with_requests([operation.id]));
         }
     });

@@ -6,6 +6,8 @@
 //! 2. Adds the generated scenario, and every decision and event.
 //! 3. Requests that are sent at a fixed rate no longer wait for a busy client.
 //! 4. Changes the behaviour of two Maelstrom operations.
+//! 5. Retrying clients try every node.
+//! 6. In a script, `expect: ok` rejects a reply that reports a failure.
 
 use std::fs;
 use std::path::Path;
@@ -21,7 +23,7 @@ use sim_scenario::ScenarioSource;
 use sim_text::paths::shown;
 
 /// The version of the file format.
-pub const SCHEMA: u32 = 5;
+pub const SCHEMA: u32 = 6;
 
 /// The on-disk format of a saved failure.
 #[derive(Serialize, Deserialize)]
@@ -114,7 +116,7 @@ fn parse(path: &Path, text: &str) -> anyhow::Result<SavedFailure> {
                 image: FileHashes::default(),
             })
         }
-        Some(Some(schema @ 2..=5)) => {
+        Some(Some(schema @ 2..=6)) => {
             let file: SavedFailureFile = serde_json::from_value(value)?;
             let source = |lines: &[String]| {
                 migrated(ScenarioSource::new(path, format!("{}\n", lines.join("\n"))), schema)
@@ -157,6 +159,9 @@ pub(super) fn migrated(mut source: ScenarioSource, schema: u64) -> ScenarioSourc
         source =
             source.with_explicit_removals().with_unlimited_actions().without_trying_every_node();
     }
+    if schema < 6 {
+        source = source.accepting_failure_replies();
+    }
     source
 }
 
@@ -190,15 +195,26 @@ mod tests {
     }
 
     #[test]
+    fn ok_of_earlier_schemas_accepts_any_reply() {
+        let script = |word| {
+            format!(
+                "script: [{{ do: ok, expect: &same {word} }}, {{ expect: *same }}, {{ expect: '{word}' }}, {{ expect: not_ok }}]\n"
+            )
+        };
+        let migrated = |schema| migrated(ScenarioSource::new("x.json", script("ok")), schema).text;
+        assert_eq!([migrated(5), migrated(6)], [script("answered"), script("ok")]);
+    }
+
+    #[test]
     fn invalid_files_are_rejected_with_a_reason() {
         assert!(refused("protocol: raft").starts_with("it is not JSON"));
         assert_eq!(refused("{}"), "it has no `schema`");
         assert_eq!(refused(r#"{ "schema": "x" }"#), "its `schema` is not a number");
-        let newer = "it has schema 99, but this build reads only 1 to 5: use a newer build";
+        let newer = "it has schema 99, but this build reads only 1 to 6: use a newer build";
         assert_eq!(refused(r#"{ "schema": 99 }"#), newer);
         let summary = refused(r#"{ "schema": 1, "properties": [] }"#);
         assert!(summary.contains("failures/"), "{summary}");
-        for schema in [1, 2, 3, 4, 5] {
+        for schema in [1, 2, 3, 4, 5, 6] {
             let missing = refused(&format!(r#"{{ "schema": {schema} }}"#));
             assert!(missing.contains("missing field"), "{missing}");
         }

@@ -185,8 +185,12 @@ impl ShardHeader {
             text: text.clone(),
             overrides: scenario.overrides.clone(),
         };
-        // The last builds that wrote shards of schema 2 wrote saved failures of schema 4.
-        if self.schema < 3 { super::saved_failure::migrated(source, 4) } else { source }
+        // The last builds that wrote shards of schemas 2 and 3 wrote saved failures of schemas 4 and 5.
+        match self.schema {
+            ..=2 => super::saved_failure::migrated(source, 4),
+            3 => super::saved_failure::migrated(source, 5),
+            _ => source,
+        }
     }
 }
 

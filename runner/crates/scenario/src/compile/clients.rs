@@ -4,15 +4,16 @@ use std::collections::BTreeSet;
 
 use std::ops::Range;
 
-use sim_core::client::{ExpectedOutcome, ScriptedTask};
-use sim_core::engine::{ResultId, TaskId, ValueStore};
+use sim_core::client::{Expectation, ScriptExpectations, ScriptPosition, ScriptedTask};
+use sim_core::engine::{ProtocolMetadata, ResultId, TaskId, ValueStore};
 use sim_core::fault::{FaultEffect, FaultOrigin, FaultPlan, PlannedFault};
-use sim_core::id::{ClientId, MachineId, NodeId};
+use sim_core::id::{ClientId, MachineId, NodeId, RequestId};
 use sim_core::time::{Duration, Time};
 use sim_core::units::Rate;
 use sim_core::world::{ClientSettings, EnvironmentSettings, RequestPacing, RunLimits};
 
 use super::diagnostics::{COUNTS_FROM_THE_BEGINNING, Diagnostics, given, section, span};
+use super::outcomes;
 use super::topology::{MAX_CLIENTS, Topology};
 use crate::ScriptedClientRequest;
 use crate::de::{MapEntries, Spanned};
@@ -300,22 +301,27 @@ fn as_weights(
     }
 }
 
-/// The scripted requests that are submitted directly to nodes, in chronological order.
-pub(super) type Script = Vec<ScriptedTask<TaskId, ResultId>>;
-/// The scripted requests of each workload client, in chronological order.
-pub(super) type ClientScripts = Vec<Vec<ScriptedClientRequest<TaskId>>>;
+/// The requests of a script, and their expected results.
+pub(super) struct CompiledScript {
+    /// The requests that are submitted directly to nodes, in chronological order.
+    pub(super) script: Vec<ScriptedTask<TaskId, ResultId>>,
+    /// The requests of each workload client, in chronological order.
+    pub(super) asks: Vec<Vec<ScriptedClientRequest<TaskId>>>,
+    pub(super) expectations: ScriptExpectations<ResultId>,
+    /// The actions that must succeed in some run, which are those without an expected result.
+    pub(super) required_actions: BTreeSet<&'static str>,
+}
 
-/// Reads the requests of the script, and their expected results. Also adds those that are actions to `plan`.
-///
-/// Also returns the actions that must succeed in some run, which are those without an expected result.
+/// Reads the script, and adds the requests that are actions to `plan`.
 pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
+    (topology, facts): (&Topology, &ProtocolMetadata),
     document: &ScenarioDocument,
     end: Time,
     terms: &mut dyn ValueStore,
     plan: &mut FaultPlan,
-) -> (Script, ClientScripts, BTreeSet<&'static str>) {
+) -> CompiledScript {
+    let mut expectations = ScriptExpectations::new();
     let (mut script, mut asks, mut required_actions) = (Vec::new(), Vec::new(), BTreeSet::new());
     if has_client_scripts(document) {
         asks.resize_with(topology.workload as usize, Vec::new);
@@ -327,7 +333,7 @@ pub(super) fn script(
     for UnparsedRequest { sender, at, task, expect } in lines {
         let action = task.and_then(|task| action_name(task, terms));
         let task =
-            task.and_then(|task| parse_operation(diagnostics, (topology, vocabulary), task, terms));
+            task.and_then(|task| parse_operation(diagnostics, (topology, facts), task, terms));
         let (Some(sender), Some(at), Some(task)) = (sender, at, task) else { continue };
         if let Some(name) = action {
             let machine = match sender {
@@ -338,25 +344,24 @@ pub(super) fn script(
             plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
             required_actions.extend(expect.is_none().then_some(name));
         }
-        match sender {
+        let expected = expect.and_then(|at| outcomes::expected(diagnostics, facts, at, terms));
+        let position = match sender {
             RequestSender::AtNode(through) => {
-                let expect = expect.and_then(|at| expected(diagnostics, vocabulary, at, terms));
+                let expect = expected.as_ref().map(Expectation::to_released);
                 script.push(ScriptedTask { at, through, task, expect });
+                ScriptPosition::Line(script.len() - 1)
             }
             RequestSender::Client(client) => {
-                if let Some(expect) = expect {
-                    let what = "`expect` cannot be combined with `by`";
-                    let help = remove("expect").because(
-                        "an expected result can only be specified for a request sent with \
-                         `through`, as in `through: A`",
-                    );
-                    diagnostics.error(&expect.span, what, help);
-                }
-                asks[client.index()].push(ScriptedClientRequest { at, task });
+                let requests = &mut asks[client.index()];
+                requests.push(ScriptedClientRequest { at, task });
+                let number =
+                    u32::try_from(requests.len()).expect("a script has fewer than 2³² lines");
+                ScriptPosition::Listed(RequestId { client, number })
             }
-        }
+        };
+        expectations.extend(expected.map(|expected| (position, expected)));
     }
-    (script, asks, required_actions)
+    CompiledScript { script, asks, expectations, required_actions }
 }
 
 /// Returns the operator's action that a script line names, if any.
@@ -424,12 +429,12 @@ fn scripted<'d>(
 
 fn parse_operation(
     diagnostics: &mut Diagnostics<'_>,
-    (topology, vocabulary): (&Topology, &ProtocolVocabulary),
+    (topology, facts): (&Topology, &ProtocolMetadata),
     at: &Spanned<String>,
     terms: &mut dyn ValueStore,
 ) -> Option<TaskId> {
     let text = at.value.as_deref()?;
-    let what = format!("`{text}` is not a valid operation for protocol `{}`", vocabulary.protocol);
+    let what = format!("`{text}` is not a valid operation for protocol `{}`", facts.name);
     let task = terms.task(text, &|name: &str| topology.find(name));
     task.map_err(|help| diagnostics.error(&at.span, what, SuggestedFix::from_text(&help))).ok()
 }
@@ -457,32 +462,6 @@ fn sender(
             topology.client(diagnostics, &word).map(RequestSender::Client)
         }
         (None, None) => None,
-    }
-}
-
-fn expected(
-    diagnostics: &mut Diagnostics<'_>,
-    vocabulary: &ProtocolVocabulary,
-    at: &Spanned<String>,
-    terms: &mut dyn ValueStore,
-) -> Option<ExpectedOutcome<ResultId>> {
-    let text = at.value.as_deref()?;
-    match text {
-        "ok" => return Some(ExpectedOutcome::Ok),
-        "refused" => return Some(ExpectedOutcome::Refused),
-        "not_ok" => return Some(ExpectedOutcome::NotOk),
-        _ => {}
-    }
-    let Some(value) = text.strip_prefix("value ") else {
-        let what = format!("unknown result `{text}`");
-        let help = did_you_mean(text, ["ok", "refused", "not_ok", "value …"], "The results are");
-        return diagnostics.reject(&at.span, what, help);
-    };
-    let what =
-        format!("`{}` is not a valid result for protocol `{}`", value.trim(), vocabulary.protocol);
-    match terms.result(value.trim()) {
-        Ok(result) => Some(ExpectedOutcome::Value(result)),
-        Err(help) => diagnostics.reject(&at.span, what, SuggestedFix::from_text(&help)),
     }
 }
 

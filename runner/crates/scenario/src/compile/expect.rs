@@ -30,6 +30,7 @@ pub(super) fn expect(
     diagnostics: &mut Diagnostics<'_>,
     document: &ScenarioDocument,
     vocabulary: &ProtocolVocabulary,
+    opt_in: &[&str],
     calm: Option<&FaultFreePhase>,
 ) -> ExpectedProperties {
     let mut expect = ExpectedProperties::default();
@@ -57,7 +58,7 @@ pub(super) fn expect(
             );
         }
     }
-    expect.always = invariants(diagnostics, vocabulary, &spec.always);
+    expect.always = invariants(diagnostics, vocabulary, opt_in, &spec.always);
     expect.sometimes =
         names(diagnostics, vocabulary, &spec.sometimes, "sometimes", &vocabulary.points);
     expect.often = often(diagnostics, vocabulary, &spec.often);
@@ -285,6 +286,7 @@ fn violated(
 fn invariants(
     diagnostics: &mut Diagnostics<'_>,
     vocabulary: &ProtocolVocabulary,
+    opt_in: &[&str],
     list: &OptionalField<OneOrMore<Spanned<String>>>,
 ) -> Vec<&'static str> {
     let entries = section(list).map_or(&[][..], |list| &list.0);
@@ -314,14 +316,16 @@ fn invariants(
             None => find(diagnostics, vocabulary, name, "always", &vocabulary.always),
         });
     }
-    let own =
-        vocabulary.own_invariants().iter().copied().filter(|name| {
-            !ALWAYS_CHECKED.contains(name) && !builtin::EARLY_WARNINGS.contains(name)
-        });
+    let is_opt_in = |name: &str| builtin::EARLY_WARNINGS.contains(&name) || opt_in.contains(&name);
+    let own = vocabulary
+        .own_invariants()
+        .iter()
+        .copied()
+        .filter(|name| !ALWAYS_CHECKED.contains(name) && !is_opt_in(name));
     let mut all: Vec<&str> = own.collect();
     for name in entries {
         let Some(text) = name.value.as_deref().filter(|text| *text != ALL) else { continue };
-        if builtin::EARLY_WARNINGS.contains(&text) || vocabulary.is_ending_property(text) {
+        if is_opt_in(text) || vocabulary.is_ending_property(text) {
             let added = find(diagnostics, vocabulary, name, "always", &vocabulary.always);
             all.extend(added.filter(|added| !all.contains(added)));
             continue;

@@ -110,14 +110,14 @@ fn reply(document: &ScenarioDocument) -> Option<Range<usize>> {
     names.find(|name| name.value.as_deref() == Some(builtin::REPLY)).map(|name| name.span.clone())
 }
 
-/// If a script line expects a successful reply, returns the byte range of its `expect` value and the time of the
+/// If a script line expects a reply, returns the byte range of its `expect` value and the time of the
 /// request.
 fn wants_an_answer(line: &Spanned<ScriptedRequestSpec>) -> Option<(Range<usize>, Time)> {
     let spec = line.value.as_ref()?;
     let expect = spec.expect.as_ref()?;
     let end = expect.value.as_deref()?;
     let at = spec.at.as_ref()?.value?;
-    (end == "ok" || end.starts_with("value ")).then(|| (expect.span.clone(), Time::ZERO + at))
+    super::outcomes::needs_reply(end).then(|| (expect.span.clone(), Time::ZERO + at))
 }
 
 /// Determines whether the planned faults leave `needed` nodes up and connected.

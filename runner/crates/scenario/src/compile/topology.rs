@@ -70,7 +70,7 @@ impl Topology {
             sizes: Vec::new(),
             fewest: 0,
             groups: BTreeMap::new(),
-            clients: clients(document),
+            clients: 0,
             workload: workload(document),
             late: Vec::new(),
             spared: Vec::new(),
@@ -85,6 +85,7 @@ impl Topology {
         let most = drawn.iter().copied().max().unwrap_or(0).max(topology.count);
         topology.names = topology.names.continued(most);
         topology.sizes = if drawn.is_empty() { vec![topology.count] } else { drawn };
+        topology.clients = clients(document, &topology.names);
         topology.add_groups(diagnostics, document);
         topology
     }
@@ -201,7 +202,7 @@ impl Topology {
         for (name, members) in section(&document.groups).map_or(&[][..], |entries| &entries.0) {
             let Some(text) = name.value.as_deref() else { continue };
             check_name(diagnostics, text, &name.span);
-            if self.names.find(text).is_some() {
+            if self.names.iter().any(|node| node == text) {
                 let what = format!("`{text}` is already the name of a node");
                 let help = write(format!("group_{text}"))
                     .because("a group cannot have the same name as a node");
@@ -317,8 +318,7 @@ impl Topology {
 
     /// Looks up a node by name. If the cluster size varies between runs, only nodes that exist in every run are found.
     pub(super) fn find(&self, name: &str) -> Option<NodeId> {
-        let nodes = (0..self.fewest).map(NodeId);
-        nodes.zip(self.names.iter()).find(|(_, known)| *known == name).map(|(node, _)| node)
+        self.names.find(name).filter(|node| node.0 < self.fewest)
     }
 
     /// Resolves a comma-separated list of nodes and clients, and reports duplicates.
@@ -556,10 +556,13 @@ fn workload(document: &ScenarioDocument) -> u32 {
     count.min(MAX_CLIENTS)
 }
 
-fn clients(document: &ScenarioDocument) -> u32 {
+fn clients(document: &ScenarioDocument, names: &NodeNames) -> u32 {
     let lines = section(&document.script).map_or(&[][..], |lines| lines);
     let through: BTreeSet<&String> =
         lines.iter().filter_map(|line| section(&line.value.as_ref()?.through)).collect();
+    // A node of a large cluster has two names, but only one client.
+    let through: BTreeSet<_> =
+        through.into_iter().map(|name| names.find(name).ok_or(name)).collect();
     workload(document).saturating_add(u32::try_from(through.len()).unwrap_or(u32::MAX))
 }
 

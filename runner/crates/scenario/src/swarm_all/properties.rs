@@ -64,6 +64,7 @@ impl DefaultProperties {
                 PropertyKind::EachStep | PropertyKind::History => invariants.push(property.name),
             }
         }
+        invariants.retain(|name| !facts.opt_in_properties.contains(name));
         let undone_by_requests = model.undone_by_requests.clone();
         let mut defaults =
             Self { undone_by_requests, is_explicit, renames: facts.renames, ..Self::default() };

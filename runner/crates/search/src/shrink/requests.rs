@@ -296,6 +296,7 @@ fn with_local_client(
 fn in_order(line: &Node, node: &str) -> Node {
     let text = |key: &str| line.get(key).and_then(Node::text).unwrap_or_default().to_owned();
     let mut moved = as_node(&[("at", text("at")), ("through", node.into()), ("do", text("do"))]);
+    moved.set("expect", line.get("expect").cloned());
     moved.set(PAUSE, line.get(PAUSE).cloned());
     moved
 }
