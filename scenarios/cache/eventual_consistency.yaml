@@ -14,7 +14,7 @@ script:
   - { at: 3000ms, through: A, do: put k10 2, expect: ok }
   - { at: 4000ms, through: B, do: get k10, expect: value 2 }
   - { at: 4000ms, through: C, do: get k10, expect: value 1 }   # stale: the value became 2 a second ago
-  - { at: 5000ms, through: C, do: get k10, expect: not_ok }    # the TTL has expired
+  - { at: 5000ms, through: C, do: get k10, expect: no_reply }    # the TTL has expired
   - { at: 9000ms, through: C, do: get k10, expect: value 2 }
 faults:
   - partition: database,A,B | C

@@ -12,8 +12,8 @@ script:
   - { at: 1500ms, through: C, do: get k10, expect: value 1 }
   - { at: 3000ms, through: A, do: put k10 2, expect: ok }
   - { at: 4000ms, through: B, do: get k10, expect: value 2 }
-  - { at: 4000ms, through: C, do: get k10, expect: not_ok }
-  - { at: 4000ms, through: C, do: put k11 4, expect: not_ok }
+  - { at: 4000ms, through: C, do: get k10, expect: no_reply }
+  - { at: 4000ms, through: C, do: put k11 4, expect: no_reply }
   - { at: 9000ms, through: C, do: get k10, expect: value 2 }
 faults:
   - partition: database,A,B | C

@@ -15,12 +15,12 @@ script:
   - { at: 1500ms, through: C, do: get k11 at quorum, expect: value 1 }
   # 2. A,B | C. At `quorum`, two of three replicas are enough, but one is not.
   - { at: 3000ms, through: A, do: put k13 3 at quorum, expect: ok }
-  - { at: 3000ms, through: C, do: put k14 4 at quorum, expect: not_ok }
+  - { at: 3000ms, through: C, do: put k14 4 at quorum, expect: no_reply }
   # At `one`, both sides accept writes.
   - { at: 4500ms, through: A, do: put x 2 at one, expect: ok }
   - { at: 4500ms, through: C, do: put x 3 at one, expect: ok }
   # 3. B is down too. A must not acknowledge a quorum write, but reads at `one` still work.
-  - { at: 5500ms, through: A, do: put k15 5 at quorum, expect: not_ok }
+  - { at: 5500ms, through: A, do: put k15 5 at quorum, expect: no_reply }
   - { at: 7000ms, through: A, do: get k11 at one, expect: value 1 }
   # 4. All faults have healed. C reads both values and resolves the conflict.
   - { at: 10s, through: A, do: put k16 6 at quorum, expect: ok }

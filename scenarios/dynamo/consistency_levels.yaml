@@ -15,7 +15,7 @@ script:
   - { at: 2s, through: node4, do: get x at all, expect: value 1 }
   - { at: 5s, through: node3, do: put x 2 at quorum, expect: ok }
   - { at: 6s, through: node1, do: get x at one, expect: value 2 }
-  - { at: 6s, through: node2, do: get x at all, expect: not_ok }
+  - { at: 6s, through: node2, do: get x at all, expect: no_reply }
   - { at: 12s, through: node2, do: get x at all, expect: value 2 }
 faults:
   - { crash: node4, at: 4s, until: 9s }

@@ -9,7 +9,7 @@ disk: { fsync: 1ms }
 script:
   - { at: 1s, through: C, do: put x 1 at quorum, expect: ok }
   - { at: 1500ms, through: C, do: get x at quorum, expect: value 1 }
-  - { at: 3s, through: C, do: put x 4 at quorum, expect: not_ok }
+  - { at: 3s, through: C, do: put x 4 at quorum, expect: no_reply }
   - { at: 5s, through: A, do: get x at quorum, expect: value 1 }
   - { at: 11s, through: A, do: get x at quorum, expect: value 4 }
 faults:

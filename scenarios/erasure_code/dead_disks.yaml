@@ -24,15 +24,15 @@ matrix:
       script:
         - { at: 100ms, through: F, do: put x 1, expect: ok }
         - { at: 2s, through: A, do: get x, expect: value 1 }
-        - { at: 3s, through: A, do: put x 2, expect: not_ok }
+        - { at: 3s, through: A, do: put x 2, expect: no_reply }
         - { at: 4s, through: B, do: get x, expect: value 1 }
       expect.eventually: ~
     four:
       faults: [{ crash: 'C,D,E,F', at: 1s, until: 5s }]
       script:
         - { at: 100ms, through: F, do: put x 1, expect: ok }
-        - { at: 2s, through: A, do: get x, expect: not_ok }
-        - { at: 3s, through: A, do: put x 2, expect: not_ok }
+        - { at: 2s, through: A, do: get x, expect: no_reply }
+        - { at: 3s, through: A, do: put x 2, expect: no_reply }
         - { at: 7s, through: B, do: get x, expect: value 1 }
       expect.eventually: ~
 measure: [answered]

@@ -10,7 +10,7 @@ clients: { timeout: 1s, retry: 200ms }
 script:
   - { at: 2s, through: A, do: produce 1, expect: value offset 0 }
   - { at: 4s, through: A, do: produce 2, expect: value offset 1 }
-  - { at: 6s, through: A, do: produce 3, expect: not_ok }
+  - { at: 6s, through: A, do: produce 3, expect: no_reply }
   - { at: 10s, through: B, do: produce 4, expect: value offset 2 }
   - { at: 11s, through: B, do: consume 1, expect: value 2 at 1 }
 faults:

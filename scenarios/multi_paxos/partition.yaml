@@ -16,9 +16,9 @@ script:
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
   # 2. A,B | C: a write through A succeeds, but a write through C must not be acknowledged.
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
-  - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
+  - { at: 3500ms, through: C, do: put k14 4, expect: no_reply }
   # 3. B is down too: A is alone, and must not acknowledge a write.
-  - { at: 6000ms, through: A, do: put k15 5, expect: not_ok }
+  - { at: 6000ms, through: A, do: put k15 5, expect: no_reply }
   # 4. All faults have healed: A accepts writes again, and C has caught up.
   - { at: 10s, through: A, do: put k16 6, expect: ok }
   - { at: 12s, through: C, do: get k13, expect: value 3 }

@@ -6,7 +6,7 @@ nodes: [node0, node1, node2, node3, node4]
 network: { latency: 1ms..10ms }
 disk: { fsync: 1ms }
 script:
-  - { at: 10ms, through: node1, do: propose 1, expect: not_ok }
+  - { at: 10ms, through: node1, do: propose 1, expect: no_reply }
   - { at: 3s, through: node2, do: propose 2, expect: ok }
 faults:
   - { crash: "node0,node3,node4", at: 0s }

@@ -12,7 +12,7 @@ script:
   - { at: 1000ms, through: A, do: put k11 1, expect: ok }
   - { at: 1500ms, through: C, do: get k11, expect: value 1 }
   - { at: 3500ms, through: A, do: put k13 3, expect: ok }
-  - { at: 3500ms, through: C, do: put k14 4, expect: not_ok }
+  - { at: 3500ms, through: C, do: put k14 4, expect: no_reply }
   # With Raft, no node could acknowledge this.
   - { at: 6000ms, through: A, do: put k15 5, expect: ok }
   - { at: 10s, through: A, do: put k16 6, expect: ok }

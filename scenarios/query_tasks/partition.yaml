@@ -10,7 +10,7 @@ clients: { timeout: 1s, retry: 200ms }
 script:
   - { at: 1900ms, through: A, do: sum 100, expect: value 5050 }
   - { at: 4s, through: coordinator, do: sum 100, expect: value 5050 }
-  - { at: 4s, through: C, do: sum 100, expect: not_ok }
+  - { at: 4s, through: C, do: sum 100, expect: no_reply }
   - { at: 9s, through: C, do: sum 100, expect: value 5050 }
 faults:
   - { partition: "coordinator,exchange,A,B | C", at: 2s, until: 8s }

@@ -9,7 +9,7 @@ network: { latency: 1ms..10ms }
 disk: { fsync: 2ms }
 script:
   - { at: 1s, through: A, do: put x 1, expect: ok }
-  - { at: 2s, through: A, do: put x 2, expect: not_ok }
+  - { at: 2s, through: A, do: put x 2, expect: no_reply }
   - { at: 4s, through: A, do: get x, expect: value 2 }
   - { at: 6s, through: B, do: get x, expect: value 2 }
   - { at: 7200ms, through: B, do: get x, expect: value 2 }

@@ -11,7 +11,7 @@ script:
   - { at: 2s, through: A, do: get x, expect: value 100 }
   - { at: 2s, through: C, do: get x, expect: value 100 }
   - { at: 4s, through: A, do: cas x 100 20, expect: value done }
-  - { at: 4s, through: C, do: cas x 100 20, expect: not_ok }
+  - { at: 4s, through: C, do: cas x 100 20, expect: no_reply }
   - { at: 8s, through: C, do: cas x 100 20, expect: value differs }
   - { at: 9s, through: C, do: get x, expect: value 20 }
 faults:

@@ -13,7 +13,7 @@ script:
   - { at: 1s, through: eu, do: put x 1, expect: ok }
   - { at: 2s, through: asia, do: move x asia, expect: ok }
   - { at: 5s, through: asia, do: put x 2, expect: ok }
-  - { at: 7s, through: eu, do: put x 3, expect: not_ok }
+  - { at: 7s, through: eu, do: put x 3, expect: no_reply }
   - { at: 8s, through: asia, do: put x 4, expect: ok }
   - { at: 12s, through: eu, do: get x, expect: value 4 }
 faults:

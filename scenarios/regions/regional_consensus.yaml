@@ -23,7 +23,7 @@ clients: { timeout: 3s, retry: 1s }
 script:
   - { at: 2s, through: eu1, do: put x 1, expect: ok }
   - { at: 8s, through: eu1, do: put x 2, expect: ok }
-  - { at: 8s, through: us1, do: put x 3, expect: not_ok }
+  - { at: 8s, through: us1, do: put x 3, expect: no_reply }
 faults:
   - { partition: "eu1,eu2,eu3 | us1,us2,us3,asia1,asia2,asia3", at: 6s, until: 12s }
 run: { for: 16s, seeds: 0..100 }

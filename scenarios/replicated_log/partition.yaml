@@ -10,8 +10,8 @@ clients: { count: 3, rate: 50/s, timeout: 1s, until: 18s, mix: { produce: 50%, c
 script:
   - { at: 1000ms, through: A, do: produce 1, expect: ok }
   - { at: 3500ms, through: A, do: produce 3, expect: ok }
-  - { at: 3500ms, through: C, do: produce 4, expect: not_ok }
-  - { at: 3500ms, through: C, do: consume, expect: not_ok }
+  - { at: 3500ms, through: C, do: produce 4, expect: no_reply }
+  - { at: 3500ms, through: C, do: consume, expect: no_reply }
   # With Raft, no node could acknowledge this.
   - { at: 6000ms, through: A, do: produce 5, expect: ok }
   - { at: 10s, through: C, do: produce 6, expect: ok }

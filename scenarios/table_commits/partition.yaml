@@ -9,8 +9,8 @@ clients: { timeout: 500ms, retry: 100ms }
 script:
   - { at: 1000ms, through: A, do: append x, expect: "value x []" }
   - { at: 3000ms, through: A, do: append x, expect: ok }
-  - { at: 3000ms, through: B, do: append x, expect: not_ok }
-  - { at: 4000ms, through: B, do: read x, expect: not_ok }
+  - { at: 3000ms, through: B, do: append x, expect: no_reply }
+  - { at: 4000ms, through: B, do: read x, expect: no_reply }
   - { at: 9000ms, through: B, do: read x, expect: ok }
 faults:
   - partition: catalogue,store,A | B

@@ -12,7 +12,7 @@ network:
 disk: { fsync: 1ms }
 clients: { timeout: 3s, retry: 1s }
 script:
-  - { at: 6s, through: asia, do: transfer 80 from z to k5, expect: not_ok }
+  - { at: 6s, through: asia, do: transfer 80 from z to k5, expect: no_reply }
   - { at: 8s, through: eu, do: transfer 80 from z to x, expect: value done }
   - { at: 13s, through: asia, do: audit x and z, expect: value 180 and 20 }
 faults:

@@ -8,7 +8,7 @@ network: { latency: 8ms..12ms }
 disk: { fsync: 2ms }
 script:
   - { at: 1s, through: A, do: "transaction B,C", expect: value committed }
-  - { at: 2s, through: A, do: "transaction B,C", expect: not_ok }
+  - { at: 2s, through: A, do: "transaction B,C", expect: no_reply }
   - { at: 6s, through: A, do: "transaction B,C", expect: value committed }
 faults:
   - crash: A            # the votes are in flight
