@@ -27,10 +27,10 @@ fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
     assert_eq!(browser.texts("#in-force b"), json!(["partition C | A,B"]));
     assert_eq!(browser.number("document.querySelectorAll('#network .cut').length"), 2.0);
     assert_eq!(
-        browser.texts(".logs tr:nth-child(2) .entry"),
+        browser.texts("#logs tr:nth-child(2) .entry"),
         json!(["1no-op", "2no-op", "2put z 1"])
     );
-    assert_eq!(browser.texts(".logs tr:nth-child(4) .entry"), json!(["1no-op"]));
+    assert_eq!(browser.texts("#logs tr:nth-child(4) .entry"), json!(["1no-op"]));
     browser.click_on(".node-card:nth-child(3)");
     assert!(browser.text("document.getElementById('whole-state').innerText").contains("applied"));
 
@@ -42,7 +42,7 @@ fn it_shows_roles_timers_cut_links_and_logs_that_diverge() {
     assert!(
         browser.text("document.getElementById('logs').innerText").contains("They diverge at index")
     );
-    assert!(browser.number("document.querySelectorAll('.entry.conflict').length") >= 2.0);
+    assert!(browser.number("document.querySelectorAll('#logs .entry.conflict').length") >= 2.0);
     assert_eq!(browser.errors(), [""; 0]);
 }
 
@@ -83,10 +83,13 @@ fn it_plays_pauses_and_steps_in_both_directions() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_protocol_without_highlights_is_shown_from_its_printed_state() {
     let page = HtmlPage::of(&["multi_paxos/partition", "--seed", "0", "--until", "1s"]);
-    let mut browser = at(&page, 1_000);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    // Every built-in protocol has highlights, so they are removed from the run.
+    browser.eval("page.run.changed = page.run.changed.map(all => all.filter((_, at) => !isHighlight(page.run.text(all[at & ~1]))))");
+    browser.eval("page.open('cluster', 1e9)");
     let fields = browser.texts(".node-card:nth-child(2) dt").to_string();
     assert!(fields.contains("promised") && fields.contains("chosen"), "{fields}");
-    assert!(browser.number("document.querySelectorAll('.logs .entry').length") > 3.0);
+    assert!(browser.number("document.querySelectorAll('#logs .entry').length") > 3.0);
     let items = r#"listItems('[a, (b, c), "d, \\"e", {f: [1, 2]}]')"#;
     assert_eq!(browser.eval(items), json!(["a", "(b, c)", r#""d, \"e""#, "{f: [1, 2]}"]));
     assert_eq!(browser.errors(), [""; 0]);

@@ -7,6 +7,7 @@ mod overview;
 mod pictures;
 mod play;
 mod report;
+mod shapes;
 mod site;
 
 use std::path::{Path, PathBuf};
@@ -74,6 +75,14 @@ impl HtmlPage {
     }
 }
 
+/// Opens the timeline of a failing run, and follows the overview's link to the sequence diagram.
+fn at_violation(page: &HtmlPage) -> Chromium {
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    browser.click_on(".lead > p .link");
+    browser.settle();
+    browser
+}
+
 /// Returns the position in the browser window at which an event is drawn. `event` is a JavaScript expression that gives
 /// the event's index.
 fn position_of(browser: &mut Chromium, event: &str) -> (f64, f64) {
@@ -103,9 +112,9 @@ const ONE_AT_A_TIME: [&str; 2] = ["--set", "clients.queue=true"];
 
 #[test]
 #[ignore = "needs Chromium: `.ci/run browser`"]
-fn the_page_opens_at_the_violation_without_errors() {
+fn the_overview_leads_to_the_violation_without_errors() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     assert_eq!(browser.text("document.querySelector('.badge').textContent"), "violated");
     assert_eq!(browser.text("document.querySelector('.property').textContent"), "linearizable");
     let text = browser.text("page.painter.caption(page.view.selected)");
@@ -124,7 +133,7 @@ fn the_page_opens_at_the_violation_without_errors() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn arrow_keys_step_through_the_run_and_along_a_lane() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     let chosen = browser.number("page.view.selected");
     browser.key("ArrowUp");
     assert_eq!(browser.number("page.view.selected"), chosen - 1.0);
@@ -151,7 +160,7 @@ fn arrow_keys_step_through_the_run_and_along_a_lane() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn kinds_nodes_and_requests_are_filtered() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     let all = browser.number("page.view.rows.length");
     let of_kind = "[...page.view.rows].filter(id => page.run.received(id) >= 0 \
                    && page.run.kindOf(page.run.received(id)) === 'AppendEntries').length";
@@ -187,7 +196,7 @@ fn kinds_nodes_and_requests_are_filtered() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn hovering_shows_the_message_and_the_state() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     assert!(browser.is("page.tip.hidden"));
     let append = first(
         &mut browser,
@@ -222,7 +231,7 @@ fn hovering_shows_the_message_and_the_state() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_click_highlights_the_causal_past_and_future() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     let vote = first(
         &mut browser,
         "page.run.received(id) >= 0 && page.run.kindOf(page.run.received(id)) === 'Vote'",
@@ -283,7 +292,7 @@ fn it_zooms_where_the_pointer_is_and_scrolls() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn the_history_marks_conflicting_operations() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     browser.click_on("#tab-history");
     let blamed = browser
         .eval("[...document.querySelectorAll('.blamed')].map(it => it.cells[0].textContent)");
@@ -322,7 +331,7 @@ fn an_explanation_links_to_events_of_the_run() {
         red[1].as_u64().expect("the value is a number"),
     );
     assert!(after > before + 10, "{red}");
-    assert!(browser.is("page.run.texts.includes('@field term')"), "it has the highlights too");
+    assert!(browser.is("page.run.texts.includes('@number term')"), "it has the highlights too");
     browser.click_on(".shares .lost .link");
     assert!(browser.is("page.view.selected === page.run.lostBetween()[1]"));
     browser.click_on("#tab-why");
@@ -335,7 +344,7 @@ fn an_explanation_links_to_events_of_the_run() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_forged_message_is_marked_and_shows_the_original() {
     let page = HtmlPage::of(&["scenarios/bracha/flaws/echo_by_majority.yaml", "--seed", "0"]);
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     let lies =
         "[...page.run.message.lies.keys()].map(it => page.words.place(page.run.message.to[it]))";
     assert_eq!(browser.eval(lies), serde_json::json!(["C", "C"]), "D lies to C alone");
@@ -349,7 +358,7 @@ fn a_forged_message_is_marked_and_shows_the_original() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn dark_mode_is_supported() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     let light = "getComputedStyle(document.body).backgroundColor.match(/\\d+/g).slice(0, 3).reduce((sum, it) => sum + +it, 0)";
     assert!(browser.number(light) > 600.0);
     browser.prefers("dark");
@@ -379,7 +388,7 @@ fn on_a_phone_nothing_overflows_and_a_tap_selects() {
         browser.size(390, 844, true);
         browser.go(&page.file);
         let out = "[...document.querySelectorAll('body *')].filter(it => it.getBoundingClientRect().right > 391 \
-                   && !it.closest('#kinds, .lane, #body, #logs, #flying')).map(it => it.outerHTML.slice(0, 80))";
+                   && !it.closest('#kinds, .lane, #body, #logs, #flying, .scrolls')).map(it => it.outerHTML.slice(0, 80))";
         for view in ["overview", "cluster", "sequence"] {
             browser.click_on(&format!("#show-{view}"));
             assert_eq!(browser.number("document.documentElement.scrollWidth"), 390.0, "{view}");
@@ -443,7 +452,7 @@ fn a_hundred_thousand_events_are_not_too_many() {
 #[ignore = "needs Chromium: `.ci/run browser`"]
 fn a_printout_has_the_diagram_and_the_text() {
     let page = HtmlPage::stale_read();
-    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let mut browser = at_violation(&page);
     browser.eval("addEventListener('beforeprint', () => { window.seen = { \
         width: document.querySelector('#print img').width, text: document.getElementById('print').textContent }; })");
     let top = browser.number("page.view.top");

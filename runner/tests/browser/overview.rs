@@ -36,7 +36,7 @@ fn the_overview_explains_outages_and_links_to_them() {
     assert_eq!(browser.texts(".band"), json!(["partition A,B | C"]));
     assert_eq!(browser.texts(".track-name"), json!(["A", "B", "C"]));
     assert!(browser.is("document.querySelector('.roles .down').title === 'B: down from 5s to 8s'"));
-    assert_eq!(browser.number("document.querySelectorAll('#tracks canvas').length"), 3.0);
+    assert_eq!(browser.number("document.querySelectorAll('#tracks canvas').length"), 4.0);
     // The charts and the per-node bars must line up horizontally, because they share a time axis.
     assert!(browser.is(
         "[...document.querySelectorAll('.u-over, .track')].map(it => it.getBoundingClientRect()) \
@@ -75,7 +75,7 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // This scenario runs for twelve seconds, but its clients stop sending requests after five.
     let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
-    assert_eq!(browser.texts(".outages h2"), json!(["No outage"]));
+    assert_eq!(browser.texts(".outages"), json!(["No outage: clients kept receiving replies."]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
     browser.key("2");
     browser.key("End");
@@ -102,5 +102,45 @@ fn every_fault_of_a_swarm_run_is_in_a_track_and_no_labels_collide() {
     let bottom =
         "[...document.querySelectorAll('.node-track')].pop().getBoundingClientRect().bottom";
     assert!(browser.number(bottom) < 800.0, "all tracks are on the first screen");
+    assert_eq!(browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn a_scripted_run_leads_with_its_violation_and_does_not_mention_outages() {
+    let page = HtmlPage::of(&["double-spend", "--seed", "757"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert_eq!(browser.view(), "Overview");
+    assert!(browser.is("document.querySelector('.lead h2').innerText.startsWith('shipped_goods_stay_paid was violated')"));
+    assert!(browser.is("!document.getElementById('overview').innerText.includes('outage')"));
+    assert_eq!(browser.texts(".point b"), json!(["payment_reversed"]));
+    assert_eq!(browser.texts(".moment"), json!(["violation"]));
+    assert!(browser.is("document.querySelector('.roles .attacks').title.startsWith('POOL')"));
+    assert!(browser.is("/^0(\\d+min){3,}$/.test(document.querySelector('.ruler').textContent)"));
+    assert_eq!(browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn byzantine_nodes_are_named_and_coloured() {
+    let page = HtmlPage::of(&["pbft/too_many_byzantine", "--seed", "0"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert_eq!(browser.texts(".roles:has(.attacks) .track-name"), json!(["A", "D"]));
+    assert!(
+        browser.is(
+            "document.querySelector('.forgeries').innerText.startsWith('Byzantine A, D forged')"
+        )
+    );
+    assert_eq!(browser.errors(), [""; 0]);
+}
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_idle_part_of_a_run_is_shown_on_request() {
+    let page = HtmlPage::of(&["paxos/duelling_proposers", "--seed", "0"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    assert!(browser.is("page.views.overview.times[1] < 2e9"));
+    browser.click_on(".range .link");
+    assert!(browser.is("page.views.overview.times[1] >= 4e9"));
     assert_eq!(browser.errors(), [""; 0]);
 }

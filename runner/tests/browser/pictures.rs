@@ -20,6 +20,8 @@ struct ScreenshotSpec {
     verdict: &'static str,
 }
 
+const SEQUENCE: &str = "page.views.show('sequence')";
+
 const SCREENSHOTS: [ScreenshotSpec; 10] = [
     ScreenshotSpec {
         name: "overview",
@@ -60,28 +62,28 @@ const SCREENSHOTS: [ScreenshotSpec; 10] = [
         name: "stale_read",
         page: &["replay", "scenarios/raft/flaws/no_read_index.yaml", "--seed", "0"],
         height: 700,
-        then: "",
+        then: SEQUENCE,
         verdict: "violated",
     },
     ScreenshotSpec {
         name: "figure_8",
         page: &["replay", "scenarios/raft/flaws/commits_old_terms.yaml", "--seed", "0"],
         height: 1_000,
-        then: "",
+        then: SEQUENCE,
         verdict: "violated",
     },
     ScreenshotSpec {
         name: "two_liars",
         page: &["replay", "scenarios/bracha/two_byzantine_nodes.yaml", "--seed", "0"],
         height: 800,
-        then: "",
+        then: SEQUENCE,
         verdict: "violated",
     },
     ScreenshotSpec {
         name: "equivocation",
         page: &["replay", "scenarios/pbft/too_many_byzantine.yaml", "--seed", "0"],
         height: 940,
-        then: "",
+        then: SEQUENCE,
         verdict: "violated",
     },
     ScreenshotSpec {

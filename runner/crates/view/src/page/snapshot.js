@@ -26,7 +26,6 @@ function snapshotElements(page, { instant, reason }, width) {
   const { run } = page;
   const places = run.nodes.length > SNAPSHOT_NODES ? groupsOf(instant).slice(0, SNAPSHOT_NODES).map((group) => group.places[0]) : run.nodes;
   const faults = instant.bands().map((band) => ({ text: faultText(run, band) }));
-  const logsDiverge = conflictsOf(places.flatMap((place) => logOf(instant.nodes[place].parts) ?? [])).length > 0;
   const row = (/** @type {number} */ place) => make("tr", {}, nodeHeader(instant, place, "row"),
     make("td", {}, ...instant.keyFields(place).map(([name, value]) => make("p", { title: value }, make("i", {}, name + " "), value))));
   return [
@@ -34,7 +33,7 @@ function snapshotElements(page, { instant, reason }, width) {
     make("p", {}, ...(faults.length ? ["During ", ...faultNames(faults), ". "] : []), button("See the cluster", () => page.open("cluster", instant.time), { className: "link" })),
     ...page.ring.elements(instant),
     ...keyTable(instant, places, SNAPSHOT_ROWS),
-    ...(logsDiverge ? [make("div", { className: "scrolls" }, ...logTable(instant, places, width))] : []),
+    make("div", { className: "scrolls" }, ...logTable(instant, places, width)),
     trackHeading(places.length < run.nodes.length ? `State of ${places.length} of the ${run.nodes.length} nodes` : "State"),
     make("table", { className: "by-node node-fields" }, ...places.map(row)),
   ];

@@ -32,7 +32,7 @@ class Summary {
     if (run.violation === null || run.verdict !== "violated") return [make("h2", {}, run.property + " could not be checked"), says];
     const { promise, flaw } = run.about;
     const look = button("See the events that led to it", () => {
-      page.choose(run.opens, false);
+      if (page.view.selected !== run.opens) page.choose(run.opens, false);
       page.panel.open = "why";
       page.panel.draw();
       page.views.show("sequence");
