@@ -144,3 +144,13 @@ fn the_idle_part_of_a_run_is_shown_on_request() {
     assert!(browser.is("page.views.overview.times[1] >= 4e9"));
     assert_eq!(browser.errors(), [""; 0]);
 }
+
+#[test]
+#[ignore = "needs Chromium: `.ci/run browser`"]
+fn the_pause_between_the_load_and_the_ending_is_not_an_outage() {
+    // The clients stop at 4s, and the ending begins at 8s. The only outage is the first view change.
+    let page = HtmlPage::of(&["pbft/equivocating_primary", "--seed", "0"]);
+    let mut browser = Chromium::open(&page.file, 1280, 800);
+    let are_early = browser.eval("page.views.overview.service.outages.map(it => it.end < 1e9)");
+    assert_eq!(are_early, json!([true]));
+}

@@ -26,7 +26,7 @@ const SCREENSHOTS: [ScreenshotSpec; 10] = [
     ScreenshotSpec {
         name: "overview",
         page: &["replay", "partition", "--seed", "0"],
-        height: 660,
+        height: 850,
         then: "",
         verdict: "passed",
     },
@@ -89,7 +89,7 @@ const SCREENSHOTS: [ScreenshotSpec; 10] = [
     ScreenshotSpec {
         name: "double_spend",
         page: &["replay", "scenarios/double-spend.yaml", "--seed", "757"],
-        height: 1_064,
+        height: 880,
         then: "",
         verdict: "violated",
     },

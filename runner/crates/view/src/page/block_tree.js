@@ -34,9 +34,10 @@ class BlockTree {
       const tip = this.tips[action.place], wasIncluded = (firstBlocks.get(action.transaction)?.published ?? Infinity) <= action.event;
       return { ...action, isReversed: wasIncluded && tip !== undefined && !included.get(tip)?.has(action.transaction) };
     });
-    const atRisk = actions.filter(({ isReversed, transaction }) => isReversed || inConflict.has(transaction));
+    const reversed = actions.filter(({ isReversed }) => isReversed);
+    const atRisk = reversed.length ? reversed : actions.filter(({ transaction }) => inConflict.has(transaction));
     /** The actions to display: those that are reversed or may be, or else the latest. */
-    this.actions = (atRisk.length ? atRisk.sort((a, b) => +a.isReversed - +b.isReversed) : actions).slice(-MOST_FOLLOWED);
+    this.actions = (atRisk.length ? atRisk : actions).slice(-MOST_FOLLOWED);
     const acted = this.actions.map(({ transaction }) => transaction);
     const rivals = atRisk.length ? conflicts.filter((texts) => acted.some((text) => texts.has(text))) : conflicts.slice(-MOST_FOLLOWED);
     /** The transactions that are displayed by name. */
@@ -49,7 +50,7 @@ class BlockTree {
     const all = branchesOf(this.blocks), branches = this.chooseBranches(all);
     const columns = this.chooseColumns(branches, width);
     const columnOf = (/** @type {Block} */ { height }) => 1 + columns.findIndex(({ last }) => last >= height);
-    const sizes = columns.map(({ isFold }) => (isFold ? FOLD_WIDTH + "px" : "minmax(112px, 250px)"));
+    const sizes = columns.map(({ isFold }) => (isFold ? FOLD_WIDTH + "px" : "minmax(112px, 300px)"));
     const grid = make("div", { className: "block-tree", style: "grid-template-columns: " + sizes.join(" ") });
     branches.forEach((branch, index) => {
       const [first] = branch, row = 2 * index + 2;

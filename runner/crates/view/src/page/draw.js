@@ -31,7 +31,7 @@ class Painter {
     const hues = new Map();
     for (const { role } of this.run.turns.flatMap((turns, place) => turns.filter(({ id }) => !(this.run.attackers.get(place)?.event <= id))).sort((a, b) => a.id - b.id)) {
       const name = this.run.text(role);
-      if (!name || name === "down" || role === this.run.plainRole || hues.has(name)) continue;
+      if (roleName(name) === "up" || name === "down" || role === this.run.plainRole || hues.has(name)) continue;
       hues.set(name, ROLE_HUES[hues.size % ROLE_HUES.length]);
     }
     return hues;

@@ -94,8 +94,8 @@ class NodeTracks {
       const attacks = period.start >= turned && period.role !== "down" && period.role !== "paused";
       const label = attacks ? `${period.role} (${attacker?.label})` : period.role, position = overview.covering(period);
       const title = `${name}: ${label} from ${rough(period.start)} to ${rough(period.end)}`;
-      const fits = !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * label.length + 10;
-      return make("div", { ...(attacks ? attackerStyle(position) : this.roleStyle(period.role, position)), title }, fits ? label : "");
+      const fits = (/** @type {string} */ text) => !isThin && width * (overview.share(period.end) - overview.share(period.start)) > 6.6 * text.length + 10;
+      return make("div", { ...(attacks ? attackerStyle(position) : this.roleStyle(period.role, position)), title }, [label, period.role].find(fits));
     });
     return make("div", { className: isThin ? "track roles thin" : "track roles" }, isThin ? null : make("span", { className: "track-name" }, name), ...segments);
   }

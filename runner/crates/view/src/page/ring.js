@@ -36,12 +36,12 @@ class RingHistory {
     return changes.length ? changes.join(" and ") + " the ring" : "Tokens moved on the ring";
   }
 
-  /** The last event of the change that gave the ring the most owners, by which time its keys have had the longest to move. */
+  /** An event halfway between the change that gave the ring the most owners and the next one, when neither is likely to be in progress. */
   eventAfterChange() {
     const { versions, run } = this;
     if (versions.length < 2) return null;
     const largest = versions.reduce((best, { owners }, index) => (index && owners.size > versions[best].owners.size ? index : best), 1);
-    return (versions[largest + 1]?.event ?? run.count) - 1;
+    return (versions[largest].event + (versions[largest + 1]?.event ?? run.count)) >> 1;
   }
 
   /** @param {string} owner */

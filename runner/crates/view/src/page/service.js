@@ -82,7 +82,8 @@ class Service {
       let start = period.start;
       for (; next < replies.length && replies[next] <= period.end; next++) {
         if (replies[next] - start > this.patience) outages.push({ start, end: replies[next] });
-        start = replies[next];
+        // A straggler's reply may precede the period, and no client was waiting in between.
+        start = Math.max(start, replies[next]);
       }
       if (period.end - start > this.patience) outages.push({ start, end: period.end });
     }

@@ -94,9 +94,10 @@ class Summary {
     const forged = [...lies.keys()];
     if (!forged.length) return [];
     const first = forged.find((id) => run.text(lies.get(id))) ?? forged[0], honest = run.text(lies.get(first));
+    const role = roleName(run.text(run.role[run.message.sent[first]]));
     return [make("p", { className: "forgeries" },
       make("b", { className: "attacker" }, `Byzantine ${nodeNames(run, forged.map((id) => from[id]))} forged ${counted(forged.length, "message")}. `),
-      `For example, ${words.place(from[first])} sent ${words.place(to[first])} `, make("code", {}, run.text(text[first])),
+      `For example, ${role === "up" ? "" : role + " "}${words.place(from[first])} sent ${words.place(to[first])} `, make("code", {}, run.text(text[first])),
       ...(honest ? [" instead of ", make("code", {}, honest)] : []), ".")];
   }
 
