@@ -5,12 +5,11 @@ use serde_json::json;
 use super::HtmlPage;
 use super::chromium::Chromium;
 
-/// Returns the window coordinates of the point that represents `seconds` on the overview's time axis. Assumes that the
-/// run lasts 20 seconds.
+/// Returns the window coordinates of the point that represents `seconds` on the overview's time axis.
 fn position_of(browser: &mut Chromium, seconds: f64) -> (f64, f64) {
     let at = browser.eval(&format!(
         "(() => {{ const box = document.querySelector('.overlay').getBoundingClientRect(); \
-         return [box.x + box.width * {seconds} / 20, box.y + 150]; }})()"
+         return [box.x + box.width * {seconds}e9 / page.run.until, box.y + 150]; }})()"
     ));
     (at[0].as_f64().expect("the value is a number"), at[1].as_f64().expect("the value is a number"))
 }
@@ -65,7 +64,8 @@ fn the_overview_explains_outages_and_links_to_them() {
     for key in ["Home", "ArrowRight", "ArrowRight", "Enter"] {
         browser.key(key);
     }
-    assert_eq!((browser.view().as_str(), browser.number("page.now")), ("Sequence diagram", 4e8));
+    assert_eq!(browser.view(), "Sequence diagram");
+    assert!(browser.is("page.now === 2 * Math.round(page.run.until / 100)"));
     assert_eq!(browser.errors(), [""; 0]);
 }
 
@@ -75,7 +75,7 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     // This scenario runs for twelve seconds, but its clients stop sending requests after five.
     let page = HtmlPage::of(&["gossip/rumours", "--seed", "0"]);
     let mut browser = Chromium::open(&page.file, 1280, 800);
-    assert_eq!(browser.texts(".outages"), json!(["No outage: clients kept receiving replies."]));
+    assert_eq!(browser.texts(".outages"), json!(["Clients kept receiving replies."]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
     browser.key("2");
     browser.key("End");

@@ -26,7 +26,7 @@ const SCREENSHOTS: [ScreenshotSpec; 10] = [
     ScreenshotSpec {
         name: "overview",
         page: &["replay", "partition", "--seed", "0"],
-        height: 850,
+        height: 816,
         then: "",
         verdict: "passed",
     },

@@ -46,7 +46,7 @@ pub(crate) fn parts(printed: &str) -> Vec<(String, String)> {
 
 /// Collapses a pretty-printed value onto one line, in the same way as [`parts`].
 pub(crate) fn on_one_line(printed: &str) -> String {
-    clipped(&DebugTreeNode::parse(printed).short(), MAX_VALUE_LENGTH)
+    clipped(&DebugTreeNode::parse(printed).with_name(), MAX_VALUE_LENGTH)
 }
 
 /// A node in the tree parsed from `Debug` output.

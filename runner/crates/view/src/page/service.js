@@ -32,7 +32,7 @@ class Service {
     /** The requests of the scenario itself, without those of the ending. */
     this.load = this.requests.filter((_, index) => run.operations[index].from < run.ending);
     this.hasSteadyLoad = run.about.has_clients && this.load.length >= STEADY_LOAD;
-    this.outages = this.hasSteadyLoad ? this.findOutages() : [];
+    this.outages = this.hasSteadyLoad ? this.findOutages().filter(({ start }) => start < run.loadEnd) : [];
     this.byReply = this.groupByReply();
   }
 

@@ -56,7 +56,7 @@ class Summary {
   outages(leads) {
     const { outages, hasSteadyLoad, answered } = this.service;
     if (!outages.length) {
-      const text = answered.length ? "No outage: clients kept receiving replies." : "No request was answered.";
+      const text = answered.length ? "Clients kept receiving replies." : "No request was answered.";
       return hasSteadyLoad && this.run.violation === null ? [make("p", { className: "shorter" }, text)] : [];
     }
     const longest = outages.slice(0, leads ? MOST_OUTAGES_TOLD : 1).filter((outage) => lengthOf(outage) > lengthOf(outages[0]) / 10);

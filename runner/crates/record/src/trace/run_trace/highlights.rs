@@ -303,6 +303,15 @@ mod tests {
     }
 
     #[test]
+    fn a_value_keeps_the_word_before_a_colon() {
+        let changed =
+            changes(&mut DisplayedState::default(), &mut RecordedBlocks::new(), |update| {
+                update.key(&"x", &format_args!("locked: 1"));
+            });
+        assert_eq!(changed, ["@key x: locked: 1"]);
+    }
+
+    #[test]
     fn a_block_is_recorded_once_for_all_processes_and_after_its_parent() {
         let mut blocks = RecordedBlocks::new();
         let mut start_at = |tip| {
