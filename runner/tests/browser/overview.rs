@@ -77,8 +77,8 @@ fn an_idle_cluster_has_no_outage_and_quiet_nodes_share_a_bar() {
     let mut browser = Chromium::open(&page.file, 1280, 800);
     assert_eq!(browser.texts(".outages"), json!(["Clients kept receiving replies."]));
     assert_eq!(browser.texts(".track-name"), json!(["J", "+99"]));
-    browser.key("2");
-    browser.key("End");
+    // The ending writes new values, which have no time to spread.
+    browser.eval("page.open('cluster', page.run.loadEnd - 1)");
     assert_eq!(browser.number("document.querySelectorAll('#network .node').length"), 100.0);
     assert_eq!(browser.texts(".groups th"), json!(["100 nodes"]), "all have converged");
     assert_eq!(browser.errors(), [""; 0]);

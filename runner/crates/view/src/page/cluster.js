@@ -210,13 +210,13 @@ class Cluster {
 
 /** @typedef {{ places: number[], status: string, fields: [string, string][] }} NodeGroup */
 
-/** Groups the nodes by status and displayed fields, largest group first. @param {Instant} instant */
+/** Groups the nodes by status, displayed fields and keys, largest group first. @param {Instant} instant */
 function groupsOf(instant) {
   /** @type {Map<string, NodeGroup>} */
   const groups = new Map();
   for (const place of instant.run.nodes) {
     const status = instant.status(place).join(", "), fields = instant.keyFields(place);
-    const key = JSON.stringify([status, fields]);
+    const key = JSON.stringify([status, fields, [...valuesUnder(instant.nodes[place], KEY_PATH)].sort()]);
     const group = groups.get(key) ?? { places: [], status, fields };
     group.places.push(place);
     groups.set(key, group);
