@@ -4,6 +4,7 @@ use crate::{TUTORIAL, blocks, pages, read};
 
 const SOURCES: &[&str] = &[
     "protocols/crates/paxos/src/early.rs",
+    "protocols/crates/raft/src/highlight.rs",
     "protocols/libraries/tests/crdts.rs",
     "runner/examples/lock.rs",
     "runner/examples/server/main.rs",
