@@ -1,7 +1,7 @@
 about: >
-  During a partition, an object store like MinIO stays consistent at the cost of availability. The side with
-  four of the six disks serves reads and writes, and the other side refuses both. After the partition heals,
-  every node reads the latest value.
+  During a partition, an object store like MinIO stays consistent at the cost of availability. The side with four of
+  the six disks serves reads and writes, and both time out on the other side. After the partition heals, every node
+  reads the latest value.
 protocol: erasure_code
 nodes: [A, B, C, D, E, F]
 config: { parity: 2 }
@@ -13,8 +13,8 @@ script:
   - { at: 1500ms, through: F, do: get k10, expect: value 1 }
   - { at: 3000ms, through: A, do: put k10 2, expect: ok }
   - { at: 4000ms, through: B, do: get k10, expect: value 2 }
-  - { at: 4000ms, through: F, do: get k10, expect: not_ok }
-  - { at: 4000ms, through: F, do: put k11 4, expect: not_ok }
+  - { at: 4000ms, through: F, do: get k10, expect: no_reply }
+  - { at: 4000ms, through: F, do: put k11 4, expect: no_reply }
   - { at: 9000ms, through: F, do: get k10, expect: value 2 }
 faults:
   - partition: A,B,C,D | E,F

@@ -46,6 +46,16 @@ fn lists_include_every_item() {
 }
 
 #[test]
+fn a_protocol_lists_its_top_level_scenarios_and_no_warnings() {
+    let sandbox = Sandbox::new();
+    let list = |protocol| sandbox.sim(&["list", "scenarios", protocol]).assert_code(0);
+    let nakamoto = list("nakamoto").out;
+    let has = |name| nakamoto.lines().any(|line| line.starts_with(name));
+    assert!(has("double-spend") && !has("partition"), "{nakamoto}");
+    assert_eq!(list("swim").err, "");
+}
+
+#[test]
 fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let sandbox = Sandbox::new();
     let screen = sandbox.ring(&["list"]).assert_code(0).out;
@@ -59,7 +69,7 @@ fn the_list_of_lists_fits_on_a_screen_and_names_only_scenarios_that_can_run() {
     let scenarios = sandbox.ring(&["list", "scenarios"]).assert_code(0).out;
     assert!(!scenarios.contains("invalid: "), "{scenarios}");
     let of_one = sandbox.ring(&["list", "token_ring"]).assert_code(0).out;
-    for part in ["Protocols", "Properties", "Coverage points", "Flaws"] {
+    for part in ["Nodes and roles", "Properties", "Coverage points", "Flaws"] {
         assert!(of_one.contains(&format!("{part} (")), "{part}: {of_one}");
     }
     assert_eq!(

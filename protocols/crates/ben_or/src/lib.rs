@@ -43,12 +43,14 @@
 mod checks;
 mod detector;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rounds;
 mod rules;
 mod scheduler;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -28,6 +28,7 @@ impl Subject for BenOrSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["undecided", "decided"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const SCHEDULERS: &'static [AdversarialScheduler<Self>] = SCHEDULERS;
@@ -51,6 +52,10 @@ impl Subject for BenOrSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.waits_for(config.timeout).waits_for(config.heartbeat)
         })
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

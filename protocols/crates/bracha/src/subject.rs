@@ -24,6 +24,7 @@ impl Subject for BrachaSubject {
         "all honest nodes deliver the same broadcasts, if fewer than a third are Byzantine";
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
@@ -46,6 +47,10 @@ impl Subject for BrachaSubject {
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
         let faulty = u32::try_from(tolerated(cluster.len())).expect("fewer than the nodes");
         Self::FAULT_MODEL.needs(RequiredNodes::AtLeast(cluster.size() - faulty))
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -46,6 +46,7 @@
 mod checks;
 pub mod flaw;
 mod forge;
+mod highlight;
 mod oral;
 mod released;
 mod renames;
@@ -54,6 +55,7 @@ mod signed;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_core::signed::Signed;

@@ -28,6 +28,7 @@ impl Subject for ByzantineGeneralsSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["commander", "lieutenant"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FORGERIES: &'static [MessageForgery<Self>] = FORGERIES;
@@ -78,6 +79,10 @@ impl Subject for ByzantineGeneralsSubject {
                 .waits_for(config.round)
                 .settles_within(config.traitors.saturating_add(2), config.round)
         })
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

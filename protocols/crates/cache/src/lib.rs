@@ -53,6 +53,7 @@ mod database;
 mod early;
 mod entries;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod ring;
@@ -61,6 +62,7 @@ mod statistics;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use std::sync::Arc;

@@ -58,6 +58,7 @@ mod config;
 mod consistency;
 mod early;
 mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;
@@ -71,6 +72,7 @@ mod siblings;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_causal_store::VersionVector;

@@ -58,6 +58,7 @@ mod config;
 mod convergence;
 mod early;
 pub mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;
@@ -69,6 +70,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod tree;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

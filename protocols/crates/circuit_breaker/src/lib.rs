@@ -46,6 +46,7 @@ mod caller;
 mod checks;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;
@@ -53,6 +54,7 @@ mod service;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

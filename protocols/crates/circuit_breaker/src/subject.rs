@@ -29,6 +29,7 @@ impl Subject for CircuitBreakerSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const SITES: &'static [CoveragePoint] = &[point(
         "invalid_request",
@@ -79,6 +80,10 @@ impl Subject for CircuitBreakerSubject {
 
     fn is_failure(outcome: &PaymentOutcome) -> bool {
         *outcome != PaymentOutcome::Paid
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -68,6 +68,7 @@ mod causes;
 mod checks;
 mod early;
 mod flaw;
+mod highlight;
 mod hybrid;
 mod lamport;
 pub mod laws;
@@ -76,6 +77,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod vector;
 mod wire;
 

@@ -33,11 +33,13 @@
 
 mod checks;
 mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod ring;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU16, NonZeroUsize};

@@ -31,6 +31,7 @@ impl Subject for ConsistentHashingSubject {
         parse_told: str::parse,
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = &[
         point("added", "a server was added to the ring"),
         point("removed", "a server was removed from the ring"),
@@ -48,6 +49,10 @@ impl Subject for ConsistentHashingSubject {
         review.first_node_decides("keys", |config| config.keys);
         review.first_node_decides("virtual_nodes", |config| config.virtual_nodes);
         review.first_node_decides("replicas", |config| config.replicas);
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

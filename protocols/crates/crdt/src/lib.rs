@@ -60,6 +60,7 @@ mod config;
 mod counter;
 mod early;
 mod flaw;
+mod highlight;
 mod quantities;
 mod register;
 mod released;
@@ -71,6 +72,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod updating;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::measured::UnhashedMetrics;

@@ -33,6 +33,7 @@ impl Subject for CrdtSubject {
     const MESSAGES: &'static [&'static str] = Message::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -81,6 +82,10 @@ impl Subject for CrdtSubject {
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         let mut reads = [Command::Count, Command::Members, Command::Read].into_iter();
         reads.find(|read| reading(read, None).object.as_ref() == Some(object))
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

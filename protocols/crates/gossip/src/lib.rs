@@ -56,6 +56,7 @@ mod config;
 mod copies;
 mod early;
 mod flaw;
+mod highlight;
 pub mod laws;
 mod members;
 mod quantities;
@@ -67,6 +68,7 @@ mod serving;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::kv::Output;

@@ -52,6 +52,7 @@ mod checks;
 mod config;
 mod documents;
 pub mod flaw;
+mod highlight;
 mod lookup;
 mod quantities;
 mod released;
@@ -61,6 +62,7 @@ mod subject;
 mod table;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -34,6 +34,7 @@ impl Subject for KademliaSubject {
         parse_told,
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -62,6 +63,10 @@ impl Subject for KademliaSubject {
                 .settles_within(6, config.republish)
                 .settles_within(6, config.refresh)
         })
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -47,12 +47,14 @@ mod checks;
 mod controller;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod metadata;
 mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};

@@ -39,6 +39,7 @@ impl Subject for KraftSubject {
         parse_told,
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -83,6 +84,10 @@ impl Subject for KraftSubject {
                 .waits_for(config.session_timeout)
                 .waits_for(config.replica_lag)
         })
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -42,6 +42,7 @@ mod client;
 mod config;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod manager;
 mod released;
@@ -53,6 +54,7 @@ mod subject;
 mod table;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_core::check::Aspect;

@@ -41,6 +41,7 @@ mod client;
 mod config;
 mod early;
 mod flaw;
+mod highlight;
 mod primary;
 mod released;
 mod renames;
@@ -49,6 +50,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod versions;
 mod wire;
 

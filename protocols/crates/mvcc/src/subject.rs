@@ -28,6 +28,9 @@ impl Subject for MvccSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["primary", "replica"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
+    const REPLY_KINDS: subject::ReplyKindsOf<Self> =
+        &[("committed", |result| matches!(result, OperationResult::Committed(_)))];
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
@@ -51,6 +54,10 @@ impl Subject for MvccSubject {
 
     fn is_failure(result: &OperationResult) -> bool {
         matches!(result, OperationResult::Conflict | OperationResult::Expired)
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -51,6 +51,7 @@ mod config;
 mod double_spend;
 pub mod flaw;
 mod gossip;
+mod highlight;
 pub mod laws;
 mod ledger;
 mod miner;
@@ -65,6 +66,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod tree;
+mod usage;
 mod validation;
 mod wallet;
 mod wire;

@@ -32,6 +32,7 @@ impl Subject for NakamotoSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["node", "miner", "thief", "selfish"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -53,6 +54,10 @@ impl Subject for NakamotoSubject {
         review.shared("retarget", |config| config.retarget);
         let reason = "the difficulty is adjusted only with a period of at least one block";
         review.ignored("retarget", |config| config.retarget == Some(0), reason);
+    }
+
+    fn highlight(node: &NakamotoNode, highlights: &mut dyn subject::StateSummaryWriter) {
+        node.highlight(highlights);
     }
 
     /// An attacker owes clients nothing, and a payment that is sent through it could start another attack.

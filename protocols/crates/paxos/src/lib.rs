@@ -46,6 +46,7 @@ mod checks;
 mod config;
 mod early;
 pub mod flaw;
+mod highlight;
 mod learner;
 mod names;
 mod proposer;
@@ -55,6 +56,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_core::check::Aspect;

@@ -46,12 +46,14 @@ mod coordinator;
 mod early;
 mod exchange;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 mod worker;
 

@@ -61,6 +61,7 @@ mod config;
 mod coordinator;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod replica;
@@ -68,6 +69,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

@@ -61,6 +61,7 @@ mod checks;
 mod config;
 mod early;
 pub mod flaw;
+mod highlight;
 mod history;
 mod lease_transfer;
 mod leaseholder;
@@ -77,6 +78,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod transactions;
+mod usage;
 mod wire;
 
 use sim_core::check::Aspect;

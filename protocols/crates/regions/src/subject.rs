@@ -47,6 +47,7 @@ impl Subject for RegionsSubject {
         parse_told: |text| Ok(Reply { output: parse_output(text)?, version: Version::default() }),
         reading,
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -119,6 +120,10 @@ impl Subject for RegionsSubject {
 
     fn read_request(object: &Value) -> Option<subject::TaskOf<Self>> {
         read_back::key_of(object).map(ClientOperation::Get)
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

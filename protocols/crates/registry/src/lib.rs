@@ -33,11 +33,13 @@
 mod checks;
 mod early;
 mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;
 mod server;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -31,6 +31,7 @@ impl Subject for ReplicatedLogSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["controller", "leader", "follower"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -76,6 +77,10 @@ impl Subject for ReplicatedLogSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         review.stalls_below(2, "the first node is the controller, and the others are brokers");
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

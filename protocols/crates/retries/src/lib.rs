@@ -32,11 +32,13 @@
 mod caller;
 mod checks;
 mod flaw;
+mod highlight;
 mod quantities;
 mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::NonZeroU32;

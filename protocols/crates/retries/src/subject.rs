@@ -24,6 +24,7 @@ impl Subject for RetriesSubject {
     const TIMERS: &'static [&'static str] = Timer::NAMES;
     const ROLES: &'static [&'static str] = &["service", "caller"];
     const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -57,6 +58,10 @@ impl Subject for RetriesSubject {
 
     fn is_failure(outcome: &CallOutcome) -> bool {
         *outcome == CallOutcome::GaveUp
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

@@ -47,6 +47,7 @@ mod coordinator;
 mod definitions;
 mod early;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;
@@ -54,6 +55,7 @@ mod service;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

@@ -64,6 +64,10 @@ impl Subject for SagaSubject {
     fn is_failure(outcome: &Outcome) -> bool {
         *outcome == Outcome::GivenUp
     }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
+    }
 }
 
 /// Sagas with named definitions, each of which lists the services that a trip visits.
@@ -92,6 +96,7 @@ impl Subject for NamedSagaSubject {
         },
         ..OperationTable::NONE
     };
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = &properties::<Self, NamedSagaTermination>();
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -124,6 +129,10 @@ impl Subject for NamedSagaSubject {
 
     fn is_failure(reply: &Reply) -> bool {
         matches!(reply, Reply::Ended(outcome) if SagaSubject::is_failure(outcome))
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(&node.0, highlights);
     }
 }
 

@@ -55,6 +55,7 @@ mod config;
 mod edit_map;
 mod editing;
 pub mod flaw;
+mod highlight;
 mod order;
 mod positions;
 mod released;
@@ -65,6 +66,7 @@ mod subject;
 #[cfg(test)]
 mod testing;
 mod text;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::copies::ConvergentReplica;

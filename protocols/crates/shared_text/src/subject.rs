@@ -35,6 +35,7 @@ macro_rules! subject {
             const MESSAGES: &'static [&'static str] = Message::NAMES;
             const TIMERS: &'static [&'static str] = Timer::NAMES;
             const OPERATIONS: OperationsOf<Self> = OPERATIONS;
+            const USAGE: subject::Usage = crate::usage::USAGE;
             const POINTS: &'static [CoveragePoint] = POINTS;
             const PROPERTIES: &'static [Property<Self>] = &properties();
             const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
@@ -59,6 +60,10 @@ macro_rules! subject {
 
             fn quorum(_: &Cluster<$config>) -> usize {
                 1
+            }
+
+            fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+                crate::highlight::highlight(node, highlights);
             }
         }
     };

@@ -48,6 +48,7 @@
 mod checks;
 mod config;
 mod flaw;
+mod highlight;
 pub mod laws;
 mod news;
 mod probe;
@@ -56,6 +57,7 @@ mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod views;
 mod wire;
 

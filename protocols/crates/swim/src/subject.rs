@@ -27,6 +27,7 @@ impl Subject for SwimSubject {
          has failed";
     const MESSAGES: &'static [&'static str] = ProbePayload::NAMES;
     const TIMERS: &'static [&'static str] = Timer::NAMES;
+    const USAGE: subject::Usage = crate::usage::USAGE;
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const QUANTITIES: &'static [MetricDefinition<Self>] = QUANTITIES;
@@ -54,6 +55,10 @@ impl Subject for SwimSubject {
         cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
             model.settles_within(60, config.period).settles_within(4, config.suspicion)
         })
+    }
+
+    fn highlight(node: &Self::Protocol, highlights: &mut dyn subject::StateSummaryWriter) {
+        crate::highlight::highlight(node, highlights);
     }
 }
 

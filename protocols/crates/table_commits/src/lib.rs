@@ -52,6 +52,7 @@ mod config;
 mod early;
 mod engine;
 pub mod flaw;
+mod highlight;
 mod released;
 mod renames;
 mod rules;
@@ -59,6 +60,7 @@ mod store;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

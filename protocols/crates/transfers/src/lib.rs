@@ -41,6 +41,7 @@
 mod checks;
 mod early;
 mod flaw;
+mod highlight;
 mod host;
 mod ledger;
 mod released;
@@ -48,6 +49,7 @@ mod renames;
 mod rules;
 mod shard;
 mod subject;
+mod usage;
 mod wire;
 
 use std::num::{NonZeroU8, NonZeroU64};

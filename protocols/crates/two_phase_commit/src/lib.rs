@@ -45,11 +45,13 @@ mod checks;
 mod coordinator;
 mod early;
 pub mod flaw;
+mod highlight;
 mod participant;
 mod released;
 mod renames;
 mod rules;
 mod subject;
+mod usage;
 mod wire;
 
 use sim_protocol_parts::prelude::*;

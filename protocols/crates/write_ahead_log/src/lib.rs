@@ -49,6 +49,7 @@ mod checkpoint;
 mod checks;
 pub mod flaw;
 mod format;
+mod highlight;
 mod log;
 mod recovery;
 mod released;
@@ -57,6 +58,7 @@ mod rules;
 mod subject;
 #[cfg(test)]
 mod testing;
+mod usage;
 
 use std::num::NonZeroU32;
 

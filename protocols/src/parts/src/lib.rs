@@ -8,6 +8,8 @@ pub mod early;
 pub mod embed;
 #[doc(hidden)]
 pub mod flaws;
+#[doc(hidden)]
+pub mod highlight;
 pub mod kv;
 pub mod machine;
 pub mod measured;
@@ -37,6 +39,10 @@ pub mod testing;
 pub mod transactions;
 #[doc(hidden)]
 pub mod turns;
+#[doc(hidden)]
+pub mod usage;
 pub mod waiting;
+#[doc(hidden)]
+pub mod weak_stores;
 #[doc(hidden)]
 pub mod words;

@@ -32,6 +32,10 @@ pub struct RunMetadata<'a> {
     pub(crate) is_liveness: bool,
     /// The name and description of the deliberate bug that the scenario switches on, if any.
     pub flaw: Option<(&'a str, &'a str)>,
+    /// The name and description of each coverage point that the scenario expects.
+    pub(crate) points: Vec<(&'a str, &'a str)>,
+    /// Whether the scenario has clients, as opposed to only requests that its script sends through a node.
+    pub(crate) has_clients: bool,
     /// The command that replays the run.
     pub replay: String,
     /// The version of `sim` that generated the HTML file.
@@ -95,15 +99,17 @@ pub fn write(
 }
 
 const BODY: &str = include_str!("page/body.html");
-const STYLES: [&str; 3] = [
+const STYLES: [&str; 4] = [
     include_str!("page/style.css"),
     include_str!("page/overview.css"),
     include_str!("page/cluster.css"),
+    include_str!("page/shapes.css"),
 ];
 /// The extra script for interactive timelines.
 const PLAY: &str = include_str!("page/play.js");
-const SCRIPTS: [&str; 17] = [
+const SCRIPTS: [&str; 26] = [
     include_str!("page/run.js"),
+    include_str!("page/highlights.js"),
     include_str!("page/words.js"),
     include_str!("page/view.js"),
     include_str!("page/draw.js"),
@@ -112,10 +118,18 @@ const SCRIPTS: [&str; 17] = [
     include_str!("page/explained.js"),
     include_str!("page/service.js"),
     include_str!("page/node_tracks.js"),
+    include_str!("page/event_tracks.js"),
+    include_str!("page/summary.js"),
+    include_str!("page/snapshot.js"),
     include_str!("page/overview.js"),
     include_str!("page/instant.js"),
     include_str!("page/network.js"),
     include_str!("page/logs.js"),
+    include_str!("page/numbers.js"),
+    include_str!("page/keys.js"),
+    include_str!("page/ring.js"),
+    include_str!("page/blocks.js"),
+    include_str!("page/block_tree.js"),
     include_str!("page/cluster.js"),
     include_str!("page/views.js"),
     include_str!("page/main.js"),
