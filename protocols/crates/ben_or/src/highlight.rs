@@ -8,6 +8,9 @@ pub(super) fn highlight(node: &BenOrNode, highlights: &mut dyn StateSummaryWrite
     highlights.number("round", node.round.into());
     highlights.field("phase", &node.phase);
     highlights.field("proposal", &node.proposal);
-    highlights.key(&"current value", &node.value);
-    highlights.key(&"decision", &node.decided);
+    for (name, value) in [("current value", node.value), ("decision", node.decided)] {
+        if let Some(value) = value {
+            highlights.key(&name, &value);
+        }
+    }
 }

@@ -10,7 +10,7 @@ pub(super) fn highlight(node: &PaymentNode, highlights: &mut dyn StateSummaryWri
         PaymentNode::Service(service) => {
             highlights.number("queue length", service.queue.len() as u64);
             let load = if service.is_overloaded() {
-                "overloaded: calls time out in the queue"
+                "overloaded (calls time out in the queue)"
             } else {
                 "keeping up"
             };
@@ -28,14 +28,14 @@ pub(super) fn highlight(node: &PaymentNode, highlights: &mut dyn StateSummaryWri
         PaymentNode::Caller(caller) => {
             match caller.breaker().circuit() {
                 CircuitState::Closed(failures) => {
-                    highlights.field("circuit", &format_args!("closed: calls pass"));
+                    highlights.field("circuit", &format_args!("closed (calls pass)"));
                     highlights.field("failures in a row", &failures);
                 }
                 CircuitState::Open(_) => {
-                    highlights.field("circuit", &format_args!("open: calls fail fast"))
+                    highlights.field("circuit", &format_args!("open (calls fail fast)"))
                 }
                 CircuitState::HalfOpen => {
-                    highlights.field("circuit", &format_args!("half-open: trial call"))
+                    highlights.field("circuit", &format_args!("half-open (trial call)"))
                 }
             }
             highlights.field("calls in progress", &caller.calls.len());

@@ -28,8 +28,10 @@ pub(super) fn highlight(node: &DynamoNode, highlights: &mut dyn StateSummaryWrit
             &format_args!("{:?}{conflict}", ShortList::of(copy.values().values())),
         );
     }
-    // The ring explains nothing in a cluster in which every node stores every key.
-    let is_partitioned = members.len().max(target.len()) > node.config.replicas.get() as usize;
+    // The ring explains nothing in a cluster in which every node stores every key. The manager also counts the
+    // spare nodes, so that the ring from before a join is displayed.
+    let nodes = node.manager.as_ref().map_or(members.len(), |manager| manager.places.len());
+    let is_partitioned = nodes.max(target.len()) > node.config.replicas.get() as usize;
     if is_partitioned && let Some(ring) = node.placement.rings().last() {
         show_ring(highlights, ring.iter(), node.copies.keys());
     }

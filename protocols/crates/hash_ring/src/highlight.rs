@@ -21,6 +21,8 @@ pub(super) fn highlight(node: &HashRingNode, highlights: &mut dyn StateSummaryWr
             if !manager.unsettled().is_empty() {
                 highlights.field("still moving keys", manager.unsettled());
             }
+            // Sorted like the servers' tables, so that the view recognises the same ring.
+            show_ring(highlights, manager.ring().table().iter(), []);
         }
         HashRingNode::Server(server) => {
             let view = &server.place;

@@ -17,6 +17,6 @@ pub(super) fn highlight(node: &KademliaNode, highlights: &mut dyn StateSummaryWr
             DocumentCopy::Replica(_) => "replica",
             DocumentCopy::Cached(_) => "cached",
         };
-        highlights.key(&format_args!("{document:?}"), &format_args!("{kind}"));
+        highlights.key(&format_args!("document {document:?} ({kind})"), &format_args!("stored"));
     }
 }

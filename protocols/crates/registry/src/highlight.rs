@@ -10,7 +10,7 @@ pub(super) fn highlight(node: &DiscoveryNode, highlights: &mut dyn StateSummaryW
             highlights.number("registered services", registry.list().0.len() as u64);
             highlights.field("watching clients", &registry.waiting.len());
             for (service, at) in registry.renewed().take(MAX_KEYS) {
-                highlights.key(&service, &format_args!("renewed at {at:?}"));
+                highlights.key(&service, &format_args!("renewed at {}ms", at.as_millis()));
             }
         }
         DiscoveryNode::Service(_) => highlights.field("state", &format_args!("stateless")),

@@ -11,7 +11,9 @@ pub(super) fn highlight(node: &RetryProtocolNode, highlights: &mut dyn StateSumm
             let retries = &caller.statistics.retries;
             highlights.number("calls in progress", caller.calls.len() as u64);
             highlights.number("retries so far", retries.len() as u64);
-            highlights.field("latest back-off", &retries.last().map(|(_, pause)| pause));
+            if let Some((_, pause)) = retries.last() {
+                highlights.field("latest back-off", &format_args!("{}ms", pause.as_millis()));
+            }
         }
     }
 }

@@ -13,7 +13,7 @@ pub(super) fn highlight(node: &SagaNode, highlights: &mut dyn StateSummaryWriter
                 match trip.failed {
                     Some(reason) => highlights.key(
                         &format_args!("saga {id}"),
-                        &format_args!("{reason:?}: compensating at {}", trip.service),
+                        &format_args!("{reason:?}, compensating at {}", trip.service),
                     ),
                     None => highlights.key(
                         &format_args!("saga {id}"),

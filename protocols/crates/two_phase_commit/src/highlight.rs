@@ -26,7 +26,7 @@ fn highlight_coordinator(node: &Coordinator, highlights: &mut dyn StateSummaryWr
             TransactionPhase::Voting { participants, yes } => show(
                 highlights,
                 id,
-                &format_args!("undecided: {} of {} votes", yes.len(), participants.len()),
+                &format_args!("undecided, {} of {} votes", yes.len(), participants.len()),
             ),
             TransactionPhase::Committed { .. } => show(highlights, id, &super::Outcome::Committed),
         }
