@@ -183,7 +183,8 @@ fn error_reply(
     let releases_nothing = *operation == Operation::Release && !context.has_token;
     let message =
         || text.map_or_else(|| format!("error {code}"), |it| format!("error {code}: {it}"));
-    if context.is_from_adapter && NO_ANSWER.contains(&code) {
+    // A program that is "temporarily unavailable" may be a healthy follower. From an adapter, it is a refused connection.
+    if NO_ANSWER.contains(&code) && (context.is_from_adapter || code != 11) {
         ErrorReply::Unreachable(message())
     } else if is_conditional && UNMET_CONDITION.contains(&code)
         || releases_nothing && REFUSAL.contains(&code)
@@ -300,7 +301,7 @@ mod tests {
         };
         for code in [0, 11, 13] {
             assert!(matches!(error(code, true), ErrorReply::Unreachable(_)));
-            assert!(matches!(error(code, false), ErrorReply::Failed(_)));
+            assert_eq!(matches!(error(code, false), ErrorReply::Failed(_)), code == 11);
         }
         assert!(matches!(error(14, true), ErrorReply::Failed(_)));
     }

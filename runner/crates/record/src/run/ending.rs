@@ -30,6 +30,7 @@ use self::problem::{Findings, Problem, Stuck, Symptom};
 pub use self::report::{EndingRemark, EndingReport};
 pub(super) use self::results::RunResults;
 pub(super) use self::rule::EndingRule;
+use self::stored::StoredData;
 use self::survey::Survey;
 use super::runnable::RunnableScenario;
 
@@ -51,11 +52,16 @@ fn run(
 ) -> Findings {
     let cluster = ClusterState::of(run, rule);
     let survey = Survey::of(run, rule, results.needs_reads());
-    let findings = Findings::new(run, &survey);
+    let mut findings = Findings::new(run, &survey);
+    let missed = rule.lists_durable.then(|| StoredData::of(run).missed_after_crash(run)).flatten();
+    findings.has_missed_write = missed.is_some();
     let prober = Prober::new(run, rule);
     let mut ending =
         Ending { scenario, rule, prober, results, survey, findings, trusts_data: true };
-    if let Err(Stopped { panic }) = ending.conduct(&cluster) {
+    // With one node, no other can have had the write.
+    if let Some((write, read)) = missed.filter(|_| ending.prober.run.world().nodes == 1) {
+        ending.findings.loss = Some(ending.lost_write(write, read, false));
+    } else if let Err(Stopped { panic }) = ending.conduct(&cluster) {
         // Only the engine's own violations are not among the results yet.
         if ending.prober.run.violation().is_some() {
             ending.results.check_again(ending.prober.run, panic);
@@ -156,7 +162,13 @@ impl Ending<'_> {
             }
             (_, Some(Problem::Loss(loss))) => self.findings.loss = Some(loss),
             (Problem::Symptom(first), None) if is_repaired => self.blame(first, faulty),
+            (_, Some(Problem::Symptom(_)))
+                if self.prober.has_backlog() && self.survey.was_silent =>
+            {
+                (self.findings.needs_light_load, self.findings.never_worked) = (true, true);
+            }
             (_, Some(Problem::Symptom(symptom))) => {
+                self.findings.never_worked = true;
                 // A node may have halted since the repairs.
                 self.blame(symptom, &ClusterState::of(self.prober.run, self.rule));
             }
@@ -206,10 +218,38 @@ impl Ending<'_> {
         if self.rule.may_be_stuck {
             return Ok(None);
         }
+        let first_probe = self.prober.run.operation_count();
         if let Some(symptom) = self.try_requests(cluster)? {
             return Ok(Some(symptom.into()));
         }
+        if let Some(symptom) = self.try_each_kind_on_each_node(cluster)? {
+            return Ok(Some(symptom.into()));
+        }
+        // A write only works if it can be read.
+        if self.rule.reads_back && self.prober.run.operation_count() > first_probe {
+            self.survey.add_writes_from(first_probe, self.prober.run, self.rule);
+            if let Some(problem) = self.read_back_probes()? {
+                return Ok(Some(problem));
+            }
+        }
         Ok(self.try_nodes(cluster)?.map(Problem::from))
+    }
+
+    /// The clients of programs keep to one node, so no other node makes up for a kind of request that it ignores.
+    fn try_each_kind_on_each_node(
+        &mut self,
+        cluster: &ClusterState,
+    ) -> Result<Option<Symptom>, Stopped> {
+        if !self.rule.runs_programs {
+            return Ok(None);
+        }
+        let mut probes = Vec::new();
+        for node in self.serving(cluster.core.clone()) {
+            let kinds = self.survey.kinds.iter().filter(|_| !cluster.has_damaged_disk(node));
+            probes.extend(kinds.map(|kind| Probe::drawn(&[*kind], Route::PinnedRequest(node))));
+        }
+        let miss = self.prober.send_all(&probes)?.pop();
+        Ok(miss.map(|miss| self.repeats_request(&miss, probes[miss.probe].route)))
     }
 
     fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
@@ -231,20 +271,24 @@ impl Ending<'_> {
     }
 
     fn try_requests(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
-        let Survey { kinds, unproven_kinds, failed, was_silent, .. } = &self.survey;
+        let Survey { kinds, unproven_kinds, repeats, was_silent, .. } = &self.survey;
         let drawn = unproven_kinds.iter().map(|kind| Probe::drawn(&[*kind], Route::AnyNode));
-        let repeated = failed.iter().map(|index| Probe::fixed(ProbeRequest::Repeat(*index)));
+        let repeated = repeats.iter().map(|index| Probe::fixed(ProbeRequest::Repeat(*index)));
         let mut probes: Vec<Probe> = drawn.chain(repeated).collect();
-        // An outage may have cut off the workload's clients, or the nodes that they insist on.
-        if *was_silent && !cluster.has_outage() {
-            probes.push(Probe::drawn(kinds, Route::WorkloadClient));
-        }
         let mut miss = self.prober.send_all(&probes)?.pop();
-        if miss.is_none() && self.survey.has_lost_reply && !cluster.has_outage() {
-            probes = vec![Probe::drawn(kinds, Route::LosingReply)];
+        // An outage may have cut off the workload's clients, or the nodes that they insist on.
+        if miss.is_none() && !cluster.has_outage() {
+            let slowest = self.prober.slowest_success();
+            let is_in_time =
+                slowest.saturating_add(slowest) < self.prober.run.world().clients.timeout;
+            let routes = [
+                (*was_silent && is_in_time).then_some(Route::WorkloadClient),
+                self.survey.has_lost_reply.then_some(Route::LosingReply),
+            ];
+            probes = routes.into_iter().flatten().map(|route| Probe::drawn(kinds, route)).collect();
             miss = self.prober.send_all(&probes)?.pop();
         }
-        Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
+        Ok(miss.map(|miss| self.repeats_request(&miss, probes[miss.probe].route)))
     }
 
     fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {

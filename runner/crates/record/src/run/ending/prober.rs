@@ -24,6 +24,10 @@ const CLOSING_TASKS: u32 = 8;
 /// The shortest pause between rounds of attempts is the limit divided by this. Conditions are polled as often.
 const TICKS: u64 = 128;
 
+/// The ending waits for queues to empty for at most this many times their length. A system's own heartbeats can be
+/// enough to overload it.
+const BACKLOGS: u64 = 32;
+
 /// The run cannot continue, because a property was violated or the simulator reached a limit.
 pub(super) struct Stopped {
     /// The source location of a panic.
@@ -49,6 +53,8 @@ pub(super) enum Route {
     AnyNode,
     /// The client is beside this node, and does not retry elsewhere. Any response of the node is enough.
     Pinned(NodeId),
+    /// Like `Pinned`, but the node must respond to this very request.
+    PinnedRequest(NodeId),
     /// Like `AnyNode`, but the first reply is lost.
     LosingReply,
     /// Each attempt comes from the next of the workload's own clients.
@@ -113,8 +119,8 @@ pub(super) struct Prober<'a> {
     delay: Option<Duration>,
     random: RngKey,
     phase: Option<EndingPhase>,
-    /// The ending's own clients, by their node and whether they are pinned to it.
-    clients: BTreeMap<(NodeId, bool), Vec<ClientId>>,
+    /// The ending's own clients, by their node, whether they are pinned to it, and their timeout.
+    clients: BTreeMap<(NodeId, bool, Duration), Vec<ClientId>>,
     /// The clients that may still hold something, each with the number of closing tasks that it may try.
     closing: BTreeMap<ClientId, u32>,
 }
@@ -158,7 +164,32 @@ impl<'a> Prober<'a> {
         while !self.closing.is_empty() && self.run.now() < deadline {
             self.advance(deadline)?;
         }
+        // The load is not light until the workload's queues are gone, and the messages that those cause in turn.
+        let backlog = self.backlog().as_nanos().saturating_mul(BACKLOGS);
+        let deadline = self.run.now().saturating_add(Duration::from_nanos(backlog));
+        while self.has_backlog() && self.run.now() < deadline {
+            self.pause(self.backlog().min(deadline.since(self.run.now())))?;
+        }
         Ok(())
+    }
+
+    fn backlog(&self) -> Duration {
+        self.run.backlog_ends().max(self.run.now()).since(self.run.now())
+    }
+
+    /// Whether queues at links or nodes of limited capacity would delay a request noticeably.
+    pub(super) fn has_backlog(&self) -> bool {
+        self.backlog().as_nanos() > self.timeout.as_nanos() / 8
+    }
+
+    /// Returns the latency of the slowest request that the ending has sent successfully.
+    pub(super) fn slowest_success(&self) -> Duration {
+        let completed =
+            self.run.activity().completed.iter().map(|index| self.run.operation(*index));
+        let latencies = completed
+            .filter(|it| it.is_success())
+            .filter_map(|it| Some(it.ended?.time.since(it.invoked.time)));
+        latencies.max().unwrap_or(Duration::ZERO)
     }
 
     pub(super) fn announce(&mut self, phase: EndingPhase) -> Result<(), Stopped> {
@@ -282,8 +313,7 @@ impl<'a> Prober<'a> {
         Pursuit {
             probe: index,
             began: now,
-            // The load is not light until the queues of the workload are gone.
-            deadline: now.max(self.run.backlog_ends()).saturating_add(self.limit),
+            deadline: now.saturating_add(self.limit),
             attempts: 0,
             last_attempts: self.round(probe.route).min(LAST_ATTEMPTS),
             operation: None,
@@ -295,7 +325,7 @@ impl<'a> Prober<'a> {
     /// Returns the number of attempts after which a probe has taken each of its ways.
     fn round(&self, route: Route) -> usize {
         match route {
-            Route::Pinned(_) => 1,
+            Route::Pinned(_) | Route::PinnedRequest(_) => 1,
             Route::AnyNode | Route::LosingReply => self.nodes.len(),
             Route::WorkloadClient => self.run.world().clients.count as usize,
         }
@@ -304,9 +334,16 @@ impl<'a> Prober<'a> {
     fn start_attempt(&mut self, pursuit: &mut Pursuit, probe: &Probe) {
         let (now, turn) =
             (self.run.now(), (pursuit.probe + pursuit.attempts) % self.round(probe.route));
+        // The last attempts wait longer, so that a system that is merely slow is not called stuck.
+        let extra = if now >= pursuit.deadline { self.limit } else { Duration::ZERO };
+        let timeout = self.timeout.saturating_add(extra);
         let client = match probe.route {
-            Route::Pinned(node) => self.idle_client(node, true),
-            Route::AnyNode | Route::LosingReply => self.idle_client(self.nodes[turn], false),
+            Route::Pinned(node) | Route::PinnedRequest(node) => {
+                self.idle_client(node, true, timeout)
+            }
+            Route::AnyNode | Route::LosingReply => {
+                self.idle_client(self.nodes[turn], false, timeout)
+            }
             Route::WorkloadClient => ClientId(turn as u32),
         };
         if probe.route == Route::LosingReply {
@@ -328,19 +365,18 @@ impl<'a> Prober<'a> {
         let is_repeated = pursuit.attempts > self.round(probe.route).min(LAST_ATTEMPTS);
         pursuit.last_attempts -= usize::from(now >= pursuit.deadline && is_repeated);
         // Not every client gives up by itself.
-        pursuit.wakes = now.saturating_add(self.limit).saturating_add(self.timeout);
+        pursuit.wakes = now.saturating_add(self.limit).saturating_add(timeout);
     }
 
-    fn idle_client(&mut self, node: NodeId, is_pinned: bool) -> ClientId {
-        let clients = self.clients.entry((node, is_pinned)).or_default();
+    fn idle_client(&mut self, node: NodeId, is_pinned: bool, timeout: Duration) -> ClientId {
+        let clients = self.clients.entry((node, is_pinned, timeout)).or_default();
         if let Some(idle) = clients.iter().find(|client| !self.run.is_busy(**client)) {
             return *idle;
         }
         // A longer timeout must not make clients retry if the scenario's clients never do.
         let usual = &self.run.world().clients;
-        let retry =
-            if is_pinned || usual.retry >= usual.timeout { self.timeout } else { usual.retry };
-        let client = self.run.add_client(node, self.timeout, retry);
+        let retry = if is_pinned || usual.retry >= usual.timeout { timeout } else { usual.retry };
+        let client = self.run.add_client(node, timeout, retry);
         clients.push(client);
         client
     }
@@ -363,6 +399,12 @@ impl<'a> Prober<'a> {
                 activity.last_response[node.index()] >= Some(pursuit.began)
                     || has_succeeded && receivers.clone().all(|to| to == node)
                     || operation.is_some() && receivers.all(|to| to != node)
+            }
+            Route::PinnedRequest(node) => {
+                operation
+                    .map(|it| run.operation(it))
+                    .is_some_and(|it| it.is_answered() || it.error.is_some())
+                    || receivers.any(|to| to != node)
             }
             // A client that does not retry cannot get a second reply.
             Route::LosingReply => has_succeeded || operation.is_some() && receivers.count() <= 1,

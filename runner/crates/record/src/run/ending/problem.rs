@@ -4,8 +4,9 @@ use sim_core::check::builtin;
 use sim_core::client::ErrorReply;
 use sim_core::engine::Continuation;
 use sim_core::fault::Fault;
-use sim_core::history::Outcome;
+use sim_core::history::{Outcome, Value};
 use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
+use sim_core::subject::DataEffect;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_text::durations::length;
 use sim_text::names::NodeNames;
@@ -76,6 +77,10 @@ pub(in crate::run) struct Findings {
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
     pub(super) has_unread_writes: bool,
+    /// Whether a read after a crash missed an acknowledged write.
+    pub(super) has_missed_write: bool,
+    /// Whether even the last attempt failed.
+    pub(super) never_worked: bool,
     pub(super) remarks: Vec<EndingRemark>,
     has_writes: bool,
     has_requests: bool,
@@ -137,12 +142,17 @@ impl Findings {
                 ReasonKind::Precondition,
                 "the workload has no request that reads back its writes; add one to `clients.mix`",
             ),
-            None if !self.has_writes => {
-                unchecked(ReasonKind::NothingToCheck, "no write was acknowledged")
-            }
+            None if !self.has_writes => unchecked(
+                ReasonKind::NothingToCheck,
+                "no write was acknowledged, or the protocol does not say what its requests write",
+            ),
             None if self.has_unread_writes => {
                 unchecked(ReasonKind::EndedEarly, "the final reads failed")
             }
+            None if self.has_missed_write => unchecked(
+                ReasonKind::NothingToCheck,
+                "a read after a crash missed a write, which only another node may have kept",
+            ),
             None => PropertyResult::Held,
         })
     }
@@ -180,6 +190,10 @@ impl Findings {
                 Some(_) => {
                     PropertyResult::not_checked(ReasonKind::EndedEarly, "the run ended earlier")
                 }
+                None if self.never_worked => PropertyResult::not_checked(
+                    ReasonKind::NothingToCheck,
+                    "the system could not be brought into a state in which it has to work",
+                ),
                 None if self.has_requests || rule.runs_programs => PropertyResult::Held,
                 None => PropertyResult::not_checked(
                     ReasonKind::NothingToCheck,
@@ -237,7 +251,13 @@ impl Ending<'_> {
     /// Describes an operation and its outcome.
     fn describe(&self, index: usize) -> String {
         let operation = self.prober.run.operation(index);
+        let accesses = self.prober.run.data_accesses(index);
         let outcome = match (operation.outcome, operation.error) {
+            _ if operation.is_success()
+                && matches!(&accesses[..], [only] if only.effect == DataEffect::Reads(Some(Value::Nil))) =>
+            {
+                "found nothing".to_owned()
+            }
             (Outcome::Ok(result), _) => format!("returned {}", self.quote(result)),
             (_, Some(ErrorReply::Failed(error) | ErrorReply::Unreachable(error))) => {
                 format!("failed with \"{}\"", visible(&clipped(error, QUOTED)))
@@ -251,7 +271,10 @@ impl Ending<'_> {
         let request = match route {
             Route::LosingReply => "a request whose first reply was lost",
             Route::WorkloadClient => "a request from the workload's own clients",
-            Route::AnyNode | Route::Pinned(_) => "a request",
+            Route::Pinned(node) | Route::PinnedRequest(node) => {
+                &format!("a request to {}", self.scenario.names().node(node))
+            }
+            Route::AnyNode => "a request",
         };
         let last = miss.operation.map(|index| format!(": {}", self.describe(index)));
         let description = format!(
@@ -270,7 +293,7 @@ impl Ending<'_> {
         let symptom = if is_sum {
             "no node's sum includes it and all earlier ones"
         } else {
-            "no node returns it any longer"
+            "it can no longer be read"
         };
         let (run, write) = (&*self.prober.run, self.prober.run.operation(write));
         let text = format!(

@@ -47,6 +47,16 @@ impl Ending<'_> {
         Ok(None)
     }
 
+    /// Reads back what the ending itself has written.
+    pub(super) fn read_back_probes(&mut self) -> Result<Option<Problem>, Stopped> {
+        let probes = self.find_reads();
+        let problem = if self.trusts_data { self.read_each(&probes)? } else { None };
+        if problem.is_none() {
+            self.survey.unread.clear();
+        }
+        Ok(problem)
+    }
+
     /// Whether a checker has to see the reads before later writes can hide what they show.
     fn has_unassessed_reads(&self) -> bool {
         self.survey.unread.iter().any(|unread| matches!(unread.contents, Contents::Unknown))
@@ -61,15 +71,14 @@ impl Ending<'_> {
             let found = value_read(run.data_accesses(read), &unread[probe].object);
             is_plain &=
                 found.as_ref().is_some_and(|found| unread[probe].contents.is_plainly(found));
-            if !is_plain && std::mem::take(is_partial) {
+            let missing_in = |it: &mut Unread| it.contents.missing_after(found.as_ref()?);
+            if missing_in(&mut unread[probe]).is_some() && std::mem::take(is_partial) {
                 let mut stored = StoredData::of(run);
-                for it in
-                    unread.iter_mut().filter(|it| matches!(it.contents, Contents::Register { .. }))
-                {
+                for it in unread.iter_mut().filter(|it| !matches!(it.contents, Contents::Unknown)) {
                     it.contents = stored.take_contents(&it.object, self.rule);
                 }
             }
-            let write = found.and_then(|found| unread[probe].contents.missing_after(&found));
+            let write = missing_in(&mut unread[probe]);
             missing[probe] = write.map(|write| (write, read));
             write.is_none()
         };

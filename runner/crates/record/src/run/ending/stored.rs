@@ -20,7 +20,7 @@ pub(super) struct StoredData {
     /// The last time at which a scripted request without accesses, such as an operator's action, was in progress.
     last_action: Time,
     /// Whether the workload has requests whose effects the protocol does not describe.
-    has_unknown_effects: bool,
+    pub(super) has_unknown_effects: bool,
 }
 
 #[derive(Default)]
@@ -29,6 +29,8 @@ struct Object {
     writes: Vec<Write>,
     /// When the last successful read was invoked, and what it returned.
     last_read: Option<(HistoryTimestamp, Value)>,
+    /// Each successful read that returned a single value or nothing, newest first.
+    reads: Vec<(usize, Value)>,
     /// A generated operation that reads the object, and writes nothing.
     reader: Option<usize>,
 }
@@ -99,8 +101,13 @@ impl Contents {
 impl StoredData {
     /// Collects the accesses of a whole history.
     pub(super) fn of(run: &dyn Continuation) -> Self {
+        Self::since(0, run)
+    }
+
+    /// Collects the accesses from the operation `first` on.
+    pub(super) fn since(first: usize, run: &dyn Continuation) -> Self {
         let mut stored = Self::default();
-        for index in (0..run.operation_count()).rev() {
+        for index in (first..run.operation_count()).rev() {
             stored.add_earlier(index, &run.operation(index), run.data_accesses(index), false);
         }
         stored
@@ -140,6 +147,9 @@ impl StoredData {
             match effect {
                 DataEffect::Reads(Some(found)) if has_succeeded => {
                     object.reader = object.reader.or_else(|| only_reads.then_some(index));
+                    if !matches!(found, Value::List(_)) {
+                        object.reads.push((index, found.clone()));
+                    }
                     object.last_read.get_or_insert((invoked, found));
                 }
                 DataEffect::Reads(_) => {}
@@ -152,8 +162,34 @@ impl StoredData {
         }
     }
 
-    pub(super) fn has_writes(&self) -> bool {
-        self.objects.values().any(|object| object.last_acknowledged().is_some())
+    /// Whether a write was acknowledged whose loss a read would show, if need be with the help of a checker.
+    pub(super) fn has_writes(&self, has_checker: bool) -> bool {
+        let mut writes = self.objects.values().flat_map(|object| &object.writes);
+        writes.any(|it| {
+            it.acknowledged.is_some() && (has_checker || it.effect != DataEffect::Changes)
+        })
+    }
+
+    /// Finds a register's write that was acknowledged before a crash, and a read after that crash that returned an older
+    /// value. A later write would hide this from the final reads.
+    pub(super) fn missed_after_crash(&self, run: &dyn Continuation) -> Option<(usize, usize)> {
+        let crashes = crash_times(run);
+        self.objects.values().find_map(|Object { writes, reads, .. }| {
+            // For each value, the moment by which all its writes had taken effect.
+            let mut settled = BTreeMap::from([(&Value::Nil, 0)]);
+            let mut by_acknowledgement = BTreeMap::new();
+            for write in writes {
+                let DataEffect::Sets(value) = &write.effect else { return None };
+                let moment = settled.entry(value).or_default();
+                *moment = write.acknowledged.map_or(u64::MAX, |at| at.order).max(*moment);
+                by_acknowledgement.extend(write.acknowledged.map(|at| (at.time, write)));
+            }
+            reads.iter().rev().find_map(|(read, found)| {
+                let crash = crashes.range(..run.operation(*read).invoked.time).next_back()?;
+                let (_, write) = by_acknowledgement.range(..*crash).next_back()?;
+                (*settled.get(found)? < write.invoked.order).then_some((write.operation, *read))
+            })
+        })
     }
 
     /// Returns the objects whose contents no read has shown since their last write and the last fault.
@@ -224,6 +260,12 @@ fn contents(writes: Vec<Write>, is_real_time: bool) -> Contents {
     }
 }
 
+/// Returns the times at which a crash or a kill has begun.
+pub(super) fn crash_times(run: &dyn Continuation) -> BTreeSet<Time> {
+    let crashes = run.world().faults.iter().filter(|it| it.kind.family() == FaultCategory::Crash);
+    crashes.map(|fault| fault.at).filter(|at| *at <= run.now()).collect()
+}
+
 /// If the writes are all increments, returns the sums that do not show the loss of one.
 fn possible_sums(writes: &[Write]) -> Option<RangeInclusive<i128>> {
     let (mut least, mut most, mut can_shrink) = (0, 0, false);
@@ -241,8 +283,7 @@ fn possible_sums(writes: &[Write]) -> Option<RangeInclusive<i128>> {
 ///
 /// With several nodes, the read could also come from a replica that lags, so it must contain a later element.
 pub(super) fn name_lost_write(run: &dyn Continuation, evidence: &mut Evidence) {
-    let crashes = run.world().faults.iter().filter(|it| it.kind.family() == FaultCategory::Crash);
-    let crashes: BTreeSet<Time> = crashes.map(|fault| fault.at).collect();
+    let crashes = crash_times(run);
     let is_other_anomaly =
         matches!(&evidence.kind, FailureKind::Anomaly(name) if name != FailureKind::LOST_WRITE);
     if crashes.is_empty() || !is_other_anomaly {

@@ -8,7 +8,7 @@ use sim_core::history::Outcome;
 use sim_core::subject::{DataAccess, DataEffect};
 
 use super::rule::EndingRule;
-use super::stored::{StoredData, Unread};
+use super::stored::{Contents, StoredData, Unread, crash_times};
 
 /// Only the last of this many parts of a run counts as evidence that the system *still* works. The value only affects how
 /// often the ending sends requests of its own.
@@ -16,6 +16,9 @@ const PARTS: u64 = 10;
 
 /// How many of the last failed requests are repeated if the protocol does not say which objects they concern.
 const REPEATS_WITHOUT_KEYS: usize = 8;
+
+/// How many of the keys that were last written before a crash are written again.
+const REWRITES: usize = 16;
 
 /// On a network that loses messages, fewer consecutive failures than this can be bad luck.
 const FAILURES_BEYOND_CHANCE: usize = 10;
@@ -31,13 +34,14 @@ pub(super) struct Survey {
     pub(super) kinds: Vec<usize>,
     /// Those of them whose last request failed, or was not recent.
     pub(super) unproven_kinds: Vec<usize>,
-    /// The failed operations that no later success has made up for.
-    pub(super) failed: Vec<usize>,
+    /// The operations that failed, or that wrote before the last crash, and that no later one has made up for.
+    pub(super) repeats: Vec<usize>,
     pub(super) unread: Vec<Unread>,
     /// Whether the start of the history was skipped, so that a register may allow more values than `unread` lists.
     pub(super) is_partial: bool,
-    /// Whether any write was acknowledged.
+    /// Whether a write was acknowledged whose loss would be noticed.
     pub(super) has_writes: bool,
+    has_unknown_effects: bool,
     pub(super) was_silent: bool,
     /// Whether a client that retries may have timed out because a reply was lost.
     pub(super) has_lost_reply: bool,
@@ -52,10 +56,11 @@ impl Survey {
             recent,
             kinds: rule.kinds.clone(),
             unproven_kinds: unproven_kinds(run, rule, recent),
-            failed: failed_final_reads(run, rule),
+            repeats: failed_final_reads(run, rule),
             unread: Vec::new(),
             is_partial: false,
             has_writes: false,
+            has_unknown_effects: false,
             was_silent: !rule.may_be_stuck && was_silent(run, rule),
             has_lost_reply: (run.activity().has_lost_reply || has_timeout_under_loss(run))
                 && clients.retry < clients.timeout
@@ -64,7 +69,8 @@ impl Survey {
         };
         if rule.reads_back || !rule.kinds.is_empty() {
             let stored = survey.scan_objects(run, rule);
-            survey.has_writes = stored.has_writes();
+            survey.has_writes = stored.has_writes(rule.checks_history);
+            survey.has_unknown_effects = stored.has_unknown_effects;
             if rule.reads_back {
                 survey.unread = stored.into_unread(run, rule, reads_all);
             }
@@ -72,10 +78,29 @@ impl Survey {
         survey
     }
 
+    /// Makes the objects that were written from the operation `first` on the unread ones.
+    pub(super) fn add_writes_from(
+        &mut self,
+        first: usize,
+        run: &dyn Continuation,
+        rule: &EndingRule,
+    ) {
+        let mut unread = StoredData::since(first, run).into_unread(run, rule, true);
+        unread.retain(|it| !self.has_unknown_effects && !matches!(it.contents, Contents::Unknown));
+        // A sum means nothing without the earlier increments.
+        self.is_partial = !unread.iter().any(|it| matches!(it.contents, Contents::Sum { .. }));
+        if !self.is_partial {
+            let mut stored = StoredData::of(run);
+            unread.iter_mut().for_each(|it| it.contents = stored.take_contents(&it.object, rule));
+        }
+        self.unread = unread;
+    }
+
     /// Goes through the history backwards, so that the first request it meets for each object is the last one sent.
     fn scan_objects(&mut self, run: &dyn Continuation, rule: &EndingRule) -> StoredData {
         let (mut stored, mut requested) = (StoredData::default(), BTreeSet::new());
         let mut without_keys = 0;
+        let last_crash = crash_times(run).pop_last().unwrap_or(Time::ZERO);
         for index in (0..run.operation_count()).rev() {
             let operation = run.operation(index);
             if operation.kind.is_some() && self.is_partial {
@@ -90,8 +115,14 @@ impl Survey {
                 if !operation.is_success() {
                     without_keys += usize::from(accesses.is_empty());
                     if is_last || accesses.is_empty() && without_keys <= REPEATS_WITHOUT_KEYS {
-                        self.failed.push(index);
+                        self.repeats.push(index);
                     }
+                } else if is_last
+                    && operation.invoked.time < last_crash
+                    && !accesses.iter().all(DataAccess::is_read)
+                    && self.repeats.len() < REWRITES
+                {
+                    self.repeats.push(index);
                 }
             }
             stored.add_earlier(index, &operation, accesses, is_required(&operation, rule));
