@@ -46,6 +46,18 @@ impl ProtocolUsage<'_> {
         let printed = format!("{:#?}", self.terms.stored_config(config)?);
         let value =
             printed.lines().find_map(|line| line.strip_prefix(&field)?.strip_suffix(','))?;
+        // `Debug` prints the variant `ReadIndex`, which a scenario usually writes as `read_index`.
+        let words = value.chars().flat_map(|letter| {
+            letter
+                .is_ascii_uppercase()
+                .then_some('_')
+                .into_iter()
+                .chain([letter.to_ascii_lowercase()])
+        });
+        let snake_case: String = words.skip_while(|letter| *letter == '_').collect();
+        if self.is_default(name, &snake_case) == Some(true) && value != "None" {
+            return Some(snake_case);
+        }
         Some(if value == "None" { "not set" } else { value }.to_owned())
     }
 
