@@ -57,9 +57,8 @@ fn a_request_that_does_not_complete_meets_only_no_reply_and_only_if_it_was_sent(
         "clients: { count: 1, timeout: 1min }\nfaults: [{ partition: 'c1 | A,B,C', at: 0s }]";
     let [silent, ok] = ["no_reply", "ok"].map(|expect| transaction("by: c1", expect));
     // Silence alone does not show that the system works.
-    run("two_phase_commit", &[&silent], rest).assert_code(3);
-    run("two_phase_commit", &[&silent], &format!("{rest}\nexpect: {{ evidence: optional }}"))
-        .assert_code(0);
+    let met = run("two_phase_commit", &[&silent], rest).assert_code(3).words();
+    assert!(met.contains("held in 2 runs: script expectations"), "{met}");
     let pending = run("two_phase_commit", &[&ok], rest).assert_code(1).words();
     assert!(pending.contains("expected ok, but it did not complete"), "{pending}");
     let queued = run("two_phase_commit", &[&silent, &silent], rest).assert_code(1).words();

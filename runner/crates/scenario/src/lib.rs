@@ -539,7 +539,7 @@ fn misspelt<'t>(tree: &'t Node, key: &str) -> Option<&'t Node> {
 /// For `swarm: all`, the result holds the preset's ranges, faults and properties. A `Catalogue` makes further choices for
 /// each seed, so it draws different runs from the same scenario.
 ///
-/// A `Scenario` cannot express that a reply must be a success, so its script treats `expect: ok` like `answered`.
+/// A `Scenario` has fewer kinds of expectation, so its script treats `ok` like `answered`, and `no_reply` like `not_ok`.
 ///
 /// # Errors
 ///
@@ -569,11 +569,10 @@ where
         );
     }
     let is_supported = |(position, expected): (&ScriptPosition, &Expectation<ResultId>)| {
-        matches!(position, ScriptPosition::Line(_))
-            && !matches!(expected, Expectation::NoReply | Expectation::Kind(_))
+        matches!(position, ScriptPosition::Line(_)) && !matches!(expected, Expectation::Kind(_))
     };
     if !compiled.expectations.iter().all(is_supported) {
-        let what = "a `Scenario` does not support `no_reply`, `expect` with `by`, or a word that stands for several replies";
+        let what = "a `Scenario` does not support `expect` with `by`, or a word that stands for several replies";
         let help = "write `value` before an exact reply, or run it through a `Catalogue`";
         return Err(source.errors(vec![ScenarioDiagnostic::new(what).help(help)]));
     }
