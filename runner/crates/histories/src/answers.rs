@@ -40,18 +40,22 @@ impl RecordedHistory {
         })
     }
 
-    /// Whether no `cas` succeeded, although several of the refused ones expected the last value that was written. A check
-    /// of consistency ignores refused operations, so it would not notice.
+    /// Whether `cas` never succeeded or stopped succeeding, although several of the refused ones expected the last value
+    /// that was written. A check of consistency ignores refused operations, so it would not notice.
     #[doc(hidden)]
     #[must_use]
     pub fn refuses_every_cas(&self) -> bool {
         let calls_of =
             |function| self.calls.iter().filter(move |call| self.function(call) == function);
-        if calls_of("cas").any(Call::took_effect) || calls_of("cas").next().is_none() {
+        if calls_of("cas").next().is_none() {
             return false;
         }
+        let last_success = calls_of("cas")
+            .filter(|call| call.took_effect())
+            .map(|call| call.ended.unwrap_or(call.invoked))
+            .max();
         let written: BTreeMap<_, _> = calls_of("write")
-            .filter(|call| call.is_ok())
+            .filter(|call| call.is_ok() && Some(call.invoked) > last_success)
             .filter_map(|call| {
                 let write = self.decode_single(call).ok()?;
                 Some(((write.object, call.ended?), write.argument))
@@ -65,7 +69,22 @@ impl RecordedHistory {
             })
         };
         let refused = calls_of("cas").filter(|call| call.outcome == Outcome::Failed);
-        refused.filter(is_needless).count() >= NEEDLESS_REFUSALS
+        if last_success.is_none() {
+            return refused.filter(is_needless).count() >= NEEDLESS_REFUSALS;
+        }
+        // The system has shown that it can do it, so only refusals that no outage or concurrent write explains count.
+        refused
+            .filter(|call| self.is_answered(call) && self.is_alone(call))
+            .filter(is_needless)
+            .count()
+            >= 2 * NEEDLESS_REFUSALS
+    }
+
+    /// Whether the previous call had ended when this one began, and this one ended before the next.
+    fn is_alone(&self, call: &Call) -> bool {
+        let index = self.calls.partition_point(|other| other.invoked < call.invoked);
+        let neighbours = &self.calls[index.saturating_sub(1)..self.calls.len().min(index + 2)];
+        neighbours.windows(2).all(|pair| pair[0].ended.is_some_and(|end| end <= pair[1].invoked))
     }
 
     /// The calls that are meant to succeed. The `crash` of Jepsen's Kafka workload restarts a client, and never does.

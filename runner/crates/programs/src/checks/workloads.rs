@@ -317,7 +317,7 @@ pub(super) fn run(
     match checked.verdict {
         Verdict::Holds if history.refuses_every_cas() => PropertyResult::not_checked(
             ReasonKind::NoProgress,
-            "no `cas` request succeeded, although several expected the right value",
+            "`cas` requests kept being refused, although several expected the right value",
         ),
         Verdict::Holds => PropertyResult::Held,
         Verdict::Violated(_) => match checked.first_violation(is_proven) {
@@ -404,7 +404,7 @@ mod tests {
         assert_all(
             |history| linearizable(history, CheckLimits::default()),
             &[
-                (&with_cas(7, "refused"), "unknown: no `cas` request succeeded"),
+                (&with_cas(7, "refused"), "unknown: `cas` requests kept being refused"),
                 (&with_cas(7, "null"), "holds"),
                 (&with_cas(1, "refused"), "holds"),
             ],

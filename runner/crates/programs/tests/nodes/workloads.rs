@@ -106,7 +106,7 @@ fn a_store_without_cas_does_not_pass() {
         sweep(&[program], &script(&requests, "linearizable"))
     };
     assert_verdict(&store(json!({ "type": "cas_ok" })), "held");
-    assert_verdict(&store(error(10)), "undecided: no `cas` request succeeded");
+    assert_verdict(&store(error(10)), "undecided: `cas` requests kept being refused");
 }
 
 #[test]

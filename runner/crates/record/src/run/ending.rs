@@ -249,7 +249,7 @@ impl Ending<'_> {
             probes.extend(kinds.map(|kind| Probe::drawn(&[*kind], Route::PinnedRequest(node))));
         }
         let miss = self.prober.send_all(&probes)?.pop();
-        Ok(miss.map(|miss| self.repeats_request(&miss, probes[miss.probe].route)))
+        Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
     }
 
     fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
@@ -288,7 +288,7 @@ impl Ending<'_> {
             probes = routes.into_iter().flatten().map(|route| Probe::drawn(kinds, route)).collect();
             miss = self.prober.send_all(&probes)?.pop();
         }
-        Ok(miss.map(|miss| self.repeats_request(&miss, probes[miss.probe].route)))
+        Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
     }
 
     fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {

@@ -61,7 +61,7 @@ fn gaps(history: &RecordedHistory, verified: &Verified) -> Vec<(String, bool)> {
         return gaps;
     }
     if history.refuses_every_cas() {
-        let text = "no `cas` request succeeded, although several expected the right value";
+        let text = "`cas` requests kept being refused, although several expected the right value";
         gaps.push((text.into(), true));
     }
     gaps.extend(history.outage().map(|outage| (outage.to_string(), true)));

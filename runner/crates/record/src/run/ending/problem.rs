@@ -252,7 +252,7 @@ impl Ending<'_> {
     fn describe(&self, index: usize) -> String {
         let operation = self.prober.run.operation(index);
         let accesses = self.prober.run.data_accesses(index);
-        let outcome = match (operation.outcome, operation.error) {
+        let outcome = match (&operation.outcome, operation.error) {
             _ if operation.is_success()
                 && matches!(&accesses[..], [only] if only.effect == DataEffect::Reads(Some(Value::Nil))) =>
             {
