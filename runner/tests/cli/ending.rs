@@ -164,3 +164,14 @@ fn opting_out_of_the_ending_keeps_the_fingerprint() {
     assert!(with["fingerprint"].is_string());
     assert_eq!(with["fingerprint"], without["fingerprint"]);
 }
+
+#[test]
+fn a_long_backlog_is_not_mistaken_for_a_hang() {
+    let overrides = [
+        "network.processing=10ms",
+        "clients.rate=100/s",
+        "faults=null",
+        "run={ for: 4s, seeds: 2 }",
+    ];
+    assert_ends(RAFT, &overrides, 0, &[OVERLOADED]);
+}

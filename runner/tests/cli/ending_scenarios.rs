@@ -71,7 +71,7 @@ fn the_settings_decide_what_a_dead_cluster_means() {
 
 #[test]
 fn the_properties_are_listed() {
-    let list = Sandbox::new().sim(&["list", "raft", "properties"]).assert_code(0).out;
+    let list = Sandbox::new().sim(&["list", "properties"]).assert_code(0).out;
     assert!(list.contains("  still_works ") && list.contains("  durable "), "{list}");
 }
 

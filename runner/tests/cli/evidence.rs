@@ -159,7 +159,7 @@ fn nodes_without_clients_must_communicate() {
 #[test]
 fn a_sweep_reports_what_it_verified() {
     let sandbox = Sandbox::new();
-    let output = run(&sandbox, &[]).assert_code(0);
+    let output = run(&sandbox, &["--verbose"]).assert_code(0);
     assert!(output.words().contains("verified linearizable: at least "), "{}", output.out);
     let summary = sandbox.json("results/s/summary.json");
     assert!(summary["verified"]["linearizable"]["observed_writes"].as_u64() > Some(4), "{summary}");

@@ -47,8 +47,9 @@ fn a_replay_ends_like_the_run_that_it_shows() {
     let plot = sandbox.ring(&replay).assert_code(0);
     assert!(plot.out.lines().count() * 2 < output.out.lines().count(), "{}", plot.out);
     assert!(plot.out.contains("passed: "), "{}", plot.out);
-    let mut tokens = plot.out.lines().filter(|line| line.contains("Token"));
-    assert!(tokens.all(|line| line.contains("events omitted")), "{}", plot.out);
+    // The only message that is shown is the one that first reaches the expected coverage point.
+    let tokens = plot.out.lines().filter(|line| line.contains("Token"));
+    assert_eq!(tokens.filter(|line| !line.contains("events omitted")).count(), 1, "{}", plot.out);
     let flaw =
         ["replay", "scenarios/ring.yaml", "--seed", "3", "--set", "config.flaw=keeps_a_copy"];
     let output = sandbox.ring(&flaw).assert_code(1);

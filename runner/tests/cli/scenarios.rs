@@ -178,7 +178,8 @@ fn a_replaced_setting_causes_a_warning() {
     let store = |config| scenario("quorum_store", "5", config);
     assert_warns(&store("{ read: 1, write: 5 }"), &[]);
     assert_warns(&store("{ read: 7 }"), &["`read: 5` is used instead of the value given"]);
-    assert_warns(&store("{ level: weak, write: 2 }"), &["`write` has no effect"]);
+    let weak = store("{ level: weak, write: 2 }").replace("linearizable", "no_panic");
+    assert_warns(&weak, &["`write` has no effect"]);
     let ring =
         |config| scenario("hash_ring", "[K, A, { name: B, config: { places: 64 } }]", config);
     assert_warns(&ring("{ places: 64 }"), &[]);

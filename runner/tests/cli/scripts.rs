@@ -138,3 +138,9 @@ fn the_list_of_a_protocol_begins_with_what_an_author_needs() {
     assert!(sandbox.sim(&["list", "nakamoto", "scenarios"]).out.contains("double-spend"));
     assert_eq!(sandbox.sim(&["list", "swim"]).err, "");
 }
+
+#[test]
+fn an_expectation_that_cannot_fail_is_refused() {
+    run("raft", &["at: 1s, through: A, do: get x, expect: null"], "").assert_code(2);
+    run("raft", &["at: 5999ms, through: A, do: get x, expect: no_reply"], "").assert_code(2);
+}

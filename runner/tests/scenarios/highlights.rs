@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use sim_core::id::Endpoint;
+use sim_core::{Duration, Time};
 use sim_runner::Catalogue;
 use sim_runner::run_trace::TraceCaptureOptions;
 use sim_runner::scenario::ScenarioSource;
@@ -18,7 +19,7 @@ fn every_process_has_highlights(protocol: &str, has_highlights: bool) -> bool {
         Catalogue::standard().prepare(&source).unwrap_or_else(|errors| panic!("{errors}"));
     let mut options = TraceCaptureOptions::default();
     options.has_highlights = has_highlights;
-    options.most_events = 1_000;
+    options.until = Time::ZERO + Duration::from_millis(300);
     let trace = scenario.excerpt(0, None, &options).expect("a built-in protocol can be traced");
     let mut highlighted = BTreeMap::new();
     for event in &trace.events {

@@ -3,6 +3,8 @@
 //! YAML reads such a key as null, like the `~` that removes a default on purpose. But it is usually what is left after
 //! the entries of a list or map have been commented out.
 
+use std::ops::Range;
+
 use sim_yaml::{Node, Value};
 
 use crate::error::ScenarioDiagnostic;
@@ -36,7 +38,20 @@ pub(crate) fn errors(
             errors.push(ScenarioDiagnostic::at(key.span.clone(), what).help(help));
         }
     });
+    errors.extend(null_expectations(tree).map(|span| {
+        ScenarioDiagnostic::at(span, "YAML reads `null` as no value, so any reply would pass")
+            .help("write the reply that `sim list PROTOCOL` shows, such as `absent` or `value null`, or remove `expect`")
+    }));
     errors
+}
+
+/// Returns the position of each `null` that a script line expects. Unlike `~`, it looks like a reply.
+pub(crate) fn null_expectations(tree: &Node) -> impl Iterator<Item = Range<usize>> {
+    let expected =
+        tree.get("script").into_iter().flat_map(Node::items).filter_map(|line| line.get("expect"));
+    expected
+        .filter(|it| it.value == Value::Null && it.span.len() == "null".len())
+        .map(|it| it.span.clone())
 }
 
 impl ScenarioSource {

@@ -62,6 +62,8 @@ pub(crate) struct Preset {
     pub(crate) model: FaultModel,
     /// The model's recovery time, adapted to the scenario's network and clients.
     pub(crate) recovery: Duration,
+    /// Whether the cluster is too small for a correct protocol to make progress.
+    pub(crate) lacks_role: bool,
     /// The keys that the preset would vary if the scenario did not set them.
     pub(crate) pinned: Vec<String>,
     /// The warnings for the verdict.
@@ -112,6 +114,7 @@ impl Preset {
         inputs.require_workload(span)?;
         let model = &inputs.model.faults;
         let properties = DefaultProperties::new(&inputs, &mut root.section(key!(expect)));
+        let lacks_role = inputs.model.lacks_role;
         let timing = Timing::new(original, model, &properties);
 
         inputs.fill_environment(root, &timing);
@@ -137,7 +140,16 @@ impl Preset {
         let tree = standalone::with_defaults(tree.clone(), document);
         let model = model.latency_up_to(timing.fault_unit);
         let recovery = timing.recovery;
-        Ok(Self { tree, model, recovery, pinned, warnings, closes_the_loop, keeps_written_links })
+        Ok(Self {
+            tree,
+            model,
+            recovery,
+            lacks_role,
+            pinned,
+            warnings,
+            closes_the_loop,
+            keeps_written_links,
+        })
     }
 }
 

@@ -196,7 +196,9 @@ fn nodes_start_with_different_clocks() {
     let program = scripted_program(&[vec![init_ok()], vec![to("c#", generated)]])
         .replace("(memory", clock)
         .replace(r#"(func (export "_start") (call $receive)"#, start);
-    assert_verdict(&shipped("calm/unique-ids", Some(&program), &[]), "held");
+    // The program only answers one request.
+    let once = ["expect.evidence=optional"];
+    assert_verdict(&shipped("calm/unique-ids", Some(&program), &once), "held");
     let same = shipped("calm/unique-ids", Some(&program), &["nodes=[n0, n1, n2]"]);
     assert_verdict(&same, "unique_ids: duplicate");
 }

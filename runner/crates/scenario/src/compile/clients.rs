@@ -317,7 +317,7 @@ pub(super) fn script(
     diagnostics: &mut Diagnostics<'_>,
     (topology, facts): (&Topology, &ProtocolMetadata),
     document: &ScenarioDocument,
-    end: Time,
+    (end, clients): (Time, &ClientSettings),
     terms: &mut dyn ValueStore,
     plan: &mut FaultPlan,
 ) -> CompiledScript {
@@ -345,6 +345,12 @@ pub(super) fn script(
             required_actions.extend(expect.is_none().then_some(name));
         }
         let expected = expect.and_then(|at| outcomes::expected(diagnostics, facts, at, terms));
+        if let (Some(Expectation::NoReply), Some(expect)) = (expected, expect)
+            && at.saturating_add(clients.retry.min(clients.timeout)) > end
+        {
+            let what = "the run ends too soon after this request to show that it gets no reply";
+            diagnostics.error(&expect.span, what, "send it earlier, or make the run longer");
+        }
         let position = match sender {
             RequestSender::AtNode(through) => {
                 let expect = expected.as_ref().map(Expectation::to_released);

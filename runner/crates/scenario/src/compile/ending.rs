@@ -44,7 +44,8 @@ pub(super) fn ending(
         .saturating_add(startup.unwrap_or_default())
         .saturating_add(model.longest_task);
 
-    let must_be_strict = preset.is_some() || reply.is_some() || expect.judges(STAYS_UP);
+    let must_be_strict =
+        preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
     if let Some(at) = spec.strict.as_ref().filter(|at| must_be_strict && at.value == Some(false)) {
         let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
         diagnostics.error(&at.span, what, remove("strict"));

@@ -42,7 +42,10 @@ impl ClusterState {
         };
         let working: Vec<NodeId> =
             ids.filter(|node| is_working(&state.nodes[node.index()])).collect();
-        let groups = match state.has_cut_links || !run.world().network.overrides.is_empty() {
+        let network = &run.world().network;
+        let may_be_split =
+            !network.overrides.is_empty() || network.link.loss == Probability::ALWAYS;
+        let groups = match state.has_cut_links || may_be_split {
             true => connected_groups(&working, |from, to| run.delivers(from, to)),
             false => vec![working],
         };

@@ -39,6 +39,17 @@ impl RunResults<'_> {
         })
     }
 
+    /// Whether a property is not checked, for a reason that a longer run can remove.
+    fn lacks_requests(&self, property: &str) -> bool {
+        use ReasonKind::{NoProgress, NothingToCheck, Precondition};
+        self.checked.results.iter().any(|(name, result)| match result {
+            PropertyResult::NotChecked(reason) if *name == property => {
+                matches!(reason.kind, NoProgress | NothingToCheck | Precondition)
+            }
+            _ => false,
+        })
+    }
+
     /// Whether the requests of the ending count for a property. Time limits only apply to the scenario's own.
     fn covers_ending(&self, property: &str) -> bool {
         self.checks.of_history.contains(&property) && property != builtin::ANSWERED_WITHIN
@@ -61,7 +72,8 @@ impl Results for RunResults<'_> {
                 PropertyResult::Violated(_) => failure = Some((property, result)),
                 _ if stopped_by == Some(property) => failure = Some((property, result)),
                 PropertyResult::Held
-                    if self.covers_ending(property) || property == builtin::ASSERTIONS =>
+                    if (self.covers_ending(property) || property == builtin::ASSERTIONS)
+                        && self.lacks_requests(property) =>
                 {
                     self.checked.set(property, result);
                 }
@@ -75,10 +87,8 @@ impl Results for RunResults<'_> {
     }
 
     fn needs_reads(&self) -> bool {
-        self.checked.results.iter().any(|(property, result)| {
-            use ReasonKind::{NoProgress, NothingToCheck, Precondition};
-            matches!(result, PropertyResult::NotChecked(reason) if matches!(reason.kind, NoProgress | NothingToCheck | Precondition))
-                && self.covers_ending(property)
-        })
+        let mut history = self.checks.of_history.iter();
+        history.any(|property| self.covers_ending(property) && self.lacks_requests(property))
+            || self.checked.verified.iter().any(|(_, it)| it.writes > 0 && !it.has_data())
     }
 }

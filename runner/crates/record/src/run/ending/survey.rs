@@ -193,6 +193,10 @@ pub(super) fn was_silent(run: &dyn Continuation, rule: &EndingRule) -> bool {
             (failures, first, last) = (failures + 1, operation.invoked.time, last.max(ended.time));
         }
     }
+    // Without a fault, there is nothing to recover from.
+    if run.last_fault() == Time::ZERO && failures >= FAILURES_BEYOND_CHANCE {
+        return true;
+    }
     let needed = if run.counters().lost > 0 { FAILURES_BEYOND_CHANCE } else { 1 };
     failures >= needed && last >= first.saturating_add(rule.limit).saturating_add(rule.extra_time)
 }

@@ -32,10 +32,11 @@ impl RunnableScenario {
         }
         let cluster = scenario.configs.cluster(outline.world.nodes);
         let model = self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model);
-        Some(EvidenceRule {
-            properties,
-            unanswered: [model.unanswered, model.unsupported].concat(),
-        })
+        let mut unanswered = [model.unanswered, model.unsupported].concat();
+        // A swarm may never draw the written config. Where a drawn one supports an operation, the ending requires it.
+        let drawn = self.terms.fault_model(&scenario.configs_of(0).cluster(outline.world.nodes));
+        unanswered.extend(drawn.iter().flat_map(|model| model.unsupported));
+        Some(EvidenceRule { properties, unanswered })
     }
 
     /// Returns whether the nodes must communicate. Without clients, nothing else shows that they worked.
