@@ -27,6 +27,11 @@ sabotage_store() { # a build of store.c
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${transactions[@]}"
     expect_sim 3 durable "${sweep[@]}" 'config.args=[sees_only_own_transaction]' "${transactions[@]}"
     expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[drops_commit]' "${early[@]}"
+    expect_sim 1 '^FAILED: linearizable' "${sweep[@]}" 'config.args=[discards_after_restart]' "${early[@]}"
+    expect_sim 3 still_works "${sweep[@]}" 'config.args=[key_read_only_after_restart]' "${early[@]}"
+    expect_sim 3 still_works "${sweep[@]}" 'config.args=[node_ignores_writes]' --set 'nodes=[n0, n1]' \
+        --set 'expect.always=[no_panic]'
+    expect_sim 1 '^FAILED: durable' "${sweep[@]}" 'config.args=[forgets]' --set 'expect.always=[durable]'
     is_nightly || return 0
     expect_sim 0 '^PASSED' "${sweep[@]}" 'config.args=[intact]' "${early[@]}" --seeds 200
     expect_sim 3 still_works "${sweep[@]}" 'config.args=[rarely_hangs]' "${early[@]}" --seeds 200

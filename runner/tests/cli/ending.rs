@@ -175,3 +175,10 @@ fn a_long_backlog_is_not_mistaken_for_a_hang() {
     ];
     assert_ends(RAFT, &overrides, 0, &[OVERLOADED]);
 }
+
+#[test]
+fn a_system_gets_time_to_work_off_its_own_queue() {
+    let scenario = "{ protocol: table_commits, nodes: 3, network: { latency: 150ms..200ms }, \
+        clients: { count: 3, rate: 20/s }, run: { for: 4s, seeds: 3 }, expect: { always: [still_works] } }";
+    sweep(&Sandbox::new(), scenario, &[], 0);
+}

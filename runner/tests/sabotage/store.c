@@ -58,14 +58,15 @@ static void execute(const char *request) {
     } else if (strstr(request, "\"txn\"")) {
         transact(request);
     } else if (is(is_write ? "writes_fail" : "reads_fail") || (is("reads_stop") && !is_write && ++reads > 5) ||
-               (is("read_only_after_restart") && is_write && has_restarted) || (is("dead_key") && key == 1)) {
+               (is("read_only_after_restart") && is_write && has_restarted) || (is("dead_key") && key == 1) ||
+               (is("key_read_only_after_restart") && is_write && has_restarted && key == 1)) {
         printf("\"type\":\"error\",\"code\":13,\"text\":\"sabotaged\"");
     } else if (is_write) {
         if (is("drops_commit")) {
             store(LAST_KEY, key);
             store(PREVIOUS_VALUE, load(key));
         }
-        store(key, value);
+        if (!(is("discards_after_restart") && has_restarted)) store(key, value);
         if (fsync(values)) abort();
         printf("\"type\":\"write_ok\"");
     } else if ((value = load(key))) {
@@ -88,6 +89,7 @@ int main(int count, char **arguments) {
     for (int answered = 0; fgets(request, sizeof request, stdin); answered++) {
         while (hangs && answered > 0) sleep(1000);
         while (is("dead_node") && is_second_node) sleep(1000);
+        if (is("node_ignores_writes") && is_second_node && strstr(request, "\"write\"")) continue;
         while (is("stops_halfway") && answered == 40) sleep(1000);
         printf("{\"dest\":\"c%d\",\"body\":{\"in_reply_to\":%d,", number(request, "\"src\":\"c"),
                number(request, "\"msg_id\":"));

@@ -148,7 +148,8 @@ impl Ending<'_> {
             self.survey.recent = self.prober.run.now();
         }
         let cluster = ClusterState::of(self.prober.run, self.rule);
-        let last = match (is_repaired, self.rule.extra_time) {
+        let extra = self.rule.extra_time.max(survey::abandoned_work(self.prober.run, self.rule));
+        let last = match (is_repaired, extra) {
             (false, Duration::ZERO) => Some(first.clone()),
             (_, extra) => self.attempt(&cluster, self.rule.limit.saturating_add(extra))?,
         };

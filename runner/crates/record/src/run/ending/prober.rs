@@ -26,7 +26,7 @@ const TICKS: u64 = 128;
 
 /// The ending waits for queues to empty for at most this many times their length. A system's own heartbeats can be
 /// enough to overload it.
-const BACKLOGS: u64 = 32;
+pub(super) const BACKLOGS: u64 = 32;
 
 /// The run cannot continue, because a property was violated or the simulator reached a limit.
 pub(super) struct Stopped {

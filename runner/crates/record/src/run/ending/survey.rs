@@ -2,11 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::Time;
 use sim_core::engine::{Continuation, OperationView, ProbeRequest};
 use sim_core::history::Outcome;
 use sim_core::subject::{DataAccess, DataEffect};
+use sim_core::world::RequestPacing;
+use sim_core::{Duration, Time};
 
+use super::prober::BACKLOGS;
 use super::rule::EndingRule;
 use super::stored::{Contents, StoredData, Unread, crash_times};
 
@@ -180,6 +182,26 @@ fn failed_final_reads(run: &dyn Continuation, rule: &EndingRule) -> Vec<usize> {
     });
     let failed = last.filter(|(_, operation)| !operation.is_success()).map(|(index, _)| index);
     failed.filter(|index| run.preview(&ProbeRequest::Repeat(*index)).is_some_and(is_read)).collect()
+}
+
+/// Estimates how long the system may need for the requests that an open-loop workload has given up on. They can wait in
+/// queues of its own, which the engine does not see. The estimate has it serve them one by one, at its median latency.
+pub(super) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Duration {
+    if !matches!(run.world().clients.pace, RequestPacing::Open { .. }) || rule.runs_programs {
+        return Duration::ZERO;
+    }
+    let (mut latencies, mut abandoned) = (Vec::new(), 0);
+    for (_, operation) in newest_first(run).filter(|(_, it)| is_required(it, rule)) {
+        match operation.ended.filter(|_| operation.is_success()) {
+            Some(ended) => latencies.push(ended.time.since(operation.invoked.time)),
+            None => abandoned += 1,
+        }
+    }
+    latencies.sort_unstable();
+    let each = latencies.get(latencies.len() / 2).unwrap_or(&rule.timeout).as_nanos();
+    Duration::from_nanos(
+        each.saturating_mul(abandoned).min(rule.end.as_nanos().saturating_mul(BACKLOGS)),
+    )
 }
 
 /// Whether the workload, after the last fault, ended with nothing but failures for longer than a recovery may take.
