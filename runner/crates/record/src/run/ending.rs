@@ -88,7 +88,19 @@ struct Ending<'a> {
 
 impl Ending<'_> {
     fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
-        match self.attempt(cluster, self.rule.limit)? {
+        let last_fault = self.prober.run.last_fault();
+        let mut problem = self.attempt(cluster, self.rule.limit)?;
+        // A system that has served requests during its outage may only be busy, which the repairs would hide.
+        if problem.is_some()
+            && cluster.has_outage()
+            && survey::served_after(last_fault, self.prober.run)
+        {
+            let work = survey::abandoned_work(self.prober.run, self.rule);
+            if work > self.rule.limit {
+                problem = self.attempt(cluster, work)?;
+            }
+        }
+        match problem {
             None if cluster.has_outage() => {
                 let remark = self.survey.was_silent.then_some(EndingRemark::UnavailableUnderFault);
                 self.findings.remarks.extend(remark);
@@ -205,7 +217,9 @@ impl Ending<'_> {
     ) -> Result<Option<Problem>, Stopped> {
         self.prober.limit = limit;
         if cluster.core.is_empty() {
-            let has_work = self.rule.runs_programs || !self.survey.kinds.is_empty();
+            let Survey { kinds, repeats, unread, .. } = &self.survey;
+            let has_work =
+                self.rule.runs_programs || kinds.len() + repeats.len() + unread.len() > 0;
             return Ok(has_work.then_some(Symptom::NoNodeIsUp.into()));
         }
         if let Some(symptom) = self.await_readiness(&cluster.core)? {

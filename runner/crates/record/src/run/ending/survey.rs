@@ -184,6 +184,12 @@ fn failed_final_reads(run: &dyn Continuation, rule: &EndingRule) -> Vec<usize> {
     failed.filter(|index| run.preview(&ProbeRequest::Repeat(*index)).is_some_and(is_read)).collect()
 }
 
+/// Whether a request that the workload sent after `time` has succeeded.
+pub(super) fn served_after(time: Time, run: &dyn Continuation) -> bool {
+    let mut later = newest_first(run).take_while(|(_, it)| it.invoked.time > time);
+    later.any(|(_, it)| it.kind.is_some() && it.is_success())
+}
+
 /// Estimates how long the system may need for the requests that an open-loop workload has given up on. They can wait in
 /// queues of its own, which the engine does not see. The estimate has it serve them one by one, at its median latency.
 pub(super) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Duration {
