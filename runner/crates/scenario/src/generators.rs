@@ -7,6 +7,8 @@ mod exemptions;
 mod kills;
 pub(crate) mod tactics;
 
+use std::cell::OnceCell;
+
 use sim_core::chance::Probability;
 use sim_core::client::ScriptedTask;
 use sim_core::engine::{ResultId, TaskId};
@@ -66,8 +68,16 @@ pub(crate) struct GeneratorSettings {
 /// What the generators read.
 struct Inputs<'a> {
     scenario: &'a CompiledScenario,
-    keys: RootRngKeys,
+    seed: u64,
+    keys: OnceCell<RootRngKeys>,
     tactics: Option<Tactics<'a>>,
+}
+
+impl Inputs<'_> {
+    /// Expands the seed on first use, because that is a noticeable part of a short run that draws nothing.
+    fn keys(&self) -> &RootRngKeys {
+        self.keys.get_or_init(|| RootRngKeys::new(self.seed))
+    }
 }
 
 /// A generated line of the script, and the text of its request.
@@ -101,7 +111,7 @@ impl CompiledScenario {
         let (base, swarm) = (&self.outline.world, self.outline.swarm.as_ref());
         let randomizer = self.generators.tactics.as_ref();
         let tactics = randomizer.zip(swarm).map(|(it, swarm)| it.tactics(swarm, base, seed));
-        let inputs = Inputs { scenario: self, keys: RootRngKeys::new(seed), tactics };
+        let inputs = Inputs { scenario: self, seed, keys: OnceCell::new(), tactics };
         let mut world = base.clone();
         world.seat_twins();
         world.faults.clear();
@@ -134,7 +144,7 @@ fn draw_from_ranges(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnR
     let base = &inputs.scenario.outline.world;
     run.world = match &inputs.tactics {
         Some(tactics) => tactics.draw_from_ranges(),
-        None => swarm.draw_unsorted(base, &inputs.keys),
+        None => swarm.draw_unsorted(base, inputs.keys()),
     };
     let drawn = run.world.faults.drain(..).skip(base.faults.len());
     run.plan.entries.extend(drawn.map(|fault| PlannedFault::from_released(fault, run.origin)));

@@ -35,7 +35,7 @@ pub(crate) struct SeedRunner<'a> {
     /// The source location of the run's panic, if any.
     place: Option<String>,
     /// The settings for the ending of the current run, if it has one.
-    ending: Option<EndingRule>,
+    ending: Option<Box<EndingRule>>,
     /// The time up to which the last run counts for statistics.
     ended: Time,
     checks: PropertyChecks<'a>,
@@ -203,10 +203,12 @@ impl<'a> SeedRunner<'a> {
         seed: u64,
         is_enough: &dyn Fn() -> bool,
     ) -> Option<RunReport> {
-        let (finished, warnings) = watch::session(&mut *self.simulation, |simulation| {
+        // The results are large, so they are not passed back through each layer of the session.
+        let mut finished = None;
+        let ((), mut warnings) = watch::session(&mut *self.simulation, |simulation| {
             let place = watch::resume_until(simulation, is_enough);
             if is_enough() {
-                return None;
+                return;
             }
             let report = self.statistics.measure(simulation, seed);
             let has_reply = !report.operations.latencies.is_empty();
@@ -214,18 +216,19 @@ impl<'a> SeedRunner<'a> {
             let results = RunResults { checks: &self.checks, checked: &mut checked };
             let run = simulation.continuation();
             let findings =
-                run.and_then(|run| results.conclude(self.runs, self.ending.as_ref(), run));
-            Some((report, checked, findings))
+                run.and_then(|run| results.conclude(self.runs, self.ending.as_deref(), run));
+            finished = Some((report, checked, findings));
         });
         let (mut report, CheckedRun { results, origin, verified }, findings) = finished?;
         (self.place, self.ended) = (origin.panic, report.ended);
         report.results = results;
         report.evidence.set_verified(verified);
-        report.warnings = [warnings, self.warnings.clone()].concat();
+        warnings.extend_from_slice(&self.warnings);
+        report.warnings = warnings;
         if let Some(schedule) = &self.schedule {
             report.taken = schedule.borrow().taken().to_vec();
         }
-        if let Some((findings, rule)) = findings.zip(self.ending.as_ref()) {
+        if let Some((findings, rule)) = findings.zip(self.ending.as_deref()) {
             findings.report(self.runs, rule, &mut report);
         }
         let simulation = &*self.simulation;

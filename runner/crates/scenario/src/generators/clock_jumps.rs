@@ -22,7 +22,7 @@ pub(crate) struct JumpSettings {
 
 pub(super) fn add(inputs: &Inputs<'_>, swarm: &SwarmSettings, run: &mut DrawnRun) {
     let Some(jumps) = &inputs.scenario.generators.clock_jumps else { return };
-    let mut draw = inputs.keys.nemesis.about(content("jump")).draw();
+    let mut draw = inputs.keys().nemesis.about(content("jump")).draw();
     if draw.chance(swarm.keep_each) {
         jumps.add(run, &mut draw);
         run.plan.sort();

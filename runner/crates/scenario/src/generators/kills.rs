@@ -7,7 +7,10 @@ use super::{DrawnRun, Inputs};
 
 /// Turns a share of the drawn, temporary crashes of single nodes into kills.
 pub(super) fn replace_crashes(inputs: &Inputs<'_>, run: &mut DrawnRun) {
-    let mut draw = inputs.keys.nemesis.about(content("kill")).draw();
+    if run.plan.drawn().next().is_none() {
+        return;
+    }
+    let mut draw = inputs.keys().nemesis.about(content("kill")).draw();
     for fault in &mut run.plan.entries {
         // A written crash also consumes a random number. Testing the origin first would change the runs of existing seeds.
         if let FaultEffect::Basic { kind: FaultKind::Crash { seats, .. }, .. } = &fault.effect

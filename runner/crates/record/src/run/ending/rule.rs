@@ -59,9 +59,14 @@ impl EndingRule {
         scenario: &RunnableScenario,
         plan: &RunPlan,
         cutoff: Time,
-    ) -> Option<Self> {
+    ) -> Option<Box<Self>> {
         let (settings, outline) = (&scenario.scenario.ending, scenario.outline());
         let (expect, facts) = (&outline.expect, &scenario.facts);
+        // Without requests, only a program has anything to show, such as that it has recovered.
+        let has_requests = plan.world.clients.count > 0 || !plan.script.is_empty();
+        if !(has_requests || facts.runs_programs || settings.is_listed || settings.is_written) {
+            return None;
+        }
         let is_own = |name: &str| facts.properties.iter().any(|property| property.name == name);
         let lists = |name: &str| expect.judges(name) && !is_own(name);
         let (lists_durable, lists_still_works) =
@@ -83,7 +88,7 @@ impl EndingRule {
             || model.unguaranteed.contains(&builtin::DURABLE)
             || is_own(builtin::DURABLE);
         let generates = plan.world.clients.count > 0;
-        Some(Self {
+        Some(Box::new(Self {
             seed: plan.seed,
             end: plan.world.end,
             cutoff,
@@ -104,7 +109,7 @@ impl EndingRule {
             lists_still_works,
             may_be_stuck: is_optional && !lists_still_works,
             is_strict: settings.is_strict,
-        })
+        }))
     }
 }
 
