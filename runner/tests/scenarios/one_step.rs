@@ -139,12 +139,15 @@ impl Case<'_> {
             let entries = summary[list].as_array().into_iter().flatten();
             entries.filter_map(|entry| entry[key].as_str()).collect()
         };
-        let ProtocolMetadata { properties, operations, fault_model, .. } = self.facts;
+        let ProtocolMetadata { properties, operations, fault_model, opt_in_properties, .. } =
+            self.facts;
         let reply = (!operations.is_empty()).then_some(("reply", PropertyKind::Eventually));
         let known = properties.iter().map(|it| (it.name, it.tense)).chain(reply);
+        let of_ending =
+            [("still_works", PropertyKind::Eventually), ("durable", PropertyKind::History)];
         // A panic is not among the known properties, so no exception allows it.
         let may_fail = |name: &&str| {
-            known.clone().filter(|it| it.0 == *name).any(|(_, kind)| {
+            known.clone().chain(of_ending).filter(|it| it.0 == *name).any(|(_, kind)| {
                 self.allowed.contains(&Exception::Unsafe)
                     || kind == PropertyKind::Eventually && self.allowed.contains(&Exception::Stalls)
             })
@@ -154,8 +157,10 @@ impl Case<'_> {
             return Err(format!("violates {violated:?}"));
         }
         let checked = names("properties", "name");
-        let mut guaranteed =
-            known.clone().map(|it| it.0).filter(|it| !fault_model.unguaranteed.contains(it));
+        let mut guaranteed = known
+            .clone()
+            .map(|it| it.0)
+            .filter(|it| !fault_model.unguaranteed.contains(it) && !opt_in_properties.contains(it));
         // The preset foresees some stalls, and then leaves out the liveness properties.
         let may_stall = |name| {
             self.allowed.contains(&Exception::Stalls)
