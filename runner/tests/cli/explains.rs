@@ -190,7 +190,8 @@ fn a_stale_read_is_explained_by_the_read_and_what_it_missed() {
     let explanation = explained(&sandbox, &of_stale());
     let names = explanation["chains"].as_array().expect("the value is an array");
     let names: Vec<&Value> = names.iter().map(|chain| &chain["to"]).collect();
-    assert_eq!(names, ["c1#21", "c4#26"]);
+    // These are the write that was read, the one that replaced it, and the read.
+    assert_eq!(names, ["c2#18", "c1#21", "c4#26"]);
     let time = |key: &str| explanation[key].as_u64().expect("a time");
     assert_eq!((time("broken_ns"), time("seen_ns")), (1_339_980_331, 2_500_000_000));
     let futures = &explanation["futures"];

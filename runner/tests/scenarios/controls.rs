@@ -82,10 +82,10 @@ fn run(sim: &Path, control: &NegativeControl<'_>, overrides: &[&str]) -> (Option
     (ran.status.code(), String::from_utf8_lossy(&output).into_owned())
 }
 
-/// Whether the output reports that the expectation `name` failed. Only the text from the first failure verdict onwards
+/// Whether the output reports that the expectation `name` failed. Only the text from the first reason or verdict onwards
 /// is searched, because the tables before it also list the expectations that were met.
 fn reports_failure_of(output: &str, name: &str) -> bool {
-    let verdicts = ["FAILED:", "UNMET:", "VIOLATED:"];
+    let verdicts = ["reason:", "FAILED:", "UNMET:", "VIOLATED:"];
     let first = verdicts.into_iter().filter_map(|verdict| output.find(verdict)).min();
     let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
     first.is_some_and(|first| output[first..].split(is_separator).any(|word| word == name))

@@ -33,12 +33,13 @@ fn a_count_lasts_as_long_as_the_place_where_it_is_kept() {
         ("grows", "disk_full", "exited with code 28"),
         ("grows", "disk_fails", "exited with code 5"),
     ] {
+        // Some modes take their count from a clock, so they rely on the pauses between the client's requests.
         let text = format!(
             "protocol: maelstrom\nnodes: [n0]\n\
              config: {{ program: '{}', workload: unique-ids, args: [{mode}] }}\n\
              clients: {{ count: 1, think: 11ms..20ms, timeout: 50ms, mix: {{ generate: 1 }} }}\n\
              faults: [{{ {fault}: n0, at: 400ms, until: 500ms }}]\n\
-             run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [unique_ids] }}",
+             run: {{ for: 1s, seeds: 0..1 }}\nexpect: {{ always: [unique_ids], evidence: optional }}",
             program.display()
         );
         let prepared = catalogue

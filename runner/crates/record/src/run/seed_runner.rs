@@ -188,8 +188,8 @@ impl<'a> SeedRunner<'a> {
     }
 
     /// Returns the simulation of the last run.
-    pub(crate) fn simulation(&self) -> &dyn Simulator {
-        &*self.simulation
+    pub(crate) fn simulation(&mut self) -> &mut dyn Simulator {
+        &mut *self.simulation
     }
 
     /// Runs the simulation that has been set up, including its ending, and checks it.

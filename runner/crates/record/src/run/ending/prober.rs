@@ -273,11 +273,13 @@ impl<'a> Prober<'a> {
         accept: Accept<'_>,
     ) -> Result<Vec<Miss>, Stopped> {
         let (mut misses, mut pursuits, mut waiting) = (Vec::new(), Vec::new(), 0..probes.len());
+        // A system that is tested with a single client need not cope with concurrent requests.
+        let concurrency = if self.run.world().clients.count == 1 { 1 } else { CONCURRENCY };
         if !probes.is_empty() {
             self.announce(phase)?;
         }
         loop {
-            let free = CONCURRENCY - pursuits.len();
+            let free = concurrency - pursuits.len();
             pursuits.extend(
                 waiting.by_ref().take(free).map(|index| self.pursue(index, &probes[index])),
             );

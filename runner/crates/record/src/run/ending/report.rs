@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 use sim_core::Time;
+use sim_core::engine::Continuation;
+use sim_core::subject::DataAccess;
 
 /// Describes the ending of one run.
 #[non_exhaustive]
@@ -13,6 +15,23 @@ pub struct EndingReport {
     pub has_failed: bool,
     /// What the ending excused.
     pub remarks: Vec<EndingRemark>,
+}
+
+impl EndingReport {
+    /// Returns how many operations belong in an exported history. Other checkers expect nothing to be written after the
+    /// final reads, so the probes are left out unless the ending failed.
+    pub(crate) fn exported_operations(&self, run: &dyn Continuation) -> usize {
+        let all = run.operation_count();
+        let Some(began) = self.began.filter(|_| !self.has_failed) else { return all };
+        let is_probe = |index: &usize| {
+            let accesses = run.data_accesses(*index);
+            accesses.is_empty() || !accesses.iter().all(DataAccess::is_read)
+        };
+        (0..all)
+            .filter(|index| run.operation(*index).invoked.time >= began)
+            .find(is_probe)
+            .unwrap_or(all)
+    }
 }
 
 /// Something that did not work, but that a correct system can show too.

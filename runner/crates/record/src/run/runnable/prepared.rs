@@ -364,8 +364,12 @@ impl PreparedScenario for RunnableScenario {
         let _seed_guard = panics::enter_seed(seed);
         let mut runner = SeedRunner::new(self);
         runner.begin_replay(seed, recording);
-        runner.finish(seed);
-        history::operations_of(runner.simulation(), self.names())
+        let report = runner.finish(seed);
+        let mut operations = history::operations_of(runner.simulation(), self.names());
+        if let Some(run) = runner.simulation().continuation() {
+            operations.truncate(report.ending.exported_operations(run));
+        }
+        operations
     }
 
     fn script_history(&self, seed: u64) -> Vec<(String, Operation)> {
