@@ -3,8 +3,8 @@
 use std::fmt::{Debug, Display};
 use std::ops::RangeInclusive;
 
-use crate::NodeId;
 use crate::observe::events::Payload;
+use crate::values::id::NodeId;
 
 /// Collects the parts of a node's state to display in the HTML view, which shows all nodes side by side. See
 /// [`Subject::highlight`](super::Subject::highlight).

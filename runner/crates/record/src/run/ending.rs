@@ -1,11 +1,11 @@
 //! The *ending*: a run continues after its scheduled end until it has shown that the system still works, and still has
 //! its data. `docs/concepts/verdicts.md` has the rules.
 //!
-//! - [`rule`] decides which runs have an ending, and what a failure there means.
-//! - [`survey`] and [`stored`] find what the run has not shown already.
-//! - [`prober`] sends the requests, and [`cluster`] knows which nodes can be expected to answer them.
-//! - [`control`] repeats a seed without faults, where that tells a bug from a design.
-//! - [`problem`] describes what went wrong.
+//! - `rule` decides which runs have an ending, and what a failure there means.
+//! - `survey` and `stored` find what the run has not shown already.
+//! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
+//! - `control` repeats a seed without faults, where that tells a bug from a design.
+//! - `problem` describes what went wrong.
 
 mod cluster;
 mod control;
