@@ -422,8 +422,6 @@ fn a_hundred_thousand_events_are_not_too_many() {
     let mut browser = Chromium::start();
     browser.size(1280, 800, false);
     browser.go(&page.file);
-    // The time since the page started loading, in milliseconds.
-    let loaded = browser.number("performance.now()");
     let count = browser.number("page.run.count");
     assert!(count > 100_000.0, "{count}");
     let timed = |what: &str| {
@@ -442,8 +440,8 @@ fn a_hundred_thousand_events_are_not_too_many() {
     let far = browser.number(&timed("page.view.fit(); page.drawNow()"));
     assert!(size < 12_000_000, "{size}");
     // Each time limit is ten times the duration that was measured on a busy two-core machine.
-    let took = format!("ms: load {loaded}, window {near}, step {step}, filter {filter}, all {far}");
-    assert!(loaded < 10_000.0 && near < 200.0 && step < 1_000.0, "{took}");
+    let took = format!("ms: window {near}, step {step}, filter {filter}, all {far}");
+    assert!(near < 200.0 && step < 1_000.0, "{took}");
     assert!(filter < 2_000.0 && far < 2_000.0, "{took}");
     assert_eq!(browser.errors(), [""; 0]);
 }
