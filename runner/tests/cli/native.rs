@@ -75,6 +75,8 @@ fn settings_without_an_effect_are_in_the_verdict_under_ptrace() {
         ("points.elected=never", "the pattern `points.elected` matched no"),
     ] {
         let set = format!("--set=config.{setting}");
+        // The shards of different settings are kept side by side, and cannot be merged.
+        std::fs::remove_dir_all(sandbox.at("results")).unwrap();
         sandbox.sim(&["run", "a.yaml", &set, "--shard=1/1"]).assert_code(0);
         for command in [&["run", "a.yaml", &set][..], &["merge", "results"]] {
             let output = sandbox.sim(command).assert_code(0).words();
