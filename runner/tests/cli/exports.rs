@@ -200,7 +200,12 @@ fn knossos_would_see_that_a_value_is_gone() {
 #[test]
 fn an_operation_without_an_end_is_of_unknown_outcome() {
     let sandbox = sandbox();
-    let cut = ["--set", "run.for=11100ms", "--set", "expect={ always: [linearizable] }"];
+    // In an ending, the pending operations would complete.
+    let cut = [
+        "--set=run.for=11100ms",
+        "--set=run.ending.enabled=false",
+        "--set=expect={ always: [linearizable] }",
+    ];
     for notation in ["jepsen", "elle"] {
         let text = exported(&sandbox, notation, &cut, 0);
         let mut open = BTreeMap::new();
