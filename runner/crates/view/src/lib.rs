@@ -21,6 +21,7 @@ pub mod report;
 pub mod site;
 #[cfg(not(target_family = "wasm"))]
 pub mod terminal;
+#[cfg(not(target_family = "wasm"))]
 mod verified;
 #[cfg(not(target_family = "wasm"))]
 pub mod zoo;
