@@ -375,7 +375,9 @@ fn a_crash_test_passes_only_if_its_check_did_under_ptrace() {
         "config.check=true",
         "faults=[{ crash: it, when: { reached: wrote, chance: 30%, times: 1 }, lasting: 1s }]",
     ];
-    expect(sandbox, "run --seeds=10", &late, 0, &["flush its standard output"]);
+    expect(sandbox, "run --seeds=10", &late, 0, &[]);
+    let reads_input = [late[0], "config.check=cat", late[2]];
+    expect(sandbox, "run --seeds=10", &reads_input, 3, &["flush its standard output"]);
     expect(sandbox, "run", &["config.check=sleep 99"], 1, &["did not end within 30s"]);
     expect(sandbox, "run", &["config.check=sh -c typo"], 3, &["not found"]);
     expect(sandbox, "run", &["config.workload=sh -c 'exit 4'"], 1, &["the workload on n0 failed"]);

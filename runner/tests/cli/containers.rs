@@ -274,3 +274,24 @@ fn a_syntax_error_after_a_multibyte_character_is_reported() {
     sandbox.write("compose.yaml", "services:\n  é\n    build: .\n");
     expect(sandbox, &[], 2, "compose.yaml:");
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_service_that_hangs_after_an_assertion_does_not_pass_under_ptrace() {
+    let sandbox = &project("command: sh /start, volumes: ['./start:/start']");
+    let assertion = r#"echo '{"antithesis_assert":{"assert_type":"always","message":"m","must_hit":true,"hit":true,"condition":true}}' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
+    for (rest, code, part) in [
+        ("sleep 10", 0, "PASSED"),
+        ("exec sleep infinity", 0, "PASSED"),
+        (&format!("while sleep 1; do {assertion}; done"), 0, "PASSED"),
+        ("until [ -e never ]; do sleep 1; done", 3, "may have hung"),
+    ] {
+        sandbox.write("start", &format!("{assertion}\n{rest}\n"));
+        expect(
+            sandbox,
+            &["config.antithesis=true", "config.test_timeout=~", "config.test_interval=~"],
+            code,
+            part,
+        );
+    }
+}

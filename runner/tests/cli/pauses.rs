@@ -91,3 +91,13 @@ fn the_preset_switches_pauses_on_from_version_2_under_ptrace() {
         assert_eq!(plan.contains("pauses: true"), has_pauses, "{plan}");
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_race_after_the_scheduled_end_is_found_and_shrunk_under_ptrace() {
+    let sandbox = &sandbox(&RACE.replace("for: 2s", "for: 500ms"));
+    let small = shrink(sandbox);
+    assert_eq!(small.matches("thread:").count(), 1, "{small}");
+    sandbox.sim(&["replay", "failure.json"]).assert_code(1);
+    sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+}

@@ -32,7 +32,10 @@ fn every_step_prints_what_the_tutorial_shows() {
             }
             _ => {
                 let scenario = fs::read_to_string(folder.join("scenarios/swarm.yaml"));
-                assert!(scenario.expect("`sim new` writes it").contains(&block), "{block}");
+                let scenario = scenario.expect("`sim new` writes it");
+                // The tutorial explains in its text what the file says in comments.
+                let settings = scenario.split_inclusive('\n').filter(|it| !it.starts_with('#'));
+                assert!(settings.collect::<String>().contains(&block), "{block}");
             }
         }
     }

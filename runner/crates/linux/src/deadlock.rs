@@ -34,17 +34,17 @@ impl Guest {
         self.awaited_futexes(job).any(|futex| self.is_end_of_thread(job, futex))
     }
 
-    /// Returns the earliest time since which a thread of a job has not waited at all, or has waited on a futex without a
-    /// timeout. A thread that joins another is only stuck if that one is.
+    /// Returns whether a job has chosen to do nothing more: each thread is in `pause`, or sleeps beyond `horizon`, and
+    /// no process has a handler for a signal that could give it more work.
     #[must_use]
-    pub fn stuck_since(&self, job: JobId) -> Option<Time> {
-        let suspects = self.threads_of(job).filter(|thread| match thread.call.wait {
-            Some(WaitCondition::Futex { location, .. }) => {
-                thread.call.deadline.is_none() && !self.is_end_of_thread(job, location)
-            }
-            wait => wait.is_none(),
-        });
-        suspects.filter_map(|thread| thread.resumed_at).min().map(Time::from_nanos)
+    pub fn is_parked(&self, job: JobId, horizon: Time) -> bool {
+        let is_asleep = |thread: &Thread| {
+            thread.call.wait == Some(WaitCondition::Time)
+                && thread.call.deadline.is_none_or(|at| at > horizon.as_nanos())
+        };
+        self.find_process(job.0).is_some()
+            && self.threads_of(job).all(is_asleep)
+            && self.members(job).all(|process| !process.signals.awaits_notification())
     }
 
     /// Returns whether a running job has listened for TCP connections.

@@ -160,6 +160,8 @@ pub struct Guest {
     /// The ID of the [init process](INIT).
     pub(crate) init: Tid,
     pub(crate) listening_jobs: BTreeSet<JobId>,
+    /// The file of [`Self::watch_file`], until a program reads it.
+    pub(crate) unread_file: Option<InodeId>,
     pub(crate) start: Option<RepeatableStart>,
 }
 
@@ -235,6 +237,7 @@ impl Guest {
             current: init,
             init,
             listening_jobs: BTreeSet::new(),
+            unread_file: None,
             last_tid: FIRST_PID - 1,
             start: None,
         }
@@ -324,6 +327,17 @@ impl Guest {
     /// Returns the guest's simulated operating system, through which the caller supplies input and collects output.
     pub const fn machine(&mut self) -> &mut Machine {
         &mut self.machine
+    }
+
+    /// Watches for an attempt to read the file at `path`; see [`Self::is_watched_file_unread`].
+    pub fn watch_file(&mut self, path: &str) {
+        self.unread_file = self.machine.fs().resolve(InodeId::ROOT, path, true).ok();
+    }
+
+    /// Returns whether a file is being watched, and no program has tried to read it since.
+    #[must_use]
+    pub const fn is_watched_file_unread(&self) -> bool {
+        self.unread_file.is_some()
     }
 
     /// Sets the node's clocks at the start of a step.

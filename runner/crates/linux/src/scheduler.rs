@@ -208,9 +208,6 @@ impl Guest {
             if let Some(tid) = self.choose_thread() {
                 self.current = tid;
                 self.switch_to(self.thread().pid);
-                if self.thread().call.wait.is_some() || self.thread().resumed_at.is_none() {
-                    self.thread_mut().resumed_at = Some(next);
-                }
                 if let Err(end) = self.with_own_clocks(Self::step) {
                     exit = self.end_process(end)?;
                 }

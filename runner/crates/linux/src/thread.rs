@@ -28,8 +28,6 @@ pub(crate) struct Thread {
     pub(crate) not_before: u64,
     /// Until this time, not even a timeout wakes the thread.
     pub(crate) paused_until: u64,
-    /// When the thread started, or last stopped waiting.
-    pub(crate) resumed_at: Option<u64>,
     pub(crate) backoff: BusyWaitBackoff,
     /// The time that the thread has spent in system calls and busy waiting. Computing takes no time.
     pub(crate) cpu_time: u64,
@@ -53,7 +51,6 @@ impl Thread {
             is_in_wait_queues: false,
             not_before: 0,
             paused_until: 0,
-            resumed_at: None,
             backoff: BusyWaitBackoff::default(),
             cpu_time: 0,
             exit_futex: 0,

@@ -38,6 +38,10 @@ pub enum Rule {
     /// A deadlock is reported in a program that takes no requests. Before, it needed a pending request.
     DeadlocksWithoutRequests,
 
+    /// A program that takes no requests must finish or show progress in the ending, and a crash test's check verifies
+    /// nothing if it reads an empty input. Before, such runs passed.
+    Completion,
+
     /// The output of a crash test reaches coverage points, which can trigger faults. Before, only a server's log did.
     CrashTestPoints,
 
@@ -63,6 +67,7 @@ impl Rule {
             | Self::ChargedComputation
             | Self::SdkLibrary
             | Self::DeadlocksWithoutRequests
+            | Self::Completion
             | Self::CrashTestPoints
             | Self::WaitQueues
             | Self::VdsoTime

@@ -12,6 +12,7 @@
 
 pub mod assertions;
 mod collector;
+pub mod programs;
 pub mod progress;
 pub mod stalls;
 mod threads;

@@ -1,11 +1,11 @@
 //! Connects the ending and the verdict of a run to programs that do their work without getting requests.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
-use sim_core::{Duration, NodeId, Time};
+use sim_core::Duration;
 
 use crate::collector;
+use crate::programs::Programs;
 
 thread_local! {
     static COLLECTED: RefCell<Option<RunWork>> = const { RefCell::new(None) };
@@ -40,8 +40,10 @@ pub struct RunWork {
     pub first_start: Duration,
     /// Whether the final check is over.
     pub has_finished: bool,
-    /// For each node with a thread that may be stuck, when that thread last stopped waiting.
-    pub stuck_since: BTreeMap<NodeId, Time>,
+    /// The programs that must finish or show progress.
+    pub programs: Programs,
+    /// Whether the check of a crash test asked for the workload's output, and found none.
+    pub has_check_without_input: bool,
     has_worked: bool,
     why_idle: Option<&'static str>,
 }

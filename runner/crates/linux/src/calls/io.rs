@@ -157,6 +157,7 @@ impl Guest {
         room: usize,
         options: TransferOptions,
     ) -> SyscallResult<Vec<u8>> {
+        self.unread_file.take_if(|file| self.machine.ino(handle) == Some(*file));
         match options.offset {
             Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),
             None if self.event_files.contains_key(&handle) => self.read_event_file(handle, room),

@@ -28,6 +28,19 @@ const IGNORED_BY_DEFAULT: u64 =
     bit(libc::SIGCHLD) | bit(libc::SIGCONT) | bit(libc::SIGURG) | bit(libc::SIGWINCH);
 const STOPPING: u64 = bit(SIGSTOP) | bit(libc::SIGTSTP) | bit(libc::SIGTTIN) | bit(libc::SIGTTOU);
 pub(super) const FIRST_REAL_TIME: i32 = 32;
+/// The signals for which runtimes install handlers on their own: faults, requests to terminate, and the first two real-time
+/// signals, which glibc reserves (see nptl(7)).
+const ROUTINELY_HANDLED: u64 = bit(SIGSEGV)
+    | bit(libc::SIGBUS)
+    | bit(libc::SIGFPE)
+    | bit(libc::SIGILL)
+    | bit(libc::SIGABRT)
+    | bit(libc::SIGPIPE)
+    | bit(libc::SIGINT)
+    | bit(libc::SIGTERM)
+    | bit(libc::SIGQUIT)
+    | bit(FIRST_REAL_TIME)
+    | bit(FIRST_REAL_TIME + 1);
 
 const DEFAULT: u64 = 0;
 const IGNORE: u64 = 1;
@@ -103,6 +116,13 @@ pub(crate) struct ProcessSignals {
 impl ProcessSignals {
     fn action(&self, signal: i32) -> SignalAction {
         self.actions.get(&signal).copied().unwrap_or_default()
+    }
+
+    /// Whether the process handles a signal that reports an event, as opposed to a fault or a request to terminate.
+    pub(crate) fn awaits_notification(&self) -> bool {
+        self.actions.iter().any(|(signal, action)| {
+            !matches!(action.handler, DEFAULT | IGNORE) && bit(*signal) & ROUTINELY_HANDLED == 0
+        })
     }
 
     /// Returns the signals in `set` that the process ignores.

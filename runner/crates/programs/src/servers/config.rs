@@ -49,6 +49,8 @@ pub(crate) struct Config {
     pub(super) forbid: Vec<String>,
     /// A regular expression for the log line with which a program shows that it has finished its work.
     pub(super) done: Option<String>,
+    /// A regular expression for the log line with which a program that never finishes shows that it is still working.
+    pub(super) progress: Option<String>,
     /// The path of a compose file, whose services become nodes.
     pub(super) compose: Option<String>,
     /// The service that this node runs.

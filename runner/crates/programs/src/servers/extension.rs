@@ -55,6 +55,7 @@ impl Extension<Config, Operation> for ServerExtension {
             || !config.tests.is_empty()
             || config.compose.is_some()
             || config.done.is_some()
+            || config.progress.is_some()
             || !config.operations.is_empty()
             || !config.forbid.is_empty();
     }

@@ -147,9 +147,10 @@ fn each_assertion_must_be_reached_unless_it_is_optional() {
 #[test]
 #[ignore = "needs ptrace"]
 fn an_always_must_be_reached_in_a_run_with_a_fault() {
-    let crash =
-        "faults=[{ crash: it, when: { reached: ready, chance: 50%, times: 1 }, lasting: 1s }]";
-    let late = "config.env.RUN=say always fine true true; sleep 2.5; say always late true true";
+    let crash = "faults=[{ crash: it, when: { reached: ready, chance: 50%, times: 1, after: 1500ms }, lasting: 1s }]";
+    // The crash comes before the second assertion, which the restarted program skips.
+    let late = "config.env.RUN=say always fine true true; \
+                [ -e seen ] || (touch seen; sync; sleep 1; say always late true true)";
     expect(&[crash, "run.seeds=0..8"], "passed", &["no_violation"]);
     expect(&[crash, "run.seeds=0..8", late], "inconclusive", &["not_checked_under_faults"]);
 }

@@ -36,6 +36,8 @@ static void wait_alone(const char *mode) {
     if (IS("finishes")) puts("finished"), fflush(stdout), pause();
     if (IS("finishes-and-joins")) puts("finished"), fflush(stdout), mode = "joins";
     while (IS("spins")) sched_yield();
+    while (IS("polls")) usleep(100000);
+    if (IS("misses-a-signal")) signal(SIGUSR1, post), raise(SIGUSR1), pause();
     if (!IS("parks")) pthread_create(&thread, NULL, wait_forever, NULL);
     if (IS("joins")) pthread_join(thread, NULL);
     if (IS("sleeps")) pause();

@@ -89,7 +89,6 @@ fn verdict_alone(config: &str) -> &'static str {
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
-    // A crash test's workload has done its job once it has printed something that the check can verify.
     let kinds =
         ["done: finished, command", "forbid: [wrong], command", "check: /bin/true, workload"];
     for (mode, verdicts) in [
@@ -97,9 +96,11 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
         ("finishes-and-joins", ["failed", "failed", "failed"]),
         ("joins", ["failed", "failed", "failed"]),
         ("waits", ["failed", "inconclusive", "inconclusive"]),
-        ("sleeps", ["failed", "inconclusive", "passed"]),
-        ("parks", ["failed", "inconclusive", "passed"]),
-        ("spins", ["failed", "inconclusive", "passed"]),
+        ("sleeps", ["failed", "inconclusive", "inconclusive"]),
+        ("parks", ["failed", "inconclusive", "inconclusive"]),
+        ("spins", ["failed", "inconclusive", "inconclusive"]),
+        ("polls", ["failed", "inconclusive", "inconclusive"]),
+        ("misses-a-signal", ["failed", "inconclusive", "inconclusive"]),
         ("is-silent", ["failed", "inconclusive", "inconclusive"]),
     ] {
         let found =

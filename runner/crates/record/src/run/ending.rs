@@ -6,9 +6,11 @@
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
 //! - `final_check` lets health checks and test commands decide.
+//! - `completion` waits for the programs that get no requests.
 //! - `problem` describes what went wrong.
 
 mod cluster;
+mod completion;
 mod control;
 mod final_check;
 mod prober;
@@ -116,6 +118,7 @@ impl Ending<'_> {
         }
         if self.rule.runs_programs {
             self.run_final_check()?;
+            self.await_completion()?;
         }
         if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {
             self.check_again()?;

@@ -180,6 +180,12 @@ pub(crate) fn resume_until(
     }
 }
 
+/// Within a [`session`], processes one event. Returns whether the run goes on, and the source location of a panic that
+/// stopped it.
+pub(crate) fn step(simulation: &mut dyn Simulator) -> (bool, Option<String>) {
+    panics::quietly(|| simulation.run_some(1))
+}
+
 /// Calls this thread's watcher, and unwinds if it cancels the run.
 pub(crate) fn report_progress(simulation: &dyn Simulator) {
     notify(|| RunProgress::of(simulation));

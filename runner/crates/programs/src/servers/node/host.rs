@@ -31,6 +31,7 @@ pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
 use self::crash_test::CrashTestPhase;
 use self::logs::LogLine;
+use self::progress::Progress;
 use self::service::{ServiceHistory, ServiceState};
 use self::test_commands::MachineTests;
 use super::plan::{ACTION_LOG, SDK_CHANNEL, SDK_OUTPUT};
@@ -41,8 +42,8 @@ use crate::handshake::Handshake;
 use crate::linux::warn_of;
 use crate::log::LogExcerpt;
 use crate::node::Request;
+use crate::servers::READY;
 use crate::servers::config::StopSignal;
-use crate::servers::{READY, WROTE};
 use crate::stalls::StallWatch;
 
 /// How long to wait before restarting a server that has exited.
@@ -170,13 +171,12 @@ pub(super) struct Host {
     /// How far the machine's clocks are ahead of the engine's, because of the start-up.
     pub(super) head_start: Duration,
     now: Time,
-    has_logged: bool,
-    /// Whether a crash test's workload has written to the disk, printed a line or reached an assertion.
-    has_workload_acted: bool,
-    /// Whether the server has logged its `done` line.
+    progress: Progress,
+    /// Whether the server has logged its `done` line since it last started.
     is_done: bool,
     service: ServiceState,
     tests: MachineTests,
+    pending_syncs: u32,
     has_failed_sync: bool,
     actions: RunningActions,
     pub(super) stalls: StallWatch<JobId>,
@@ -212,11 +212,11 @@ impl Host {
             is_setup_complete: false,
             head_start: Duration::ZERO,
             now: Time::ZERO,
-            has_logged: false,
-            has_workload_acted: false,
+            progress: Progress::default(),
             is_done: false,
             service: ServiceState::default(),
             tests: MachineTests::default(),
+            pending_syncs: 0,
             has_failed_sync: false,
             actions: RunningActions::default(),
             stalls: StallWatch::new(),
@@ -342,7 +342,7 @@ impl Host {
         matches!(self.phase, ServerPhase::Ready(_)) || self.service.is_periodic
     }
 
-    /// A crash test's workload and a script beside the server may run forever, so neither is waited for.
+    /// A script beside the server and a workload without a `done` line may run forever, so neither is waited for here.
     pub(super) fn readiness(&self) -> Readiness {
         let waiting = |text: &str| Readiness::Waiting(text.into());
         match self.phase {
@@ -363,6 +363,10 @@ impl Host {
                     self.server_log
                 ))
             }
+            _ if self.awaits_done_line_of_workload() => waiting(&format!(
+                "has a `workload` that has not logged and flushed its `done` line{}",
+                self.client_log
+            )),
             _ if matches!(self.crash_test, CrashTestPhase::Checking { .. }) => {
                 waiting("is still running its `check`")
             }
@@ -445,6 +449,7 @@ impl Host {
                 self.has_requests = true;
             }
             HostInput::Synced { ticket, is_durable } => {
+                self.pending_syncs = self.pending_syncs.saturating_sub(1);
                 self.has_failed_sync |= !is_durable;
                 self.guest.machine().complete_sync(ticket, is_durable);
                 if self.phase == ServerPhase::SyncingPreparation(ticket) {
@@ -482,6 +487,10 @@ impl Host {
         // The log of a service that keeps restarting must still show why.
         if self.plan.service.is_none() {
             self.server_log = LogExcerpt::quoting(QUOTED_LINES);
+        }
+        self.is_done = false;
+        if self.plan.crash_test.is_none() {
+            self.progress = Progress::default();
         }
         self.end_outage();
         self.supervisor().has_started = true;
@@ -531,12 +540,10 @@ impl Host {
         match effect {
             Effect::Disk(call) => {
                 self.events.push(HostOutput::Write(call));
-                if let CrashTestPhase::Working(_) = self.crash_test {
-                    self.has_workload_acted = true;
-                    self.events.push(HostOutput::Reached(WROTE));
-                }
+                self.on_crash_test_write();
             }
             Effect::Barrier(ticket) => {
+                self.pending_syncs += 1;
                 self.events.push(HostOutput::Sync(ticket));
                 self.reach_if_declared(SYNCING);
             }

@@ -54,6 +54,8 @@ const FINAL_TEST_TIMEOUT: Duration = Duration::from_secs(600);
 pub(super) struct CrashTest {
     pub(super) workload: Command,
     pub(super) check: Command,
+    /// The config's `done`, if the node has no server to which it would apply.
+    pub(super) done: Option<Regex>,
 }
 
 /// Everything that is needed to start a node.
@@ -88,6 +90,7 @@ pub(super) struct LaunchPlan {
     /// What the verdict must mention, because it is not simulated as written.
     pub(super) warnings: Vec<String>,
     pub(super) done: Option<Regex>,
+    pub(super) progress: Option<Regex>,
     pub(super) optional_assertions: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
     pub(super) ready: Option<Regex>,
@@ -104,7 +107,7 @@ impl LaunchPlan {
         let planner = LaunchPlanBuilder::new(node, layout)?;
         let config = planner.config;
         planner.check_test_settings()?;
-        let done = config.done.as_deref().map(|it| planner.pattern("done", it)).transpose()?;
+        let mut done = config.done.as_deref().map(|it| planner.pattern("done", it)).transpose()?;
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
         let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
         let points = planner.points()?;
@@ -128,11 +131,11 @@ impl LaunchPlan {
                 command.map(|it| planner.server("command", it, &config.path)).transpose()?
             }
         };
-        if done.is_some() && server.is_none() && config.workload.is_some() {
-            let what = "`done` only applies to a `command`";
-            return Err(planner.error("done", what, "remove it; a `workload` finishes by exiting"));
+        let progress = planner.progress(server.is_some())?;
+        let (client, mut crash_test) = (planner.client()?, planner.crash_test()?);
+        if let Some(test) = crash_test.as_mut().filter(|_| server.is_none()) {
+            test.done = done.take();
         }
-        let (client, crash_test) = (planner.client()?, planner.crash_test()?);
         let tests = planner.test_commands(inside)?;
         let tools = crash_test.iter().flat_map(|test| [&test.workload, &test.check]);
         let tools: Vec<_> = tools.chain(tests.iter().map(|test| &test.command)).collect();
@@ -214,6 +217,7 @@ impl LaunchPlan {
             final_test_timeout: config.test_timeout.unwrap_or(FINAL_TEST_TIMEOUT),
             warnings,
             done,
+            progress,
             optional_assertions,
             forbidden,
             ready,
@@ -251,11 +255,16 @@ impl LaunchPlan {
         NodeId(self.machine.node)
     }
 
+    /// Whether the config names a line that the server must log for a run to pass.
+    pub(super) const fn awaits_line(&self) -> bool {
+        self.done.is_some() || self.progress.is_some()
+    }
+
     /// Whether the node's own programs can show a violation without any request.
     pub(super) const fn checks_itself(&self) -> bool {
         self.has_sdk
             || self.crash_test.is_some()
-            || self.done.is_some()
+            || self.awaits_line()
             || !self.forbidden.is_empty()
     }
 }
@@ -374,6 +383,29 @@ impl<'a> LaunchPlanBuilder<'a> {
                 "put a backslash before a bracket or other symbol to match it literally",
             )
         })
+    }
+
+    fn progress(&self, has_server: bool) -> Result<Option<Regex>, ConfigError> {
+        let Some(pattern) = &self.config.progress else { return Ok(None) };
+        let refuse = |what, fix| Err(self.error("progress", what, fix));
+        if self.config.workload.is_some() {
+            refuse(
+                "`progress` does not apply to a crash test",
+                "remove it; each line that the `workload` prints counts as progress",
+            )
+        } else if !has_server {
+            refuse(
+                "`progress` only applies to a `command`",
+                "set it only for the nodes that have one",
+            )
+        } else if self.config.done.is_some() {
+            refuse(
+                "a node cannot have both `done` and `progress`",
+                "keep `done` if the program finishes, and `progress` if it runs forever",
+            )
+        } else {
+            self.pattern("progress", pattern).map(Some)
+        }
     }
 
     fn patterns(

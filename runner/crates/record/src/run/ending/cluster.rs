@@ -96,6 +96,12 @@ impl ClusterState {
             .collect()
     }
 
+    /// Whether a node is working, or will be once its faults have ended.
+    pub(super) fn can_work(&self, node: NodeId) -> bool {
+        let view = &self.nodes[node.index()];
+        !view.is_clock_stopped && view.readiness != Some(Readiness::Halted)
+    }
+
     pub(super) fn has_damaged_disk(&self, node: NodeId) -> bool {
         self.damaged[node.index()]
     }

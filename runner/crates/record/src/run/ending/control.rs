@@ -1,6 +1,6 @@
-//! Control runs, which repeat a seed without its faults to show how the system behaves by design.
+//! Control runs, which repeat a seed without some or all of its faults to show how the system behaves by design.
 
-use sim_core::engine::{Continuation, RunPlan};
+use sim_core::engine::{Continuation, RunPlan, Simulator};
 use sim_core::fault::{Fault, FaultCategory};
 use tracing::dispatcher::{self, Dispatch};
 
@@ -60,17 +60,42 @@ fn plan_without_faults(scenario: &RunnableScenario, rule: &EndingRule) -> RunPla
     plan
 }
 
-/// Runs a plan, and examines the run if it reaches its end. Nothing of it appears in a trace.
+/// Repeats the run of programs event by event while `is_same` holds, and examines it from there.
+pub(super) fn branch<T>(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+    is_same: impl Fn() -> bool,
+    examine: impl FnOnce(&mut dyn Continuation) -> T,
+) -> Option<T> {
+    let repeat = |simulation: &mut dyn Simulator| {
+        while is_same() && watch::step(simulation).0 {
+            watch::report_progress(simulation);
+        }
+    };
+    sim_probe::work::collect(|| run_with(scenario, scenario.plan(rule.seed), repeat, examine)).0
+}
+
+/// Runs a plan, and examines the run if it reaches its end.
 fn run<T>(
     scenario: &RunnableScenario,
     plan: RunPlan,
+    examine: impl FnOnce(&mut dyn Continuation) -> T,
+) -> Option<T> {
+    run_with(scenario, plan, |simulation| drop(watch::resume(simulation)), examine)
+}
+
+/// Lets `advance` run a plan, and examines the run unless it has a violation. Nothing of it appears in a trace.
+fn run_with<T>(
+    scenario: &RunnableScenario,
+    plan: RunPlan,
+    advance: impl FnOnce(&mut dyn Simulator),
     examine: impl FnOnce(&mut dyn Continuation) -> T,
 ) -> Option<T> {
     let control = || {
         let mut simulation = scenario.simulator();
         simulation.begin(plan);
         let (result, _) = watch::session(&mut *simulation, |simulation| {
-            watch::resume(simulation);
+            advance(simulation);
             simulation.continuation().filter(|run| run.violation().is_none()).map(examine)
         });
         result

@@ -1,6 +1,5 @@
 //! The last part of an ending, in which containers repeat their health checks and a final test command runs.
 
-use sim_core::events::EndingPhase;
 use sim_probe::work::{self, POLL_INTERVAL, Stage};
 
 use super::Ending;
@@ -17,12 +16,7 @@ impl Ending<'_> {
             return Ok(());
         }
         // Final commands are written for a system without faults.
-        let repairs =
-            ClusterState::of(self.prober.run, self.rule).repairs(self.prober.run, self.rule);
-        if !repairs.is_empty() {
-            self.prober.announce(EndingPhase::Repairs)?;
-            self.prober.take_steps(repairs)?;
-        }
+        self.prober.end_all_faults(self.rule)?;
         work::access(|run| run.stage = Stage::Recovery);
         // One interval may be too short for a machine whose clock is slow.
         self.prober.pause(POLL_INTERVAL + POLL_INTERVAL)?;

@@ -8,7 +8,7 @@ use sim_core::id::ClientId;
 use sim_core::rng::RngKey;
 use sim_core::{Duration, NodeId, Time};
 
-use super::cluster::{active_faults, is_degradation};
+use super::cluster::{ClusterState, active_faults, is_degradation};
 use super::rule::EndingRule;
 use crate::run::watch;
 
@@ -210,13 +210,32 @@ impl<'a> Prober<'a> {
         self.advance(self.run.now())
     }
 
+    /// Ends the crashes, pauses and outages that remain.
+    pub(super) fn end_all_faults(&mut self, rule: &EndingRule) -> Result<(), Stopped> {
+        let repairs = ClusterState::of(self.run, rule).repairs(self.run, rule);
+        if repairs.is_empty() {
+            return Ok(());
+        }
+        self.announce(EndingPhase::Repairs)?;
+        self.take_steps(repairs)
+    }
+
     /// Continues the run until `time`, or until something happens to a client.
     fn advance(&mut self, time: Time) -> Result<(), Stopped> {
+        self.advance_with(time, |run| watch::resume(run))
+    }
+
+    /// Like `advance`, but leaves it to `resume` to process the events.
+    fn advance_with(
+        &mut self,
+        time: Time,
+        resume: impl FnOnce(&mut dyn Continuation) -> Option<String>,
+    ) -> Result<(), Stopped> {
         if self.run.now() >= self.cutoff && time > self.cutoff {
             return Err(Stopped { panic: None });
         }
         self.run.set_end(time.min(self.cutoff));
-        let panic = watch::resume(self.run);
+        let panic = resume(self.run);
         if self.run.violation().is_some() {
             return Err(Stopped { panic });
         }
@@ -243,12 +262,32 @@ impl<'a> Prober<'a> {
         Ok(())
     }
 
+    /// Like `pause`, but stops after the first event that makes `condition` false.
+    pub(super) fn run_while(
+        &mut self,
+        length: Duration,
+        condition: impl Fn(&dyn Continuation) -> bool,
+    ) -> Result<(), Stopped> {
+        self.begin()?;
+        let end = self.run.now().saturating_add(length);
+        while self.run.now() < end && condition(self.run) {
+            self.advance_with(end, |run| watch::step(run).1)?;
+        }
+        // This completes the current instant, and makes it the end of the run.
+        self.advance(self.run.now())
+    }
+
+    /// Returns how long the ending waits for something to happen by itself.
+    pub(super) const fn patience(&self) -> Duration {
+        self.limit.saturating_add(self.timeout)
+    }
+
     /// Continues the run until a condition holds, or the limit and a timeout have passed.
     pub(super) fn wait_until(
         &mut self,
         mut condition: impl FnMut(&dyn Continuation) -> bool,
     ) -> Result<(), Stopped> {
-        let deadline = self.run.now().saturating_add(self.limit).saturating_add(self.timeout);
+        let deadline = self.run.now().saturating_add(self.patience());
         while !condition(self.run) && self.run.now() < deadline {
             self.pause(self.ticks(1))?;
         }

@@ -13,6 +13,7 @@ use sim_text::names::NodeNames;
 use sim_text::paths::visible;
 use sim_text::words::{clipped, listed, many};
 
+use super::completion::{InterruptedWorkload, Unfinished};
 use super::prober::{Miss, Route};
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, control};
@@ -73,6 +74,9 @@ pub(in crate::run) struct Findings {
     pub(super) was_stopped: bool,
     pub(super) stuck: Option<Stuck>,
     pub(super) loss: Option<Evidence>,
+    pub(super) unfinished: Option<Unfinished>,
+    /// The workloads that may have hung before a crash ended them.
+    pub(super) interrupted: Vec<InterruptedWorkload>,
     /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
@@ -114,17 +118,34 @@ impl Findings {
             }
             return;
         }
+        let unfinished = self.unfinished_program(scenario, rule);
+        let has_unfinished_program = unfinished.is_some();
         let results = [
             (builtin::DURABLE, self.durable(rule)),
-            (builtin::STILL_WORKS, self.still_works(scenario, rule)),
+            (builtin::STILL_WORKS, unfinished.or_else(|| self.still_works(scenario, rule))),
         ];
         for (property, result) in results {
             let Some(result) = result else { continue };
             report.results.retain(|(known, _)| *known != property);
             report.results.push((property, result));
         }
-        report.ending.has_failed = self.loss.is_some() || self.stuck.is_some();
+        report.ending.has_failed =
+            self.loss.is_some() || self.stuck.is_some() || has_unfinished_program;
         report.ending.remarks = self.remarks;
+    }
+
+    /// Returns the result of `still_works` if a program may have hung.
+    fn unfinished_program(
+        &mut self,
+        scenario: &RunnableScenario,
+        rule: &EndingRule,
+    ) -> Option<PropertyResult> {
+        if scenario.is_exempt_from_evidence() {
+            return None;
+        }
+        let find_hang = || self.interrupted.iter().find_map(|it| it.find_hang(scenario, rule));
+        let text = self.unfinished.take().or_else(find_hang)?.describe(scenario.names());
+        Some(PropertyResult::not_checked(ReasonKind::Undecided, text))
     }
 
     fn durable(&self, rule: &EndingRule) -> Option<PropertyResult> {

@@ -6,7 +6,7 @@ use sim_probe::Observation;
 use sim_probe::assertions::{self, AssertionKind, AssertionOutcome};
 use sim_text::intern::intern;
 
-use super::{ConfigError, CrashTestPhase, Host, HostOutput};
+use super::{ConfigError, Host, HostOutput};
 use crate::log::clipped;
 use crate::reports::{Report, SdkAssertion, is_setup_complete};
 use crate::servers::node::plan::{SDK_CHANNEL, SDK_OUTPUT};
@@ -42,11 +42,12 @@ impl Host {
     fn on_sdk_assertion(&mut self, assertion: SdkAssertion) -> Result<(), String> {
         let (message, outcome) = (&assertion.message, assertion.outcome());
         self.tally((message.clone(), assertion.kind()), outcome, false);
-        self.has_workload_acted |= matches!(self.crash_test, CrashTestPhase::Working(_))
-            && !matches!(outcome, AssertionOutcome::Unreached);
         match outcome {
             AssertionOutcome::Violated => self.on_report(assertion.violation()),
-            AssertionOutcome::Held => self.on_report(Report::Reached { point: assertion.message }),
+            AssertionOutcome::Held => {
+                self.note_assertion();
+                self.on_report(Report::Reached { point: assertion.message })
+            }
             // This bounds the number of tallies too.
             _ => self.point(message).map(drop),
         }

@@ -7,14 +7,16 @@
 use sim_core::Time;
 use sim_core::report::FailureKind;
 use sim_linux::{JobId, Termination};
-use sim_os::BuiltinFsEntry;
+use sim_os::{BuiltinFsEntry, Rule};
+use sim_probe::work;
 
 use super::assertions::warn_unless_reached;
+use super::progress::Progress;
 use super::{ConfigError, Host, HostOutput, cannot_run};
 use crate::log::clipped;
 use crate::servers::config::CHECK_LIMIT;
 use crate::servers::node::plan::PRINTED_FILE;
-use crate::servers::{CHECKED, FINISHED, PRINTED};
+use crate::servers::{CHECKED, FINISHED, PRINTED, WROTE};
 
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
@@ -42,6 +44,10 @@ impl CrashTestPhase {
         }
     }
 
+    pub(super) const fn workload(self) -> Option<JobId> {
+        if let Self::Working(job) = self { Some(job) } else { None }
+    }
+
     pub(super) const fn deadline(self) -> Option<Time> {
         if let Self::Checking { deadline, .. } = self { deadline } else { None }
     }
@@ -67,16 +73,15 @@ impl Host {
             (None, _) => CrashTestPhase::Idle,
             (Some(test), None) => {
                 self.notes(|notes| notes.printed = Some(String::new()));
+                self.progress = Progress::of_workload(now);
                 CrashTestPhase::Working(self.start(&test.workload)?)
             }
             (Some(test), Some(printed)) => {
-                if printed.is_empty() {
-                    let text = "the workload printed no line before a crash; if it should have, make it flush its standard output";
-                    warn_unless_reached(CHECK_HAD_INPUT, text.into());
-                } else {
+                if !printed.is_empty() {
                     self.events.push(HostOutput::Reached(CHECK_HAD_INPUT));
                 }
                 self.install(PRINTED_FILE, BuiltinFsEntry::File(printed.into()))?;
+                self.guest.watch_file(PRINTED_FILE);
                 CrashTestPhase::Checking {
                     job: self.start(&test.check)?,
                     deadline: Some(now + CHECK_LIMIT),
@@ -86,10 +91,28 @@ impl Host {
         Ok(())
     }
 
+    pub(super) fn awaits_done_line_of_workload(&self) -> bool {
+        self.crash_test.workload().is_some()
+            && self.plan.crash_test.as_ref().is_some_and(|test| test.done.is_some())
+            && !self.progress.is_workload_done
+    }
+
+    pub(super) fn on_crash_test_write(&mut self) {
+        if self.crash_test.workload().is_none() {
+            return;
+        }
+        // A workload that reports its work may also write while it is stuck, for example to a lock file.
+        if !self.progress.has_printed {
+            self.progress.note(self.now);
+        }
+        self.events.push(HostOutput::Reached(WROTE));
+    }
+
     pub(super) fn on_crash_test_output(&mut self, line: String) {
         if let CrashTestPhase::Working(_) = self.crash_test {
             self.notes(|notes| notes.printed.get_or_insert_default().extend([&line, "\n"]));
-            self.has_workload_acted = true;
+            self.progress.has_printed = true;
+            self.progress.note(self.now);
             self.events.push(HostOutput::Reached(PRINTED));
         }
         self.on_client_log(line);
@@ -105,7 +128,12 @@ impl Host {
         let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
         self.crash_test = CrashTestPhase::Idle;
         match end {
-            Termination::Exited(0) => self.events.push(HostOutput::Reached(point)),
+            Termination::Exited(0) => {
+                self.events.push(HostOutput::Reached(point));
+                if is_check {
+                    self.report_missing_input();
+                }
+            }
             _ if cannot_run(end) => {
                 return Err(self.plan.error(key, failure, "correct the command"));
             }
@@ -114,6 +142,21 @@ impl Host {
             _ => self.fail("failed workload", failure + stack),
         }
         Ok(())
+    }
+
+    /// A check that ignores its input only looks at the files. One that reads it has nothing to compare them with if the
+    /// workload printed nothing.
+    fn report_missing_input(&mut self) {
+        let has_input = self.notes(|notes| notes.printed.as_ref().is_some_and(|it| !it.is_empty()));
+        if has_input || self.guest.is_watched_file_unread() {
+            return;
+        }
+        if self.plan.machine.revision.has(Rule::Completion) {
+            work::access(|run| run.has_check_without_input = true);
+        } else {
+            let text = "the workload printed no line before a crash; if it should have, make it flush its standard output";
+            warn_unless_reached(CHECK_HAD_INPUT, text.into());
+        }
     }
 
     fn fail_check(&mut self, name: &str, why: &str) {

@@ -48,7 +48,7 @@ impl Host {
     }
 
     /// A futex does not say whether it is a lock or the queue of an idle pool, so only a join shows a deadlock. With
-    /// several other waiters, the run is inconclusive, unless the `done` line decides.
+    /// several other waiters, the run is inconclusive, unless a `done` or `progress` line decides.
     fn deadlock_without_request(
         &mut self,
         job: JobId,
@@ -62,7 +62,11 @@ impl Host {
         if self.guest.awaits_own_thread(job) {
             return Ok(Some(NEVER_JOINED));
         }
-        if key == "command" && self.plan.done.is_some() {
+        let awaits_line = match &self.plan.crash_test {
+            Some(test) if self.crash_test.workload() == Some(job) => test.done.is_some(),
+            _ => self.plan.awaits_line(),
+        };
+        if awaits_line {
             return Ok(None);
         }
         let stacks = self.guest.kill_deadlocked(job);

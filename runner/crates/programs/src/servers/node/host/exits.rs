@@ -21,7 +21,7 @@ impl Host {
             );
             return Err(self.plan.error("done", what, "").with_kind(ReasonKind::Undecided));
         }
-        if has_finished {
+        if has_finished || self.accept_awaited_exit(exit) {
             self.become_ready(None);
             return Ok(true);
         }

@@ -25,7 +25,10 @@ impl Host {
         {
             self.become_ready(Some(job));
         }
-        self.has_logged = true;
+        self.progress.has_logged = true;
+        if self.plan.progress.as_ref().is_some_and(matches) {
+            self.progress.note(self.now);
+        }
         self.is_done |= self.plan.done.as_ref().is_some_and(matches);
         self.fail_if_forbidden("server", &line);
         self.events.extend(line.matching(&self.plan.roles).map(HostOutput::Role));
@@ -47,8 +50,9 @@ impl Host {
     }
 
     pub(super) fn on_client_log(&mut self, line: String) {
-        if self.plan.crash_test.is_some() {
+        if let Some(test) = &self.plan.crash_test {
             let line = LogLine::new(&line);
+            self.progress.is_workload_done |= test.done.as_ref().is_some_and(|it| line.matches(it));
             self.fail_if_forbidden("crash test", &line);
             if self.plan.machine.revision.has(Rule::CrashTestPoints) {
                 self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));

@@ -1,48 +1,178 @@
-//! Tells the run whether a program that checks itself has done anything, and whether it may be stuck.
+//! Tells the run whether a program that gets no requests has done anything, and whether it has finished.
 
+use sim_core::{Duration, Time};
+use sim_linux::{JobExit, JobId, Termination};
 use sim_os::Rule;
+use sim_probe::programs::{LONGEST_SLEEP, Role, State};
 use sim_probe::work::{self, Stage};
 
-use super::Host;
+use super::{CrashTestPhase, Host};
+
+/// What the machine's workload, or else its `command`, has shown since it last started.
+#[derive(Default)]
+pub(super) struct Progress {
+    /// Whether the workload has started since the machine did.
+    has_workload: bool,
+    /// Whether the workload has logged its `done` line.
+    pub(super) is_workload_done: bool,
+    /// Whether the workload has written to its standard output.
+    pub(super) has_printed: bool,
+    pub(super) has_logged: bool,
+    has_asserted: bool,
+    has_had_port: bool,
+    /// Whether the program has shown progress at all, and whether it has in the current step.
+    has_progressed: bool,
+    is_progress_new: bool,
+    /// When the program started, or last showed progress.
+    silent_since: Time,
+    longest_silence: Duration,
+    /// Set if the program ended while the ending was waiting for it.
+    outcome: Option<State>,
+}
+
+impl Progress {
+    pub(super) fn of_workload(now: Time) -> Self {
+        Self { has_workload: true, silent_since: now, ..Self::default() }
+    }
+
+    pub(super) fn note(&mut self, now: Time) {
+        self.longest_silence = self.longest_silence.max(now.since(self.silent_since));
+        (self.silent_since, self.has_progressed, self.is_progress_new) = (now, true, true);
+    }
+}
 
 impl Host {
-    /// Requests and test commands are better evidence, so this only applies to a cluster that has neither.
-    pub(in crate::servers::node) fn publish_progress(&self) {
-        let (plan, node) = (&self.plan, self.plan.node());
+    /// Counts an assertion that was reached and true, unless only the `progress` line counts.
+    pub(super) fn note_assertion(&mut self) {
+        let is_watched = self.plan.crash_test.is_none() || self.crash_test.workload().is_some();
+        if is_watched && self.plan.progress.is_none() {
+            self.progress.has_asserted = true;
+            self.progress.note(self.now);
+        }
+    }
+
+    /// A program often outlasts its run by sleeping, so an exit that the ending has waited for does not violate
+    /// `stays_up`, unless it is a crash. Returns whether `exit` is such an exit.
+    pub(super) fn accept_awaited_exit(&mut self, exit: &JobExit) -> bool {
+        if exit.end.is_crash()
+            || self.plan.service.is_some()
+            || !matches!(self.role(), Some(Role::Driver | Role::Server))
+            || work::access(|run| run.programs.are_awaited) != Some(true)
+        {
+            return false;
+        }
+        self.progress.outcome = Some(match &exit.end {
+            Termination::Exited(0) if exit.had_other_processes => {
+                State::Ended("it exited before its children".into())
+            }
+            Termination::Exited(0) => State::Finished,
+            end => State::Ended(end.to_string()),
+        });
+        true
+    }
+
+    /// Tells the run what the last step has shown.
+    pub(in crate::servers::node) fn publish_progress(&mut self) {
+        self.publish_work();
+        let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
+        let Some(role) = self.role() else { return };
+        let (state, has_timer) = (self.state(role), self.deadline().is_some());
+        let is_overdue = state == State::Unfinished && self.is_workload_overdue();
+        work::access(|run| {
+            let program = run.programs.step(self.plan.node(), role, state);
+            program.has_timer = has_timer;
+            if has_progressed {
+                program.last_progress = program.steps;
+            }
+            if self.progress.has_workload {
+                program.overdue_step = is_overdue.then_some(program.steps);
+            }
+        });
+    }
+
+    /// Returns `None` if the machine has no program that must finish or show progress.
+    fn role(&mut self) -> Option<Role> {
+        let plan = &self.plan;
+        if plan.progress.is_some() {
+            return Some(Role::LogsProgress);
+        }
+        if !plan.machine.revision.has(Rule::Completion) {
+            return None;
+        }
+        if plan.crash_test.is_some() {
+            return Some(Role::Workload);
+        }
+        // Requests and test commands are better evidence.
+        if plan.cluster.has_client || plan.cluster.has_test_commands || plan.server.is_none() {
+            return None;
+        }
+        self.progress.has_had_port = self.progress.has_had_port || self.guest.has_open_port();
+        let is_server = match &plan.service {
+            // Many services neither listen nor drive the test, such as those that only keep a container alive.
+            Some(service) if self.has_completed() => service.is_one_off,
+            Some(_) if !self.progress.has_asserted => true,
+            _ => self.progress.has_had_port,
+        };
+        Some(match plan.done {
+            Some(_) => Role::LogsDone,
+            None if is_server => Role::Server,
+            None => Role::Driver,
+        })
+    }
+
+    fn state(&self, role: Role) -> State {
+        let is_parked = |job: JobId| self.guest.is_parked(job, self.now + LONGEST_SLEEP);
+        let has_finished = match (role, self.crash_test) {
+            (Role::LogsProgress, _) => false,
+            (Role::Workload, CrashTestPhase::Working(job)) => {
+                self.progress.is_workload_done || is_parked(job)
+            }
+            (Role::Workload, phase) => phase == CrashTestPhase::Idle,
+            _ if self.has_completed() => true,
+            (Role::LogsDone, _) => self.is_done,
+            _ => self.phase.job().is_some_and(is_parked),
+        };
+        match &self.progress.outcome {
+            Some(outcome) => outcome.clone(),
+            None if has_finished => State::Finished,
+            None => State::Unfinished,
+        }
+    }
+
+    /// Whether the workload will have been silent for longer than ever before by the time that it next runs. This only
+    /// decides whether a crash is worth a control run.
+    fn is_workload_overdue(&self) -> bool {
+        let next_step = if self.pending_syncs > 0 { Some(self.now) } else { self.guest.deadline() };
+        let Progress { silent_since, longest_silence, .. } = self.progress;
+        self.crash_test.workload().is_some()
+            && next_step.is_none_or(|at| at > silent_since.saturating_add(longest_silence))
+    }
+
+    /// Tells the run whether a program that checks itself has done anything that could have failed.
+    fn publish_work(&self) {
+        let plan = &self.plan;
         if plan.cluster.is_driven() || !plan.checks_itself() {
             return;
         }
         let needs_evidence = plan.machine.revision.has(Rule::DeadlocksWithoutRequests);
-        let only_forbids = !plan.has_sdk && plan.crash_test.is_none() && plan.done.is_none();
+        let has_line = plan.awaits_line();
+        let only_forbids = !plan.has_sdk && plan.crash_test.is_none() && !has_line;
         let why_idle = if !self.is_ready() {
             Some("no server was ready before the end of `run.for`; make the run longer")
-        } else if needs_evidence && only_forbids && !self.has_logged {
+        } else if needs_evidence && only_forbids && !self.progress.has_logged {
             Some(
                 "the program logged no line that `forbid` could have matched; let it log its results",
             )
-        } else if needs_evidence && plan.crash_test.is_some() && !self.has_workload_acted {
+        } else if needs_evidence && plan.crash_test.is_some() && !self.progress.has_progressed {
             Some("the workload did not write, print or assert anything before the crash")
         } else {
             None
         };
-        // A server's threads wait for work, so only those of other programs are suspected.
-        let program =
-            self.phase.job().filter(|job| plan.done.is_none() && !self.guest.has_listened(*job));
-        // Assertions and a check are evidence of work, so with those, some threads may be idle.
-        let suspect = if plan.crash_test.is_some() { self.crash_test.job() } else { program }
-            .filter(|job| needs_evidence && (only_forbids || self.guest.is_deadlocked(*job)));
-        let stuck_since = suspect.and_then(|job| self.guest.stuck_since(job));
-        work::access(|run| {
-            match why_idle {
-                Some(why) => run.note_idleness(why),
-                // Unless it waits for `done`, the ending stops as soon as the servers are ready.
-                None if run.stage == Stage::Scheduled || plan.done.is_some() => run.note_work(),
-                None => {}
-            }
-            match stuck_since {
-                Some(since) => run.stuck_since.insert(node, since),
-                None => run.stuck_since.remove(&node),
-            }
+        work::access(|run| match why_idle {
+            Some(why) => run.note_idleness(why),
+            // The ending has no faults, so its work only counts if the scenario has asked for a line.
+            None if run.stage == Stage::Scheduled || has_line => run.note_work(),
+            None => {}
         });
     }
 }

@@ -7,7 +7,6 @@ use std::path::{Path, PathBuf};
 use sim_compose::{Project, Service};
 use sim_core::NodeId;
 use sim_linux::GuestOptions;
-use sim_os::Rule;
 
 use super::{ConfigError, LaunchPlan};
 use crate::servers::Config;
@@ -174,7 +173,7 @@ impl LaunchPlan {
     ) -> Result<Vec<Self>, ConfigError> {
         let layout = ClusterLayout::new(configs)?;
         let may_check = |it: &Config| {
-            let programs = [&it.client, &it.workload, &it.check, &it.done];
+            let programs = [&it.client, &it.workload, &it.check, &it.done, &it.progress];
             programs.iter().any(|it| it.is_some())
                 || it.has_sdk()
                 || !it.forbid.is_empty()
@@ -214,13 +213,6 @@ impl LaunchPlan {
         }
         let warnings = layout.project.iter().flat_map(|it| &it.warnings);
         plans[0].warnings.extend(warnings.map(|it| format!("{}; {}", it.what, it.fix)));
-        let only_forbids =
-            |it: &Config| it.done.is_none() && it.kernel.has(Rule::DeadlocksWithoutRequests);
-        if !has_check && configs.iter().all(only_forbids) {
-            plans[0].warnings.push(
-                "without `config.done`, nothing shows that the program finished its work".into(),
-            );
-        }
         plans.iter_mut().for_each(|plan| plan.cluster = facts.clone());
         Ok(plans)
     }

@@ -50,7 +50,7 @@ impl LaunchPlanBuilder<'_> {
                 let (workload, mut check) =
                     (self.tool("workload", workload)?, self.tool("check", check)?);
                 check.executable = check.executable.with_input(PRINTED_FILE);
-                Ok(Some(CrashTest { workload, check }))
+                Ok(Some(CrashTest { workload, check, done: None }))
             }
         }
     }
@@ -233,6 +233,7 @@ impl LaunchPlanBuilder<'_> {
         // A line that stays in a buffer would be missing from the check's input, or escape `forbid`.
         if self.config.workload.is_some()
             || self.config.done.is_some()
+            || self.config.progress.is_some()
             || !self.config.forbid.is_empty()
         {
             written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());

@@ -1,0 +1,90 @@
+//! How far the programs that get no requests have got, so that the ending of a run can wait for them.
+
+use std::collections::BTreeMap;
+
+use sim_core::{Duration, NodeId};
+
+/// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
+pub const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 60 * 60);
+
+/// What a program is for, which determines what it has to show.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Role {
+    /// The workload of a crash test.
+    Workload,
+    /// A program that drives the test. Without a `done` or `progress` line, only its behaviour shows how far it has got.
+    Driver,
+    /// A program whose config names the line with which it shows that it has finished.
+    LogsDone,
+    /// A program whose config names the line with which it shows progress.
+    LogsProgress,
+    /// A program that may be waiting for others. It has nothing to show if another program shows that the system works.
+    Server,
+}
+
+/// Whether a program has ended.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum State {
+    /// It is running, or waiting for its next start.
+    Unfinished,
+    /// It has no work left.
+    Finished,
+    /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".
+    Ended(String),
+}
+
+/// A program after the latest step of its machine.
+#[non_exhaustive]
+#[derive(Clone, Debug)]
+pub struct Program {
+    /// What the program is for.
+    pub role: Role,
+    /// Whether it has ended.
+    pub state: State,
+    /// Whether the machine will take another step without any input.
+    pub has_timer: bool,
+    /// The number of steps that the machine has taken, across restarts.
+    pub steps: u64,
+    /// The number of the latest step in which the program showed progress, or 0.
+    pub last_progress: u64,
+    /// If the program is a workload that was silent for longer than ever before when it last ran, the number of that step.
+    pub overdue_step: Option<u64>,
+}
+
+/// The programs of a run, at most one for each node.
+#[derive(Default, Debug)]
+pub struct Programs {
+    by_node: BTreeMap<NodeId, Program>,
+    /// Whether the ending is waiting for the programs to finish. Only the runner changes this.
+    pub are_awaited: bool,
+}
+
+impl Programs {
+    /// Counts a step of a node's machine, and returns its program for the caller to update.
+    pub fn step(&mut self, node: NodeId, role: Role, state: State) -> &mut Program {
+        let program = self.by_node.entry(node).or_insert(Program {
+            role,
+            state: State::Unfinished,
+            has_timer: false,
+            steps: 0,
+            last_progress: 0,
+            overdue_step: None,
+        });
+        (program.role, program.state) = (role, state);
+        program.steps += 1;
+        program
+    }
+
+    /// Returns the program of a node, if it has one that has taken a step.
+    #[must_use]
+    pub fn get(&self, node: NodeId) -> Option<&Program> {
+        self.by_node.get(&node)
+    }
+
+    /// Iterates over the programs in the order of their nodes.
+    pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Program)> {
+        self.by_node.iter().map(|(node, program)| (*node, program))
+    }
+}

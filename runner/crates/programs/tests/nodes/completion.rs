@@ -1,0 +1,179 @@
+//! Tests that a program without clients only passes if it finishes or keeps making progress.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use sim_runner_lib::scenario::ScenarioSource;
+
+use crate::sweep_source;
+
+const PROGRAM: &str = r#"
+protocol: linux
+nodes: [n0]
+config:
+  command: sh -c 'eval "$RUN"'
+  forbid: [wrong]
+run: { for: 2s, seeds: 0..1 }
+expect: { always: [assertions, stays_up] }
+"#;
+
+const CRASH_TEST: &str = r#"
+protocol: linux
+nodes: [n0]
+config:
+  workload: sh -c 'eval "$RUN"'
+  check: sh -c 'read line; true'
+faults: [{ crash: n0, at: 1s, until: 2s }]
+run: { for: 3s, seeds: 0..1 }
+expect: { always: [assertions] }
+"#;
+
+const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
+const POLL: &str = "until [ -e never ]; do sleep 1; done";
+const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
+
+fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
+    let script = format!("config.env.RUN={}", serde_json::to_string(script).unwrap());
+    let overrides: Vec<String> =
+        overrides.iter().map(|it| it.to_string()).chain([script]).collect();
+    ScenarioSource::new("test.yaml", scenario).with_overrides(&overrides).unwrap()
+}
+
+/// Asserts the verdict for a shell script, and that it mentions `text`.
+#[track_caller]
+fn expect(scenario: &str, script: &str, overrides: &[&str], verdict: &str, text: &str) {
+    let summary = sweep_source(&source(scenario, script, overrides));
+    let summary = summary.unwrap_or_else(|errors| panic!("{errors}"));
+    assert!(verdict != "passed" || summary.warnings().is_empty(), "{:?}", summary.warnings());
+    let found = summary.conclusion();
+    assert_eq!(found.kind().name(), verdict, "{script}: {found:?}");
+    assert!(format!("{found:?}").contains(text), "{script}: {found:?}");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_ending_waits_for_a_program_to_finish() {
+    for (rest, verdict, text) in [
+        ("sleep 1000", "passed", ""),
+        ("sleep 20; echo right; sleep 1000", "passed", ""),
+        ("exec sleep infinity", "passed", ""),
+        ("exec sleep 1000d", "passed", ""),
+        ("sleep 1000; echo wrong", "failed", "assertions"),
+        ("sleep 1000; kill -SEGV $$", "failed", "stays_up"),
+        ("sleep 1000; exit 1", "inconclusive", "it exited with code 1"),
+        (POLL, "inconclusive", "may have hung"),
+        ("until [ -e never ]; do sleep 600; done", "inconclusive", "may have hung"),
+        ("while true; do echo waiting; sleep 1; done", "inconclusive", "may have hung"),
+        ("mkfifo $$; read line <$$", "inconclusive", "may have hung"),
+        ("sleep infinity; echo wrong", "inconclusive", "may have hung"),
+        (&format!("({POLL}) & sleep 5"), "inconclusive", "before its children"),
+    ] {
+        expect(PROGRAM, &format!("echo up; {rest}"), &[], verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn only_an_explicit_setting_excuses_a_program_that_may_have_hung() {
+    for setting in ["run.ending.enabled=false", "expect.evidence=optional", "config.kernel=1"] {
+        expect(PROGRAM, &format!("echo up; {POLL}"), &[setting], "passed", "");
+    }
+    let script = format!("echo up; [ $NODE = n0 ] || {POLL}; sleep 5");
+    for (ignore, verdict) in [("n1", "passed"), ("n0", "inconclusive")] {
+        let ignore = format!("run.ending.ignore=[{ignore}]");
+        expect(PROGRAM, &script, &[TWO_NODES[0], TWO_NODES[1], &ignore], verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_endless_program_must_repeat_its_progress_line() {
+    let progress = &["config.progress=^round"];
+    expect(PROGRAM, "while true; do echo round; sleep 0.5; done", progress, "passed", "");
+    expect(PROGRAM, "while true; do echo round; sleep 600; done", progress, "passed", "");
+    for rest in [POLL, "exec sleep infinity", "while true; do echo waiting; sleep 1; done"] {
+        expect(PROGRAM, &format!("echo round; {rest}"), progress, "failed", "still_works");
+    }
+    for (scenario, setting, error) in [
+        (PROGRAM, "config.done=x", "both `done` and `progress`"),
+        (CRASH_TEST, "config.strace=false", "does not apply to a crash test"),
+    ] {
+        let errors =
+            sweep_source(&source(scenario, "true", &[progress[0], setting])).err().unwrap();
+        assert!(errors.to_string().contains(error), "{errors}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_earlier_assertion_does_not_excuse_a_hang() {
+    let sdk = &["config.antithesis=true"];
+    expect(PROGRAM, &format!("{ASSERT}; sleep 1000"), sdk, "passed", "");
+    expect(PROGRAM, &format!("while true; do {ASSERT}; sleep 1; done"), sdk, "passed", "");
+    expect(PROGRAM, &format!("{ASSERT}; {POLL}"), sdk, "inconclusive", "may have hung");
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_server_needs_another_program_to_show_that_it_works() {
+    let listen =
+        "exec perl -MSocket -e 'socket S, AF_INET, SOCK_STREAM, 0; listen S, 1; sleep 1 while 1'";
+    expect(PROGRAM, &format!("echo up; {listen}"), &[], "inconclusive", "the server on n0");
+    for (driver, verdict, text) in
+        [("sleep 20", "passed", ""), (POLL, "inconclusive", "the program on n1 may have hung")]
+    {
+        let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
+        expect(PROGRAM, &script, &TWO_NODES, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_restarted_program_must_finish_again() {
+    let script = format!("echo up; [ ! -e again ] || {POLL}; echo finished; sleep 1000");
+    let restart = [
+        "config.done=finished",
+        "config.actions={ bounce: { restart: 100ms, run: touch again } }",
+        "script=[{ at: 1s, through: n0, do: bounce }]",
+    ];
+    expect(PROGRAM, &script, &restart[..2], "passed", "");
+    expect(PROGRAM, &script, &restart, "failed", "still_works");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_does_not_hide_a_workload_that_had_hung() {
+    let triggered =
+        "faults=[{ crash: it, when: { reached: printed, times: 1, after: 500ms }, lasting: 1s }]";
+    for faults in [&[][..], &[triggered], &["faults=[{ kill: n0, at: 1s, until: 2s }]"]] {
+        for (rest, verdict, text) in [
+            ("true", "passed", ""),
+            ("sleep 1000", "passed", ""),
+            ("sleep 5; while true; do echo 2; sleep 1; done", "passed", ""),
+            (POLL, "inconclusive", "even without the crash"),
+            ("while true; do touch lock; sleep 1; done", "inconclusive", "even without the crash"),
+        ] {
+            expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
+        }
+    }
+    expect(CRASH_TEST, &format!("echo 1; {POLL}"), &["config.done=1"], "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_workload_that_hangs_in_a_run_without_a_crash_prevents_a_pass() {
+    let sometimes = [
+        "faults=[{ crash: it, when: { reached: printed, chance: 50%, times: 1 }, lasting: 1s }]",
+        "run.seeds=0..8",
+    ];
+    expect(CRASH_TEST, "echo 1; while sleep 1; do echo 2; done", &sometimes, "passed", "");
+    expect(CRASH_TEST, &format!("echo 1; {POLL}"), &sometimes, "inconclusive", "may have hung");
+    let with_done = ["faults=[]", "config.done=finished", "expect.always=[assertions, stays_up]"];
+    expect(CRASH_TEST, &format!("echo 1; {POLL}"), &with_done, "failed", "still_works");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_check_that_reads_an_empty_input_has_verified_nothing() {
+    expect(CRASH_TEST, "echo 1 >file", &[], "inconclusive", "flush its standard output");
+    expect(CRASH_TEST, "echo 1 >file; sync", &["config.check=grep -q 1 file"], "passed", "");
+}
