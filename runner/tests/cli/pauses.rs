@@ -101,3 +101,11 @@ fn a_race_after_the_scheduled_end_is_found_and_shrunk_under_ptrace() {
     sandbox.sim(&["replay", "failure.json"]).assert_code(1);
     sandbox.sim(&["run", "small.yaml"]).assert_code(1);
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_race_that_keeps_a_program_from_finishing_shrinks_to_one_pause_under_ptrace() {
+    let scenario = RACE.replace("forbid: [lost]", "done: ^done$");
+    let small = shrink(&sandbox(&scenario.replace("[assertions]", "[still_works]")));
+    assert_eq!(small.matches("thread:").count(), 1, "{small}");
+}

@@ -14,6 +14,7 @@ use sim_record::run::report::RunReport;
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;
+use super::pauses;
 use super::preconditions::ShrinkConstraints;
 use super::recovery;
 use super::signature::{FailureFingerprint, MatchStrictness};
@@ -179,7 +180,7 @@ impl CandidateTester<'_> {
     /// This check only applies to liveness violations, failures in the ending and unexpected results of the script.
     /// Returns 0 for any other kind of failure, or if the failure is not caused by the faults.
     pub(super) fn fault_free_attempts(&self, draft: &CandidateScenario) -> u64 {
-        let control = draft.without_faults();
+        let control = self.fault_free(draft);
         let recovers = || self.load(draft).is_some_and(|scenario| scenario.quorum_remains());
         let is_missed = self.is_scripted() || (self.checks_recovery(draft) && recovers());
         if self.control.is_same_code() || !is_missed {
@@ -192,6 +193,13 @@ impl CandidateTester<'_> {
         };
         let mut tries = (1..=MAX_FAULT_FREE_SEEDS).take_while(|_| !self.deadline.is_over());
         tries.find(|tries| reaches(tries)).unwrap_or(0)
+    }
+
+    /// Returns a copy without faults. The pauses of threads count as faults, or else no candidate that lists them could
+    /// differ from its copy.
+    fn fault_free(&self, draft: &CandidateScenario) -> CandidateScenario {
+        let copy = draft.without_faults();
+        if pauses::are_used_by(self, draft) { pauses::switched_off(&copy) } else { copy }
     }
 
     /// Whether a system must recover from the faults in order to pass.
@@ -224,7 +232,7 @@ impl CandidateTester<'_> {
 
     /// Whether a failing scenario passes when its faults are removed.
     pub(super) fn needs_faults(&self, draft: &CandidateScenario) -> bool {
-        let control = draft.without_faults();
+        let control = self.fault_free(draft);
         let run = |scenario: Box<dyn PreparedScenario>| scenario.worker().report(control.seed);
         self.load(&control).is_some_and(|scenario| self.passes_as_control(&control, &run(scenario)))
     }
@@ -247,7 +255,7 @@ impl CandidateTester<'_> {
         let comparison = |draft, tries| ControlScenario { draft, tries, scenario: OnceCell::new() };
         let with_control = self.control.replacing(draft).map(|control| comparison(control, 1));
         let without_faults = (self.needs_faults || self.fault_free_attempts > 0)
-            .then(|| comparison(draft.without_faults(), self.fault_free_attempts.max(1)));
+            .then(|| comparison(self.fault_free(draft), self.fault_free_attempts.max(1)));
         with_control.into_iter().chain(without_faults).collect()
     }
 

@@ -17,7 +17,7 @@ use sim_yaml::{Node, list, map, scalar};
 use super::Counterexample;
 use super::batches::BatchSearch;
 use super::draft::{CandidateScenario, PathSegment, YamlPath, entry, path};
-use super::oracle::SeedPolicy;
+use super::oracle::{CandidateTester, SeedPolicy};
 use super::search::Shrinker;
 
 const MODE: &str = "pauses";
@@ -75,6 +75,11 @@ fn paths_of(draft: &CandidateScenario, key: &str) -> Vec<YamlPath> {
     paths.filter(|path| draft.at(path).is_some()).collect()
 }
 
+/// Whether a scenario runs Linux programs, and says where their threads pause.
+pub(super) fn are_used_by(oracle: &CandidateTester<'_>, draft: &CandidateScenario) -> bool {
+    !paths_of(draft, MODE).is_empty() && oracle.load(draft).is_some_and(|it| it.runs_natively())
+}
+
 /// Counts the pauses that a scenario lists.
 pub(super) fn count(draft: &CandidateScenario) -> u64 {
     let configs = draft.list("nodes").iter().filter_map(|node| node.get("config"));
@@ -127,8 +132,7 @@ fn with_only(draft: &CandidateScenario, pauses: &[NodePause]) -> CandidateScenar
 /// Switches pauses off, or else lists as few of them as possible.
 pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     let search = &mut *batches.search;
-    if paths_of(&search.best, MODE).is_empty()
-        || !search.oracle.load(&search.best).is_some_and(|it| it.runs_natively())
+    if !are_used_by(&search.oracle, &search.best)
         || search.first_of(SEEDS_WITHOUT_PAUSES, &[switched_off(&search.best)]).is_some()
     {
         return;
