@@ -474,3 +474,20 @@ expect: { always: [assertions] }
     run("config.env.DELAY=1").assert_code(1);
     run("config.env.SYNC=sync").assert_code(0);
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_shrunk_hang_leaves_a_correct_program_its_time_under_ptrace() {
+    let sandbox = Sandbox::new();
+    let scenario = "
+protocol: linux
+nodes: [n0]
+config: { command: sh -c 'sleep 25; sleep $HANG; echo finished', env: { HANG: '999' }, done: finished }
+run: { for: 30s, seeds: 0..1 }
+expect: { always: [assertions, stays_up] }
+";
+    sandbox.write("a.yaml", scenario);
+    sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
+    sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+    sandbox.sim(&["run", "small.yaml", "--set=config.env.HANG=0"]).assert_code(0);
+}

@@ -174,7 +174,7 @@ pub(super) fn control_report(
         }
     };
     let advice = "no correct implementation has run this scenario. To check that one passes it, \
-                  use --control-set, or --control-program if the nodes are programs";
+                  use --control-set, or --control-program if the nodes come from --program";
     match result {
         ReferenceRunResult::Absent => format!("none: {advice}"),
         ReferenceRunResult::Unsuitable => {

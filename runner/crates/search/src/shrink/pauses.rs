@@ -16,7 +16,7 @@ use sim_yaml::{Node, list, map, scalar};
 
 use super::Counterexample;
 use super::batches::BatchSearch;
-use super::draft::{CandidateScenario, PathSegment, YamlPath, entry, path};
+use super::draft::{CandidateScenario, path};
 use super::oracle::{CandidateTester, SeedPolicy};
 use super::search::Shrinker;
 
@@ -67,17 +67,9 @@ impl NodePause {
     }
 }
 
-/// Returns the paths at which the configs of the cluster and of its nodes have `key`.
-fn paths_of(draft: &CandidateScenario, key: &str) -> Vec<YamlPath> {
-    let of_nodes = (0..draft.list("nodes").len()).map(|node| entry("nodes", node, "config"));
-    let configs = of_nodes.chain([path(&["config"])]);
-    let paths = configs.map(|config| [config, vec![PathSegment::Key(key.into())]].concat());
-    paths.filter(|path| draft.at(path).is_some()).collect()
-}
-
 /// Whether a scenario runs Linux programs, and says where their threads pause.
 pub(super) fn are_used_by(oracle: &CandidateTester<'_>, draft: &CandidateScenario) -> bool {
-    !paths_of(draft, MODE).is_empty() && oracle.load(draft).is_some_and(|it| it.runs_natively())
+    !draft.config_paths(MODE).is_empty() && oracle.load(draft).is_some_and(|it| it.runs_natively())
 }
 
 /// Counts the pauses that a scenario lists.
@@ -89,14 +81,14 @@ pub(super) fn count(draft: &CandidateScenario) -> u64 {
 
 /// Returns a copy of a scenario of Linux programs in which no thread pauses.
 pub(super) fn switched_off(draft: &CandidateScenario) -> CandidateScenario {
-    let paths = [MODE, LIST].into_iter().flat_map(|key| paths_of(draft, key));
+    let paths = [MODE, LIST].into_iter().flat_map(|key| draft.config_paths(key));
     paths.fold(draft.clone(), |draft, path| draft.with_at(&path, None))
 }
 
 /// Like [`switched_off`], for the text of a standalone scenario. Returns `None` if that does not mention pauses.
 pub(crate) fn without_pauses(text: &str, seed: u64) -> Option<String> {
     let draft = CandidateScenario::new(text, seed);
-    (!paths_of(&draft, MODE).is_empty()).then(|| switched_off(&draft).text())
+    (!draft.config_paths(MODE).is_empty()).then(|| switched_off(&draft).text())
 }
 
 /// Returns a copy in which the seed draws the pauses again, if the scenario lists any.
@@ -104,13 +96,13 @@ pub(super) fn unpinned(draft: CandidateScenario) -> CandidateScenario {
     if count(&draft) == 0 {
         return draft;
     }
-    let lists = paths_of(&draft, LIST).into_iter();
+    let lists = draft.config_paths(LIST).into_iter();
     with_mode(lists.fold(draft, |draft, path| draft.with_at(&path, None)), "memory")
 }
 
 /// Replaces the mode wherever pauses are switched on.
 fn with_mode(draft: CandidateScenario, mode: &str) -> CandidateScenario {
-    let mut paths = paths_of(&draft, MODE);
+    let mut paths = draft.config_paths(MODE);
     paths.retain(|path| draft.at(path).and_then(Node::text) != Some("false"));
     paths.iter().fold(draft, |draft, path| draft.with_at(path, Some(scalar(mode))))
 }

@@ -100,9 +100,19 @@ pub(super) fn ending_at_violation(
     if end < draft.duration() { times::ending_at(&draft, end) } else { draft }
 }
 
+/// Whether a program does work that neither requests nor test commands give it.
+fn has_own_workload(draft: &CandidateScenario) -> bool {
+    let has = |key| !draft.config_paths(key).is_empty();
+    has("done") || has("progress") || !has("client") && test_commands::count(draft) == 0
+}
+
 /// Ends the run as soon as possible, which does not change its earlier events.
 fn end_sooner(batches: &mut BatchSearch<'_, '_>) {
     let search = &*batches.search;
+    // The ending only waits for a limited time, so in a shorter run, a correct program would not finish either.
+    if search.oracle.preconditions.keeps_ending && has_own_workload(&search.best) {
+        return;
+    }
     let mut too_early = times::earliest_end(search) / GRAIN;
     let mut late_enough = search.best.duration().as_nanos().div_ceil(GRAIN);
     if violation_time(search).is_some()
