@@ -262,10 +262,11 @@ fn replicas_that_never_converge_are_found_before_the_run_ends() {
 
 #[test]
 fn external_programs_need_their_operations_and_properties_named() {
-    for protocol in ["maelstrom", "linux"] {
-        let message = error(&source(protocol, &[]));
+    for (protocol, overrides) in [("maelstrom", &[][..]), ("linux", &["config.client=client.py"])] {
+        let message = error(&source(protocol, overrides));
         assert!(message.contains("add `clients.mix` and `expect.always`"), "{message}");
     }
+    assert!(error(&source("linux", &[])).contains("add `expect.always`"));
     let workload = ["config.workload=echo", "clients.mix={ echo: 1 }", "expect.always=[echoes]"];
     assert!(error(&source("maelstrom", &workload[..2])).contains("add `expect.always`"));
     assert_eq!(written(&source("maelstrom", &workload), 1).len(), 1);

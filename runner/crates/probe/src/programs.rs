@@ -19,7 +19,8 @@ pub enum Role {
     LogsDone,
     /// A program whose config names the line with which it shows progress.
     LogsProgress,
-    /// A program that may be waiting for others. It has nothing to show if another program shows that the system works.
+    /// A program that may be waiting for others. It has nothing to show if a program that has used the network finishes or makes
+    /// progress.
     Server,
 }
 
@@ -33,6 +34,8 @@ pub enum State {
     Finished,
     /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".
     Ended(String),
+    /// It failed at some point in the run, which no restart makes up for. The text is a similar phrase.
+    Failed(String),
 }
 
 /// A program after the latest step of its machine.
@@ -45,6 +48,10 @@ pub struct Program {
     pub state: State,
     /// Whether the machine will take another step without any input.
     pub has_timer: bool,
+    /// Whether the machine has sent anything to another node.
+    pub has_sent: bool,
+    /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
+    pub log: String,
     /// The number of steps that the machine has taken, across restarts.
     pub steps: u64,
     /// The number of the latest step in which the program showed progress, or 0.
@@ -68,11 +75,16 @@ impl Programs {
             role,
             state: State::Unfinished,
             has_timer: false,
+            has_sent: false,
+            log: String::new(),
             steps: 0,
             last_progress: 0,
             overdue_step: None,
         });
-        (program.role, program.state) = (role, state);
+        program.role = role;
+        if !matches!(program.state, State::Failed(_)) {
+            program.state = state;
+        }
         program.steps += 1;
         program
     }

@@ -58,6 +58,7 @@ fn the_ending_waits_for_a_program_to_finish() {
         ("exec sleep infinity", "passed", ""),
         ("exec sleep 1000d", "passed", ""),
         ("sleep 1000; echo wrong", "failed", "assertions"),
+        ("sleep 1; printf wrong; exec sleep infinity", "failed", "assertions"),
         ("sleep 1000; kill -SEGV $$", "failed", "stays_up"),
         ("sleep 1000; exit 1", "inconclusive", "it exited with code 1"),
         (POLL, "inconclusive", "may have hung"),
@@ -95,6 +96,7 @@ fn an_endless_program_must_repeat_its_progress_line() {
     }
     for (scenario, setting, error) in [
         (PROGRAM, "config.done=x", "both `done` and `progress`"),
+        (PROGRAM, "config.progress=x*", "matches an empty line"),
         (CRASH_TEST, "config.strace=false", "does not apply to a crash test"),
     ] {
         let errors =
@@ -118,12 +120,34 @@ fn a_server_needs_another_program_to_show_that_it_works() {
     let listen =
         "exec perl -MSocket -e 'socket S, AF_INET, SOCK_STREAM, 0; listen S, 1; sleep 1 while 1'";
     expect(PROGRAM, &format!("echo up; {listen}"), &[], "inconclusive", "the server on n0");
-    for (driver, verdict, text) in
-        [("sleep 20", "passed", ""), (POLL, "inconclusive", "the program on n1 may have hung")]
-    {
+    let connect = r#"perl -MSocket -e 'socket S, AF_INET, SOCK_STREAM, 0; connect S, pack_sockaddr_in(80, inet_aton("10.0.0.1"))'"#;
+    for (driver, verdict, text) in [
+        (&*format!("sleep 1; {connect}; sleep 20"), "passed", ""),
+        (&format!("sleep 1; {connect}; {POLL}"), "inconclusive", "the program on n1 may have hung"),
+        ("exec sleep infinity", "inconclusive", "the server on n0"),
+    ] {
         let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
         expect(PROGRAM, &script, &TWO_NODES, verdict, text);
     }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_restart_does_not_make_up_for_a_failure() {
+    let script =
+        "echo up; [ -e tried ] || { sleep 0.5; touch tried; exit 1; }; echo finished; sleep 1000";
+    for setting in ["config.done=finished", "config.ready=up"] {
+        let overrides = [setting, "expect.always=[assertions]"];
+        expect(PROGRAM, script, &overrides, "inconclusive", "list `stays_up`");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_preset_needs_no_clients() {
+    let swarm = ["swarm=all", "run={ seeds: 0..4 }", "config.done=finished"];
+    expect(PROGRAM, "echo finished; sleep 1000", &swarm, "passed", "");
+    expect(PROGRAM, POLL, &swarm, "failed", "still_works");
 }
 
 #[test]
@@ -156,6 +180,8 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
         }
     }
     expect(CRASH_TEST, &format!("echo 1; {POLL}"), &["config.done=1"], "passed", "");
+    let summary = sweep_source(&source(CRASH_TEST, "echo 1", &["config.done=typo"])).unwrap();
+    assert!(summary.warnings().concat().contains("`done` line in no run"));
 }
 
 #[test]

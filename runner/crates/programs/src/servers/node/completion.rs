@@ -1,4 +1,5 @@
-//! Adds to a scenario the nodes of its compose file, and the defaults that suit test commands.
+//! Adds to a scenario the nodes of its compose file, and the defaults that suit test commands and programs without
+//! clients.
 //!
 //! Only missing keys are added, so completing a scenario twice changes nothing. Mistakes are left for the review, which
 //! reports them with their positions.
@@ -17,12 +18,17 @@ const LONGEST_NAME: usize = 20;
 const SPARED: &str = "no_random_faults";
 
 pub(crate) fn complete(tree: &mut Node) {
+    let has_client = find(tree, "client").is_some();
+    // Otherwise the preset would ask for the requests of its clients.
+    if let Some(swarm) = tree.get("swarm").filter(|it| !has_client && uses_preset(it)) {
+        let span = swarm.span.clone();
+        fill(tree, &["clients"], removed(), &span);
+    }
     let Some(span) =
         find(tree, "compose").or_else(|| find(tree, "tests")).map(|it| it.span.clone())
     else {
         return;
     };
-    let has_client = find(tree, "client").is_some();
     let mut scenario = Scenario { tree, span };
     if let Some(config) =
         scenario.tree.get("config").filter(|it| it.get("compose").is_some()).cloned()
@@ -37,6 +43,14 @@ pub(crate) fn complete(tree: &mut Node) {
         scenario.fill(&["run", "for"], scalar("10s"));
     }
     scenario.adapt_swarm(has_client);
+}
+
+fn uses_preset(swarm: &Node) -> bool {
+    swarm.text() == Some("all") || swarm.get("extends").is_some()
+}
+
+fn removed() -> Node {
+    Node { value: Value::Null, ..scalar("") }
 }
 
 /// Returns the value of a key in the config of the cluster or of any node.
@@ -64,13 +78,11 @@ impl Scenario<'_> {
         if swarm.get("extends").is_none() {
             return;
         }
-        let removed = || Node { value: Value::Null, ..scalar("") };
         // The start-up is over at time 0, but the commands need a moment to write something.
         self.fill(&["swarm", "startup"], scalar("1s"));
         // Few servers claim to survive half a sector.
         self.fill(&["swarm", "disk", "torn_write"], removed());
         if !has_client {
-            self.fill(&["clients"], removed());
             // The ending checks the recovery, and only takes as long as that does.
             self.fill(&["run", "calm"], scalar("2s"));
         }

@@ -135,6 +135,10 @@ pub(super) struct SupervisorState {
     upgrade: Option<&'static str>,
     /// Whether the server has started in this run. Until then, each boot runs the script `prepare`.
     has_started: bool,
+    /// Whether the machine has sent a packet in this run.
+    has_sent: bool,
+    /// Whether its programs have reported a true assertion in this run.
+    has_asserted: bool,
     client_starts: u32,
     service: ServiceHistory,
     /// Set during the start-up of a run that has one.
@@ -268,7 +272,7 @@ impl Host {
         self.kill_if_overdue(now)?;
         self.accept(now, input)?;
         let exit = self.guest.run();
-        if exit != Ok(None) {
+        if exit != Ok(None) || self.has_parked_server() {
             self.flush_output(exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job)));
         }
         self.guest
@@ -281,9 +285,11 @@ impl Host {
         let key = if self.phase == ServerPhase::SettingUp { "setup" } else { "command" };
         let exit =
             exit.map_err(|end| with_stack(ConfigError { key, ..not_simulated(&self.plan, &end) }))?;
-        self.events.extend(
-            self.guest.take_packets().into_iter().map(|(to, packet)| HostOutput::Send(to, packet)),
-        );
+        let packets = self.guest.take_packets();
+        if !packets.is_empty() {
+            self.supervisor().has_sent = true;
+        }
+        self.events.extend(packets.into_iter().map(|(to, packet)| HostOutput::Send(to, packet)));
         self.guest.take_notices().iter().try_for_each(|notice| self.on_notice(notice))?;
         self.record_declined_calls(now);
         if let Some(exit) = exit {
@@ -359,7 +365,8 @@ impl Host {
             _ if !self.is_ready() => waiting("has a server that exited"),
             ServerPhase::Ready(Some(_)) if self.plan.done.is_some() && !self.is_done => {
                 waiting(&format!(
-                    "has not logged and flushed its `done` line since it last started{}",
+                    "has not logged and flushed its `done` line since it last started (if it only needs more time, \
+                     make the run longer){}",
                     self.server_log
                 ))
             }

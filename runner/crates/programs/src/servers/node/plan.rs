@@ -107,7 +107,8 @@ impl LaunchPlan {
         let planner = LaunchPlanBuilder::new(node, layout)?;
         let config = planner.config;
         planner.check_test_settings()?;
-        let mut done = config.done.as_deref().map(|it| planner.pattern("done", it)).transpose()?;
+        let mut done =
+            config.done.as_deref().map(|it| planner.awaited_line("done", it)).transpose()?;
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
         let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
         let points = planner.points()?;
@@ -385,6 +386,16 @@ impl<'a> LaunchPlanBuilder<'a> {
         })
     }
 
+    /// Compiles the pattern of a line that a run needs in order to pass.
+    fn awaited_line(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
+        let pattern = self.pattern(key, template)?;
+        if pattern.is_match("") {
+            let what = format!("`{key}` matches an empty line, so it shows nothing");
+            return Err(self.error(key, what, "write a part of the line that the program logs"));
+        }
+        Ok(pattern)
+    }
+
     fn progress(&self, has_server: bool) -> Result<Option<Regex>, ConfigError> {
         let Some(pattern) = &self.config.progress else { return Ok(None) };
         let refuse = |what, fix| Err(self.error("progress", what, fix));
@@ -404,7 +415,7 @@ impl<'a> LaunchPlanBuilder<'a> {
                 "keep `done` if the program finishes, and `progress` if it runs forever",
             )
         } else {
-            self.pattern("progress", pattern).map(Some)
+            self.awaited_line("progress", pattern).map(Some)
         }
     }
 

@@ -62,12 +62,13 @@ impl Awaited {
                 })
             };
             let shows_that_system_works = |(_, it, has_progressed): (_, &Program, bool)| {
-                has_progressed || it.state == State::Finished && it.role != Role::Server
+                let has_finished = it.state == State::Finished && it.role != Role::Server;
+                it.has_sent && (has_progressed || has_finished)
             };
             let are_servers_excused = all().any(shows_that_system_works);
             let pending = all().filter(|(_, it, has_progressed)| match it.state {
                 State::Finished => false,
-                State::Unfinished if it.role == Role::Server => !are_servers_excused,
+                State::Unfinished if it.role == Role::Server && are_servers_excused => false,
                 State::Unfinished => !has_progressed,
                 _ => true,
             });
@@ -119,8 +120,17 @@ impl Ending<'_> {
                 return Ok(());
             }
             match Awaited::from_now(&cluster, self.rule).wait(&mut self.prober)? {
-                Some(Unfinished { node, role: Role::LogsProgress, .. }) => {
-                    let state = "has not logged and flushed its `progress` line again".into();
+                Some(Unfinished {
+                    node,
+                    role: Role::LogsProgress,
+                    state: State::Unfinished,
+                    ..
+                }) => {
+                    let log = with_programs(|it| it.get(node).map(|program| program.log.clone()));
+                    let state = format!(
+                        "has not logged and flushed a line that matches `progress` since the scheduled end{}",
+                        log.unwrap_or_default()
+                    );
                     self.blame(Symptom::NotReady { node, state }, &cluster);
                 }
                 // The program may be waiting for a node that has halted on its damaged disk.
@@ -175,14 +185,19 @@ impl Unfinished {
                 "the program on {node} ended after the scheduled end of the run: {how}; make the run longer, or set \
                  `config.done` to a line that it logs when it has finished"
             ),
+            (State::Failed(how), _) => format!(
+                "the program on {node} failed, and was restarted: {how}; list `stays_up` under `expect.always` to \
+                 make this a failure"
+            ),
             (_, Role::Workload) => format!(
                 "the workload on {node} may have hung: {} it neither exits nor prints another line; let it exit, or \
-                 set `config.done` to its last line",
+                 make `config.done` match its last line",
                 if self.was_interrupted { "even without the crash," } else { "in the ending," }
             ),
             (_, Role::Server) => format!(
                 "the server on {node} was still running at the end, but nothing showed that it works; give it a \
-                 `client`, or set `config.done` or `config.progress` to a line that shows its work"
+                 `client` or a node that tests it, or set `config.done` or `config.progress` to a line that shows its \
+                 work"
             ),
             _ => format!(
                 "the program on {node} may have hung: it did not finish in the ending; set `config.done` to its last \

@@ -229,7 +229,12 @@ impl Findings {
         let evidence = stuck.evidence(scenario.names());
         Some(match advice {
             Some(advice) => {
-                PropertyResult::not_checked(ReasonKind::Stuck, format!("{evidence}; {advice}"))
+                // Evidence with several lines ends with a quoted log.
+                let separator = if evidence.text.contains('\n') { "\n" } else { "; " };
+                PropertyResult::not_checked(
+                    ReasonKind::Stuck,
+                    format!("{evidence}{separator}{advice}"),
+                )
             }
             None => evidence.into(),
         })

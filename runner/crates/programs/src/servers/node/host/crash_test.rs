@@ -21,6 +21,9 @@ use crate::servers::{CHECKED, FINISHED, PRINTED, WROTE};
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
 
+/// Reached when the workload logs its `done` line.
+pub(super) const WORKLOAD_DONE: &str = "workload_done";
+
 const STUCK_CHECK: &str = "stuck check";
 
 /// The progress of a crash test since the machine started.
@@ -72,6 +75,10 @@ impl Host {
         self.crash_test = match (&plan.crash_test, self.notes(|notes| notes.printed.clone())) {
             (None, _) => CrashTestPhase::Idle,
             (Some(test), None) => {
+                if test.done.is_some() {
+                    let text = "the workload logged its `done` line in no run; check the pattern, or let some crashes come later";
+                    warn_unless_reached(WORKLOAD_DONE, text.into());
+                }
                 self.notes(|notes| notes.printed = Some(String::new()));
                 self.progress = Progress::of_workload(now);
                 CrashTestPhase::Working(self.start(&test.workload)?)

@@ -21,6 +21,7 @@ impl Host {
             let (host, log) = (self.plan.host(), &self.server_log);
             let report = format!("the server on {host} failed: {why}{log}{stacks}");
             self.events.push(HostOutput::Exited(report));
+            self.note_failure("it deadlocked");
             self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
         }
         if let CrashTestPhase::Working(job) = self.crash_test

@@ -102,12 +102,17 @@ impl Host {
                 {
                     "\nif it may exit during faults, give it a `restart` policy; if it is a set-up job, let another \
                      service depend on it with `service_completed_successfully`"
+                } else if self.plan.done.is_some() && end == Termination::Exited(0) {
+                    "\nit may only exit after it has logged a line that matches `done`"
                 } else {
                     ""
                 };
                 self.events.push(HostOutput::Exited(format!(
                     "the server on {host} ended: {end}{log}{stack}{hint}"
                 )));
+                if end != Termination::Exited(0) {
+                    self.note_failure(&end.to_string());
+                }
                 self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
             }
         }

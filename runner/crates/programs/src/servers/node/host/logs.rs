@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use regex_lite::Regex;
 use sim_os::Rule;
 
+use super::crash_test::WORKLOAD_DONE;
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
 
@@ -52,7 +53,12 @@ impl Host {
     pub(super) fn on_client_log(&mut self, line: String) {
         if let Some(test) = &self.plan.crash_test {
             let line = LogLine::new(&line);
-            self.progress.is_workload_done |= test.done.as_ref().is_some_and(|it| line.matches(it));
+            if self.crash_test.workload().is_some()
+                && test.done.as_ref().is_some_and(|it| line.matches(it))
+            {
+                self.progress.is_workload_done = true;
+                self.events.push(HostOutput::Reached(WORKLOAD_DONE));
+            }
             self.fail_if_forbidden("crash test", &line);
             if self.plan.machine.revision.has(Rule::CrashTestPoints) {
                 self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));

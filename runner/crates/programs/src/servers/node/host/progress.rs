@@ -18,7 +18,6 @@ pub(super) struct Progress {
     /// Whether the workload has written to its standard output.
     pub(super) has_printed: bool,
     pub(super) has_logged: bool,
-    has_asserted: bool,
     has_had_port: bool,
     /// Whether the program has shown progress at all, and whether it has in the current step.
     has_progressed: bool,
@@ -26,7 +25,7 @@ pub(super) struct Progress {
     /// When the program started, or last showed progress.
     silent_since: Time,
     longest_silence: Duration,
-    /// Set if the program ended while the ending was waiting for it.
+    /// Set if the program has ended in a way that decides its state.
     outcome: Option<State>,
 }
 
@@ -46,7 +45,7 @@ impl Host {
     pub(super) fn note_assertion(&mut self) {
         let is_watched = self.plan.crash_test.is_none() || self.crash_test.workload().is_some();
         if is_watched && self.plan.progress.is_none() {
-            self.progress.has_asserted = true;
+            self.supervisor().has_asserted = true;
             self.progress.note(self.now);
         }
     }
@@ -71,6 +70,26 @@ impl Host {
         true
     }
 
+    /// A program that is the test must not pass by succeeding after a restart, even if `stays_up` is not checked.
+    pub(super) fn note_failure(&mut self, how: &str) {
+        let is_test =
+            matches!(self.role(), Some(Role::Driver | Role::LogsDone | Role::LogsProgress));
+        if is_test && !self.has_bad_disk() {
+            self.progress.outcome = Some(State::Failed(how.into()));
+        }
+    }
+
+    /// Whether the server will never complete the line that it has begun, which `forbid` must still see.
+    pub(super) fn has_parked_server(&self) -> bool {
+        self.plan.machine.revision.has(Rule::Completion)
+            && !self.plan.forbidden.is_empty()
+            && self.phase.job().is_some_and(|job| self.is_parked(job))
+    }
+
+    fn is_parked(&self, job: JobId) -> bool {
+        self.guest.is_parked(job, self.now + LONGEST_SLEEP)
+    }
+
     /// Tells the run what the last step has shown.
     pub(in crate::servers::node) fn publish_progress(&mut self) {
         self.publish_work();
@@ -80,7 +99,10 @@ impl Host {
         let is_overdue = state == State::Unfinished && self.is_workload_overdue();
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state);
-            program.has_timer = has_timer;
+            (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
+            if role == Role::LogsProgress {
+                program.log = self.server_log.to_string();
+            }
             if has_progressed {
                 program.last_progress = program.steps;
             }
@@ -107,30 +129,28 @@ impl Host {
             return None;
         }
         self.progress.has_had_port = self.progress.has_had_port || self.guest.has_open_port();
-        let is_server = match &plan.service {
+        match &plan.service {
+            _ if plan.done.is_some() => Some(Role::LogsDone),
+            _ if self.progress.has_had_port => Some(Role::Server),
+            None => Some(Role::Driver),
             // Many services neither listen nor drive the test, such as those that only keep a container alive.
-            Some(service) if self.has_completed() => service.is_one_off,
-            Some(_) if !self.progress.has_asserted => true,
-            _ => self.progress.has_had_port,
-        };
-        Some(match plan.done {
-            Some(_) => Role::LogsDone,
-            None if is_server => Role::Server,
-            None => Role::Driver,
-        })
+            Some(service) => {
+                let has_worked = self.has_completed() && !service.is_one_off;
+                (has_worked || self.supervisor().has_asserted).then_some(Role::Driver)
+            }
+        }
     }
 
     fn state(&self, role: Role) -> State {
-        let is_parked = |job: JobId| self.guest.is_parked(job, self.now + LONGEST_SLEEP);
         let has_finished = match (role, self.crash_test) {
             (Role::LogsProgress, _) => false,
             (Role::Workload, CrashTestPhase::Working(job)) => {
-                self.progress.is_workload_done || is_parked(job)
+                self.progress.is_workload_done || self.is_parked(job)
             }
             (Role::Workload, phase) => phase == CrashTestPhase::Idle,
             _ if self.has_completed() => true,
             (Role::LogsDone, _) => self.is_done,
-            _ => self.phase.job().is_some_and(is_parked),
+            _ => self.phase.job().is_some_and(|job| self.is_parked(job)),
         };
         match &self.progress.outcome {
             Some(outcome) => outcome.clone(),
