@@ -13,7 +13,8 @@ pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableSc
     if runs.is_exempt_from_evidence() || report.violated().is_some() {
         return;
     }
-    let why = work.why_idle().or(work.has_check_without_input.then_some(CHECK_WITHOUT_INPUT));
+    let why =
+        work.why_idle().or_else(|| work.has_check_without_input.then_some(CHECK_WITHOUT_INPUT));
     let Some(why) = why else { return };
     let unchecked = PropertyResult::not_checked(ReasonKind::NothingToCheck, why);
     for (_, result) in &mut report.results {

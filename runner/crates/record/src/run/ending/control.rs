@@ -67,12 +67,15 @@ pub(super) fn branch<T>(
     is_same: impl Fn() -> bool,
     examine: impl FnOnce(&mut dyn Continuation) -> T,
 ) -> Option<T> {
-    let repeat = |simulation: &mut dyn Simulator| {
-        while is_same() && watch::step(simulation).0 {
-            watch::report_progress(simulation);
-        }
-    };
-    sim_probe::work::collect(|| run_with(scenario, scenario.plan(rule.seed), repeat, examine)).0
+    hidden_session(scenario, scenario.plan(rule.seed), |simulation| {
+        let (result, _) = sim_probe::work::collect(|| {
+            while is_same() && watch::step(simulation).0 {
+                watch::report_progress(simulation);
+            }
+            without_violation(simulation).map(examine)
+        });
+        result
+    })
 }
 
 /// Runs a plan, and examines the run if it reaches its end.
@@ -81,24 +84,26 @@ fn run<T>(
     plan: RunPlan,
     examine: impl FnOnce(&mut dyn Continuation) -> T,
 ) -> Option<T> {
-    run_with(scenario, plan, |simulation| drop(watch::resume(simulation)), examine)
+    hidden_session(scenario, plan, |simulation| {
+        watch::resume(simulation);
+        without_violation(simulation).map(examine)
+    })
 }
 
-/// Lets `advance` run a plan, and examines the run unless it has a violation. Nothing of it appears in a trace.
-fn run_with<T>(
+fn without_violation(simulation: &mut dyn Simulator) -> Option<&mut dyn Continuation> {
+    simulation.continuation().filter(|run| run.violation().is_none())
+}
+
+/// Begins a run, and lets `work` drive it. Nothing of it appears in a trace.
+fn hidden_session<T>(
     scenario: &RunnableScenario,
     plan: RunPlan,
-    advance: impl FnOnce(&mut dyn Simulator),
-    examine: impl FnOnce(&mut dyn Continuation) -> T,
-) -> Option<T> {
+    work: impl FnOnce(&mut dyn Simulator) -> T,
+) -> T {
     let control = || {
         let mut simulation = scenario.simulator();
         simulation.begin(plan);
-        let (result, _) = watch::session(&mut *simulation, |simulation| {
-            advance(simulation);
-            simulation.continuation().filter(|run| run.violation().is_none()).map(examine)
-        });
-        result
+        watch::session(&mut *simulation, work).0
     };
     dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(control))
 }
