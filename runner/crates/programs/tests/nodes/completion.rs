@@ -32,10 +32,12 @@ const POLL: &str = "until [ -e never ]; do sleep 1; done";
 const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
 
 fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
-    let script = format!("config.env.RUN={}", serde_json::to_string(script).unwrap());
+    let script = format!("config.env.RUN={}", serde_json::json!(script));
     let overrides: Vec<String> =
         overrides.iter().map(|it| it.to_string()).chain([script]).collect();
-    ScenarioSource::new("test.yaml", scenario).with_overrides(&overrides).unwrap()
+    ScenarioSource::new("test.yaml", scenario)
+        .with_overrides(&overrides)
+        .expect("the overrides are valid")
 }
 
 /// Asserts the verdict for a shell script, and that it mentions `text`.
