@@ -72,6 +72,8 @@ pub struct GuestOptions {
     pub disk_model: sim_os::CrashModel,
     /// Whether to log each system call through `tracing`.
     pub trace_calls: bool,
+    /// Whether glibc is made to flush each line of a program's output, as it does for a terminal.
+    pub is_line_buffered: bool,
 }
 
 impl GuestOptions {

@@ -67,6 +67,14 @@ impl ConsoleLineBuffers {
     }
 }
 
+impl Machine {
+    /// Whether what is written to `handle` is passed to the simulation as output or as a log.
+    #[must_use]
+    pub fn is_console(&self, handle: FileHandle) -> bool {
+        matches!(self.description(handle).object, KernelObject::Console(_))
+    }
+}
+
 /// Channels whose messages a front end assembles, because only it knows which thread writes.
 impl Machine {
     /// Returns the number of the [channel](Device::Channel) that `handle` can write to, if there is one.

@@ -42,6 +42,9 @@ pub enum Rule {
     /// nothing if it reads an empty input. Before, such runs passed.
     Completion,
 
+    /// glibc flushes each line of output if the verdict depends on it. Before, a forbidden line could stay in its buffer.
+    LineBuffering,
+
     /// The output of a crash test reaches coverage points, which can trigger faults. Before, only a server's log did.
     CrashTestPoints,
 
@@ -68,6 +71,7 @@ impl Rule {
             | Self::SdkLibrary
             | Self::DeadlocksWithoutRequests
             | Self::Completion
+            | Self::LineBuffering
             | Self::CrashTestPoints
             | Self::WaitQueues
             | Self::VdsoTime

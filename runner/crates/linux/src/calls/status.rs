@@ -9,6 +9,11 @@ use crate::guest::{Guest, USER, USUAL_OWNER};
 use crate::procfs::inode_number;
 use crate::termination::{SyscallResult, fail};
 
+/// The device number of a pseudo-terminal. glibc flushes each line of a stream whose device has its major number, without
+/// calling `isatty` (`DEV_TTY_P` in `_IO_file_doallocate`). That call still fails, so programs start no pager and keep the
+/// format that they use for a pipe.
+const PSEUDO_TERMINAL: u64 = 136 << 8;
+
 /// The address of an access time and a modification time, or 0 for the current time.
 #[derive(Clone, Copy)]
 pub(super) enum FileTimes {
@@ -49,6 +54,8 @@ impl Guest {
             }
             None => self.target_of(self.handle(descriptor)?),
         };
+        let is_line_buffered = self.options.is_line_buffered
+            && matches!(target, FileTarget::Unnamed(handle) if self.machine.is_console(handle));
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),
             FileTarget::Unnamed(handle) => {
@@ -65,10 +72,12 @@ impl Guest {
         let times = ino.map_or([modified; 3], |ino| fs.times(ino));
         let allocated = ino.map_or(0, |ino| fs.allocated(ino));
         let device = 1 + u64::from(ino.is_some_and(|ino| fs.is_in_memory(ino)));
+        let (kind, represented) =
+            if is_line_buffered { (FileKind::Device, PSEUDO_TERMINAL) } else { (kind, 0) };
         let stat = CStructBuilder::default().words([device, number, links]);
         let stat =
-            stat.u32(file_type(kind) | permissions).u32(owner.user).u32(owner.group).pad_to(48);
-        let stat = stat.words([length, PAGE, allocated.next_multiple_of(PAGE) / 512]);
+            stat.u32(file_type(kind) | permissions).u32(owner.user).u32(owner.group).pad_to(40);
+        let stat = stat.words([represented, length, PAGE, allocated.next_multiple_of(PAGE) / 512]);
         let stat = times.into_iter().fold(stat, |stat, time| stat.time(time, 1));
         self.tracee.write(to, &stat.pad_to(size_of::<libc::stat>()).0)?;
         Ok(0)

@@ -119,6 +119,14 @@ impl Config {
         self.antithesis.unwrap_or_else(|| self.compose.is_some() || !self.tests.is_empty())
     }
 
+    /// Whether a line that stays in a program's buffer could change the verdict.
+    pub(super) const fn needs_every_line(&self) -> bool {
+        self.workload.is_some()
+            || self.done.is_some()
+            || self.progress.is_some()
+            || !self.forbid.is_empty()
+    }
+
     /// Returns how long an action, a crash test's check and the restart of a container can keep a correct node from being ready.
     pub(super) fn longest_wait(&self) -> Duration {
         let outage = self.actions.values().map(ActionConfig::longest_outage).max();

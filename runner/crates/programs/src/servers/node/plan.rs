@@ -342,6 +342,7 @@ impl<'a> LaunchPlanBuilder<'a> {
             is_server: true,
             disk_model: config.fsync.unwrap_or(usual_model).model(config.kernel),
             trace_calls: config.strace,
+            is_line_buffered: config.needs_every_line() && config.kernel.has(Rule::LineBuffering),
             ..network
         }
     }

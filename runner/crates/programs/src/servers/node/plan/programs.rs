@@ -230,12 +230,7 @@ impl LaunchPlanBuilder<'_> {
                 written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
             }
         }
-        // A line that stays in a buffer would be missing from the check's input, or escape `forbid`.
-        if self.config.workload.is_some()
-            || self.config.done.is_some()
-            || self.config.progress.is_some()
-            || !self.config.forbid.is_empty()
-        {
+        if self.config.needs_every_line() {
             written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());
         }
         Ok(written.iter().map(|(name, value)| format!("{name}={value}")).collect())
