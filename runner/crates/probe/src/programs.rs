@@ -1,8 +1,12 @@
 //! How far the programs that get no requests have got, so that the ending of a run can wait for them.
 
+mod silences;
+
 use std::collections::BTreeMap;
 
 use sim_core::{Duration, NodeId};
+
+pub use self::silences::Silences;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
 pub const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 60 * 60);
@@ -11,7 +15,7 @@ pub const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 60 * 60);
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Role {
-    /// The workload of a crash test.
+    /// The workload of a crash test, unless it has a `done` line.
     Workload,
     /// A program that drives the test. Without a `done` or `progress` line, only its behaviour shows how far it has got.
     Driver,
@@ -30,6 +34,8 @@ pub enum Role {
 pub enum State {
     /// It is running, or waiting for its next start.
     Unfinished,
+    /// It has logged its `done` line, but is still running and can therefore still fail.
+    Lingering,
     /// It has no work left.
     Finished,
     /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".
@@ -56,8 +62,8 @@ pub struct Program {
     pub steps: u64,
     /// The number of the latest step in which the program showed progress, or 0.
     pub last_progress: u64,
-    /// If the program is a workload that was silent for longer than ever before when it last ran, the number of that step.
-    pub overdue_step: Option<u64>,
+    /// The periods in which it showed none.
+    pub silences: Silences,
 }
 
 /// The programs of a run, at most one for each node.
@@ -79,7 +85,7 @@ impl Programs {
             log: String::new(),
             steps: 0,
             last_progress: 0,
-            overdue_step: None,
+            silences: Silences::default(),
         });
         program.role = role;
         if !matches!(program.state, State::Failed(_)) {

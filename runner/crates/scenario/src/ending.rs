@@ -37,6 +37,8 @@ pub struct EndingSettings {
     pub is_strict: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,
+    /// Whether the nodes are programs that get no requests, so that only the ending can show that they have not hung.
+    pub has_programs_without_requests: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
@@ -70,8 +72,9 @@ impl CompiledScenario {
         let (outline, expect) = (&self.outline, &self.outline.expect);
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
         // Such a scenario describes one particular run, whose requests may well be meant to fail.
-        let is_exact =
-            !expect.violated.is_empty() || !outline.schedule.is_empty() || !self.asks.is_empty();
+        let has_schedule =
+            !outline.schedule.is_empty() && !self.ending.has_programs_without_requests;
+        let is_exact = !expect.violated.is_empty() || has_schedule || !self.asks.is_empty();
         !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
     }
 

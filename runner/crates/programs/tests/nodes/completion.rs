@@ -175,15 +175,91 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
             ("true", "passed", ""),
             ("sleep 1000", "passed", ""),
             ("sleep 5; while true; do echo 2; sleep 1; done", "passed", ""),
-            (POLL, "inconclusive", "even without the crash"),
-            ("while true; do touch lock; sleep 1; done", "inconclusive", "even without the crash"),
+            (POLL, "inconclusive", "even without its crash"),
+            ("while true; do touch lock; sleep 1; done", "inconclusive", "even without its crash"),
+            ("sleep 2; exit 1", "inconclusive", "the workload on n0 failed"),
         ] {
             expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
         }
     }
     expect(CRASH_TEST, &format!("echo 1; {POLL}"), &["config.done=1"], "passed", "");
-    let summary = sweep_source(&source(CRASH_TEST, "echo 1", &["config.done=typo"])).unwrap();
-    assert!(summary.warnings().concat().contains("`done` line in no run"));
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
+    let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
+    expect(CRASH_TEST, script, &[], "inconclusive", "a control run without its crash stopped");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_workload_must_reach_its_done_line_even_if_every_crash_comes_earlier() {
+    let (work, done) = ("for n in 1 2 3 4; do echo $n; sleep 0.6; done", &["config.done=finished"]);
+    expect(CRASH_TEST, &format!("{work}; echo finished; {POLL}"), done, "passed", "");
+    expect(CRASH_TEST, &format!("{work}; {POLL}"), done, "inconclusive", "matches `done`");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_restart_does_not_hide_a_command_that_had_hung() {
+    let crash = &["faults=[{ crash: n0, at: 20s, until: 21s }]"][..];
+    let action = &[
+        "config.actions={ bounce: { restart: 100ms } }",
+        "script=[{ at: 20s, through: n0, do: bounce }]",
+    ];
+    for interruption in [crash, action] {
+        for (key, rest) in [
+            ("config.done=right", "echo right; sleep 1000"),
+            ("config.progress=right", "while true; do echo right; sleep 1; done"),
+            ("config.strace=false", "echo right; exec sleep infinity"),
+        ] {
+            let overrides = [interruption, &[key, "run.for=25s"]].concat();
+            for (first, verdict) in [("sleep 30", "passed"), (POLL, "inconclusive")] {
+                // The installation ends the program during its first sleep.
+                let script =
+                    format!("sleep 1; [ -e again ] || {{ touch again; sync; {first}; }}; {rest}");
+                let text = if verdict == "passed" { "" } else { "even without its crash" };
+                expect(PROGRAM, &script, &overrides, verdict, text);
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_program_can_still_fail_after_its_done_line() {
+    for (rest, verdict, text) in [
+        ("sleep 1", "passed", ""),
+        (POLL, "passed", ""),
+        (&format!("({POLL}) & sleep 5"), "passed", ""),
+        ("sleep 1; exit 1", "failed", "stays_up"),
+        ("sleep 600; echo wrong", "failed", "assertions"),
+    ] {
+        let script = format!("sleep 3; echo finished; {rest}");
+        expect(PROGRAM, &script, &["config.done=finished"], verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn neither_a_schedule_nor_a_stopped_clock_excuses_a_hang() {
+    let schedule = ["schedule=[{ sync: n0#1, is: 1ms }]", "expect.schedule=optional"];
+    expect(PROGRAM, "echo up; sync; sleep 5", &schedule, "passed", "");
+    expect(PROGRAM, &format!("echo up; sync; {POLL}"), &schedule, "inconclusive", "may have hung");
+    expect(PROGRAM, "sleep 5", &schedule, "inconclusive", "logged no line");
+    let stop = ["faults=[{ clock_stops: n0, at: 1s }]"];
+    expect(PROGRAM, "echo up; sleep 5", &stop, "inconclusive", "its clock is still stopped");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_forbidden_line_does_not_stay_in_the_buffer_of_glibc() {
+    // `sed` prints with stdio, and then waits for more input. The output must still not count as a terminal.
+    let script = "echo up; [ ! -t 1 ] || exit 1; (sleep 1; echo $WORD; sleep 1000d) | sed -n p";
+    expect(PROGRAM, script, &["config.env.WORD=wrong"], "failed", "assertions");
+    expect(PROGRAM, script, &["config.env.WORD=wrong", "config.kernel=1"], "passed", "");
+    expect(PROGRAM, script, &["config.env.WORD=right", "config.done=right"], "passed", "");
 }
 
 #[test]

@@ -6,13 +6,14 @@
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
 //! - `final_check` lets health checks and test commands decide.
-//! - `completion` waits for the programs that get no requests.
+//! - `completion` waits for the programs that get no requests, and `interruptions` looks for hangs that a crash has hidden.
 //! - `problem` describes what went wrong.
 
 mod cluster;
 mod completion;
 mod control;
 mod final_check;
+mod interruptions;
 mod prober;
 mod problem;
 mod read_back;
@@ -300,6 +301,14 @@ impl Ending<'_> {
         }
         let miss = self.prober.send_all(&probes)?.pop();
         Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
+    }
+
+    /// Waits for the working nodes to be ready. Returns `false`, and records the symptom, if one does not become ready.
+    fn require_readiness(&mut self) -> Result<bool, Stopped> {
+        let cluster = ClusterState::of(self.prober.run, self.rule);
+        let Some(symptom) = self.await_readiness(&cluster.core)? else { return Ok(true) };
+        self.blame(symptom, &cluster);
+        Ok(false)
     }
 
     fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {

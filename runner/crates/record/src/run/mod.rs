@@ -18,6 +18,7 @@ pub(crate) mod fault_windows;
 pub mod file_hashes;
 pub mod file_parts;
 pub(crate) mod fingerprints;
+mod hidden;
 pub mod history;
 pub mod inspection;
 pub mod memory;

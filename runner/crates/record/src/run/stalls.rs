@@ -4,7 +4,6 @@ use sim_core::history::Outcome;
 use sim_core::report::{FailureKind, PropertyResult, ReasonKind};
 use sim_core::{Duration, NodeId};
 use sim_probe::stalls::{self, RunStalls, excuse};
-use tracing::dispatcher::{self, Dispatch};
 
 use super::report::RunReport;
 use super::runnable::RunnableScenario;
@@ -33,7 +32,7 @@ pub(super) fn overrule(report: &mut RunReport, stalls: &RunStalls, runs: &Runnab
 }
 
 /// Repeats a run without its deadlines, and then lets it continue without requests. This tells a slow retry from
-/// attempts that have ended. Nothing of it appears in a trace.
+/// attempts that have ended.
 fn retry_in_longer_run(
     report: &RunReport,
     shorter: &RunStalls,
@@ -47,23 +46,18 @@ fn retry_in_longer_run(
     plan.world.clients.until = plan.world.clients.until.min(plan.world.end);
     plan.world.end = plan.world.end.saturating_add(LONGEST_RETRY);
     let events = 2 * report.detected.event + EXTRA_EVENTS;
-    let control = || {
-        let mut simulation = runs.simulator();
-        simulation.begin(plan);
-        let (stalls, _) = watch::session(&mut *simulation, |simulation| {
-            stalls::collect(|| {
-                stalls::access(|run| run.ignores_deadlines = true);
-                while simulation.counters().events < events
-                    && stalls::access(|run| run.retry_after(shorter)).flatten().is_none()
-                    && panics::quietly(|| simulation.run_some(BATCH)).0
-                {
-                    watch::report_progress(simulation);
-                }
-            })
-        });
-        stalls.retry_after(shorter)
-    };
-    dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(control))
+    let stalls = runs.hidden_session(plan, |simulation| {
+        stalls::collect(|| {
+            stalls::access(|run| run.ignores_deadlines = true);
+            while simulation.counters().events < events
+                && stalls::access(|run| run.retry_after(shorter)).flatten().is_none()
+                && panics::quietly(|| simulation.run_some(BATCH)).0
+            {
+                watch::report_progress(simulation);
+            }
+        })
+    });
+    stalls.retry_after(shorter)
 }
 
 /// Waiting cannot excuse a wrong answer, lost data or a crash.

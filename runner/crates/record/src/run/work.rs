@@ -10,7 +10,7 @@ const CHECK_WITHOUT_INPUT: &str = "the `check` reads the workload's output, but 
                                    crash; if it should have, make it flush its standard output";
 
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
-    if runs.is_exempt_from_evidence() || report.violated().is_some() {
+    if runs.excuses_idleness(report) || report.violated().is_some() {
         return;
     }
     let why =

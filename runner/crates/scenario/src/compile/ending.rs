@@ -1,6 +1,7 @@
 //! Compiles `run.ending`, and what other sections imply for the ending.
 
 use sim_core::check::builtin;
+use sim_core::engine::ProtocolMetadata;
 use sim_core::id::NodeId;
 use sim_core::subject::FaultModel;
 use sim_text::suggest;
@@ -26,7 +27,7 @@ pub(super) fn ending(
     document: &ScenarioDocument,
     expect: &ExpectedProperties,
     (model, preset): (&FaultModel, Option<&Preset>),
-    administrative: &[&str],
+    facts: &ProtocolMetadata,
 ) -> EndingSettings {
     let (written, absent) = (written(document), EndingSpec::default());
     let spec = written.and_then(|at| at.value.as_ref()).unwrap_or(&absent);
@@ -51,6 +52,7 @@ pub(super) fn ending(
         let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
         diagnostics.error(&at.span, what, remove("strict"));
     }
+    let has_requests = section(&document.clients).is_some() || section(&document.script).is_some();
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
@@ -59,7 +61,8 @@ pub(super) fn ending(
         allows_data_loss: listed_properties(document).any(is_not_durable)
             && !expect.judges(builtin::DURABLE),
         scripts_administration: scripted_operations(document)
-            .any(|name| administrative.contains(&name)),
+            .any(|name| facts.fault_model.recoverable.contains(&name)),
+        has_programs_without_requests: facts.runs_programs && !has_requests,
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
@@ -133,7 +136,8 @@ fn ignored(
     let nodes = at.value.as_ref().map_or_else(Vec::new, |list| topology.nodes(diagnostics, list));
     if nodes.len() >= fewest_nodes(topology) as usize {
         let help = remove("ignore").or("list only the nodes that take no requests");
-        diagnostics.error(&at.span, "the ending cannot ignore every node", help);
+        let last = at.value.as_ref().and_then(|list| list.0.last()).map_or(&at.span, |it| &it.span);
+        diagnostics.error(last, "the ending cannot ignore every node", help);
     }
     nodes
 }

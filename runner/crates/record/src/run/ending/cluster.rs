@@ -96,10 +96,9 @@ impl ClusterState {
             .collect()
     }
 
-    /// Whether a node is working, or will be once its faults have ended.
-    pub(super) fn can_work(&self, node: NodeId) -> bool {
-        let view = &self.nodes[node.index()];
-        !view.is_clock_stopped && view.readiness != Some(Readiness::Halted)
+    /// Whether a node may have halted on its damaged disk, which excuses the programs that wait for it.
+    pub(super) fn has_lost_node_to_damage(&self) -> bool {
+        self.is_damaged() && self.has_outage()
     }
 
     pub(super) fn has_damaged_disk(&self, node: NodeId) -> bool {

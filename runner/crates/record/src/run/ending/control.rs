@@ -1,8 +1,7 @@
 //! Control runs, which repeat a seed without some or all of its faults to show how the system behaves by design.
 
-use sim_core::engine::{Continuation, RunPlan, Simulator};
+use sim_core::engine::{Continuation, RunPlan};
 use sim_core::fault::{Fault, FaultCategory};
-use tracing::dispatcher::{self, Dispatch};
 
 use super::cluster::active_faults;
 use super::problem::Symptom;
@@ -65,14 +64,16 @@ pub(super) fn branch<T>(
     scenario: &RunnableScenario,
     rule: &EndingRule,
     is_same: impl Fn() -> bool,
-    examine: impl FnOnce(&mut dyn Continuation) -> T,
+    examine: impl FnOnce(&mut dyn Continuation) -> Option<T>,
 ) -> Option<T> {
-    hidden_session(scenario, scenario.plan(rule.seed), |simulation| {
+    let mut plan = scenario.plan(rule.seed);
+    plan.decider = scenario.schedule().map(|schedule| schedule as _);
+    scenario.hidden_session(plan, |simulation| {
         let (result, _) = sim_probe::work::collect(|| {
             while is_same() && watch::step(simulation).0 {
                 watch::report_progress(simulation);
             }
-            without_violation(simulation).map(examine)
+            simulation.continuation().and_then(examine)
         });
         result
     })
@@ -84,28 +85,10 @@ fn run<T>(
     plan: RunPlan,
     examine: impl FnOnce(&mut dyn Continuation) -> T,
 ) -> Option<T> {
-    hidden_session(scenario, plan, |simulation| {
+    scenario.hidden_session(plan, |simulation| {
         watch::resume(simulation);
-        without_violation(simulation).map(examine)
+        simulation.continuation().filter(|run| run.violation().is_none()).map(examine)
     })
-}
-
-fn without_violation(simulation: &mut dyn Simulator) -> Option<&mut dyn Continuation> {
-    simulation.continuation().filter(|run| run.violation().is_none())
-}
-
-/// Begins a run, and lets `work` drive it. Nothing of it appears in a trace.
-fn hidden_session<T>(
-    scenario: &RunnableScenario,
-    plan: RunPlan,
-    work: impl FnOnce(&mut dyn Simulator) -> T,
-) -> T {
-    let control = || {
-        let mut simulation = scenario.simulator();
-        simulation.begin(plan);
-        watch::session(&mut *simulation, work).0
-    };
-    dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(control))
 }
 
 /// A control run checks no property.

@@ -3,7 +3,6 @@
 use sim_probe::work::{self, POLL_INTERVAL, Stage};
 
 use super::Ending;
-use super::cluster::ClusterState;
 use super::prober::Stopped;
 
 impl Ending<'_> {
@@ -20,9 +19,7 @@ impl Ending<'_> {
         work::access(|run| run.stage = Stage::Recovery);
         // One interval may be too short for a machine whose clock is slow.
         self.prober.pause(POLL_INTERVAL + POLL_INTERVAL)?;
-        let cluster = ClusterState::of(self.prober.run, self.rule);
-        if let Some(symptom) = self.await_readiness(&cluster.core)? {
-            self.blame(symptom, &cluster);
+        if !self.require_readiness()? {
             return Ok(());
         }
         work::access(|run| run.stage = Stage::FinalCheck);

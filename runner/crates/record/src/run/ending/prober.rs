@@ -147,7 +147,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Stops the load, and lets the clients finish what they are doing.
-    fn begin(&mut self) -> Result<(), Stopped> {
+    pub(super) fn begin(&mut self) -> Result<(), Stopped> {
         if self.has_begun() {
             return Ok(());
         }

@@ -13,7 +13,7 @@ use sim_text::names::NodeNames;
 use sim_text::paths::visible;
 use sim_text::words::{clipped, listed, many};
 
-use super::completion::{InterruptedWorkload, Unfinished};
+use super::interruptions::Interruption;
 use super::prober::{Miss, Route};
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, control};
@@ -74,9 +74,9 @@ pub(in crate::run) struct Findings {
     pub(super) was_stopped: bool,
     pub(super) stuck: Option<Stuck>,
     pub(super) loss: Option<Evidence>,
-    pub(super) unfinished: Option<Unfinished>,
-    /// The workloads that may have hung before a crash ended them.
-    pub(super) interrupted: Vec<InterruptedWorkload>,
+    /// The description of a program that has neither finished nor shown progress.
+    pub(super) unfinished: Option<String>,
+    pub(super) interruptions: Vec<Interruption>,
     /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
@@ -140,11 +140,8 @@ impl Findings {
         scenario: &RunnableScenario,
         rule: &EndingRule,
     ) -> Option<PropertyResult> {
-        if scenario.is_exempt_from_evidence() {
-            return None;
-        }
-        let find_hang = || self.interrupted.iter().find_map(|it| it.find_hang(scenario, rule));
-        let text = self.unfinished.take().or_else(find_hang)?.describe(scenario.names());
+        let find_hang = || self.interruptions.iter().find_map(|it| it.find_hang(scenario, rule));
+        let text = self.unfinished.take().or_else(find_hang)?;
         Some(PropertyResult::not_checked(ReasonKind::Undecided, text))
     }
 

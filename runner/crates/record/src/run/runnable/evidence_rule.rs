@@ -4,6 +4,7 @@ use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
 
 use super::RunnableScenario;
+use crate::run::report::RunReport;
 use crate::verdict::evidence::{EvidenceRule, MessageRule};
 
 impl RunnableScenario {
@@ -15,6 +16,14 @@ impl RunnableScenario {
         self.scenario.is_evidence_optional
             || !self.scenario.asks.is_empty()
             || !self.outline().schedule.is_empty()
+    }
+
+    /// Whether the programs of a run need not have done any work. A pinned decision, such as a crash, may come before
+    /// their first result, but a schedule that had no effect excuses nothing.
+    pub(crate) fn excuses_idleness(&self, report: &RunReport) -> bool {
+        self.scenario.is_evidence_optional
+            || !self.scenario.asks.is_empty()
+            || report.taken.contains(&true)
     }
 
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.

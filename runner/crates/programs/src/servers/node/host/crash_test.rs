@@ -21,9 +21,6 @@ use crate::servers::{CHECKED, FINISHED, PRINTED, WROTE};
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
 
-/// Reached when the workload logs its `done` line.
-pub(super) const WORKLOAD_DONE: &str = "workload_done";
-
 const STUCK_CHECK: &str = "stuck check";
 
 /// The progress of a crash test since the machine started.
@@ -75,12 +72,8 @@ impl Host {
         self.crash_test = match (&plan.crash_test, self.notes(|notes| notes.printed.clone())) {
             (None, _) => CrashTestPhase::Idle,
             (Some(test), None) => {
-                if test.done.is_some() {
-                    let text = "the workload logged its `done` line in no run; check the pattern, or let some crashes come later";
-                    warn_unless_reached(WORKLOAD_DONE, text.into());
-                }
                 self.notes(|notes| notes.printed = Some(String::new()));
-                self.progress = Progress::of_workload(now);
+                self.progress = Progress::default();
                 CrashTestPhase::Working(self.start(&test.workload)?)
             }
             (Some(test), Some(printed)) => {
@@ -110,7 +103,7 @@ impl Host {
         }
         // A workload that reports its work may also write while it is stuck, for example to a lock file.
         if !self.progress.has_printed {
-            self.progress.note(self.now);
+            self.progress.note();
         }
         self.events.push(HostOutput::Reached(WROTE));
     }
@@ -119,7 +112,7 @@ impl Host {
         if let CrashTestPhase::Working(_) = self.crash_test {
             self.notes(|notes| notes.printed.get_or_insert_default().extend([&line, "\n"]));
             self.progress.has_printed = true;
-            self.progress.note(self.now);
+            self.progress.note();
             self.events.push(HostOutput::Reached(PRINTED));
         }
         self.on_client_log(line);

@@ -4,6 +4,7 @@ use sim_core::Time;
 use sim_core::report::ReasonKind;
 use sim_linux::{JobExit, Termination};
 
+use super::progress::is_awaited;
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 
 /// `SIGINT` and `SIGTERM`, of which a server may die when it is asked to stop.
@@ -14,7 +15,8 @@ impl Host {
     fn accept_exit(&mut self, now: Time, exit: &JobExit) -> Result<bool, ConfigError> {
         self.guest.reset_container();
         let has_finished = self.is_done && exit.status == Termination::Exited(0);
-        if has_finished && exit.had_other_processes {
+        // The ending watches a program after its `done` line to see whether it fails, not whether it cleans up.
+        if has_finished && exit.had_other_processes && !is_awaited() {
             let what = format!(
                 "the program on {} ended before its children; let it wait or sleep",
                 self.plan.host()

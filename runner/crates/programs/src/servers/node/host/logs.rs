@@ -5,7 +5,6 @@ use std::borrow::Cow;
 use regex_lite::Regex;
 use sim_os::Rule;
 
-use super::crash_test::WORKLOAD_DONE;
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
 
@@ -28,7 +27,7 @@ impl Host {
         }
         self.progress.has_logged = true;
         if self.plan.progress.as_ref().is_some_and(matches) {
-            self.progress.note(self.now);
+            self.progress.note();
         }
         self.is_done |= self.plan.done.as_ref().is_some_and(matches);
         self.fail_if_forbidden("server", &line);
@@ -57,7 +56,6 @@ impl Host {
                 && test.done.as_ref().is_some_and(|it| line.matches(it))
             {
                 self.progress.is_workload_done = true;
-                self.events.push(HostOutput::Reached(WORKLOAD_DONE));
             }
             self.fail_if_forbidden("crash test", &line);
             if self.plan.machine.revision.has(Rule::CrashTestPoints) {

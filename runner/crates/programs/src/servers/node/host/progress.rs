@@ -1,9 +1,8 @@
 //! Tells the run whether a program that gets no requests has done anything, and whether it has finished.
 
-use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Termination};
 use sim_os::Rule;
-use sim_probe::programs::{LONGEST_SLEEP, Role, State};
+use sim_probe::programs::{LONGEST_SLEEP, Program, Role, State};
 use sim_probe::work::{self, Stage};
 
 use super::{CrashTestPhase, Host};
@@ -11,8 +10,6 @@ use super::{CrashTestPhase, Host};
 /// What the machine's workload, or else its `command`, has shown since it last started.
 #[derive(Default)]
 pub(super) struct Progress {
-    /// Whether the workload has started since the machine did.
-    has_workload: bool,
     /// Whether the workload has logged its `done` line.
     pub(super) is_workload_done: bool,
     /// Whether the workload has written to its standard output.
@@ -22,21 +19,15 @@ pub(super) struct Progress {
     /// Whether the program has shown progress at all, and whether it has in the current step.
     has_progressed: bool,
     is_progress_new: bool,
-    /// When the program started, or last showed progress.
-    silent_since: Time,
-    longest_silence: Duration,
+    /// Whether the run has been told about this start of the program.
+    is_published: bool,
     /// Set if the program has ended in a way that decides its state.
     outcome: Option<State>,
 }
 
 impl Progress {
-    pub(super) fn of_workload(now: Time) -> Self {
-        Self { has_workload: true, silent_since: now, ..Self::default() }
-    }
-
-    pub(super) fn note(&mut self, now: Time) {
-        self.longest_silence = self.longest_silence.max(now.since(self.silent_since));
-        (self.silent_since, self.has_progressed, self.is_progress_new) = (now, true, true);
+    pub(super) const fn note(&mut self) {
+        (self.has_progressed, self.is_progress_new) = (true, true);
     }
 }
 
@@ -46,7 +37,7 @@ impl Host {
         let is_watched = self.plan.crash_test.is_none() || self.crash_test.workload().is_some();
         if is_watched && self.plan.progress.is_none() {
             self.supervisor().has_asserted = true;
-            self.progress.note(self.now);
+            self.progress.note();
         }
     }
 
@@ -56,7 +47,7 @@ impl Host {
         if exit.end.is_crash()
             || self.plan.service.is_some()
             || !matches!(self.role(), Some(Role::Driver | Role::Server))
-            || work::access(|run| run.programs.are_awaited) != Some(true)
+            || !is_awaited()
         {
             return false;
         }
@@ -96,7 +87,8 @@ impl Host {
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
-        let is_overdue = state == State::Unfinished && self.is_workload_overdue();
+        // Only the line itself shows that a program with a `done` line has not hung.
+        let has_progressed = has_progressed && role != Role::LogsDone;
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
@@ -106,10 +98,30 @@ impl Host {
             if has_progressed {
                 program.last_progress = program.steps;
             }
-            if self.progress.has_workload {
-                program.overdue_step = is_overdue.then_some(program.steps);
-            }
+            self.record_silence(program, has_progressed);
         });
+    }
+
+    fn record_silence(&mut self, program: &mut Program, has_progressed: bool) {
+        let is_crash_test = self.plan.crash_test.is_some();
+        let job = if is_crash_test { self.crash_test.workload() } else { self.phase.job() };
+        let (silences, now) = (&mut program.silences, self.now);
+        if !std::mem::replace(&mut self.progress.is_published, true) {
+            silences.restart(now);
+        }
+        if has_progressed {
+            silences.end(now);
+        }
+        match program.state {
+            State::Unfinished if job.is_some() => {
+                let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
+                silences.extend(now, program.steps, wakes);
+            }
+            // An action interrupts the program, as a crash does.
+            _ if self.is_stopped_by_action() && !is_crash_test => {}
+            State::Lingering | State::Finished => silences.end(now),
+            _ => silences.discard(),
+        }
     }
 
     /// Returns `None` if the machine has no program that must finish or show progress.
@@ -121,8 +133,8 @@ impl Host {
         if !plan.machine.revision.has(Rule::Completion) {
             return None;
         }
-        if plan.crash_test.is_some() {
-            return Some(Role::Workload);
+        if let Some(test) = &plan.crash_test {
+            return Some(if test.done.is_some() { Role::LogsDone } else { Role::Workload });
         }
         // Requests and test commands are better evidence.
         if plan.cluster.has_client || plan.cluster.has_test_commands || plan.server.is_none() {
@@ -142,30 +154,25 @@ impl Host {
     }
 
     fn state(&self, role: Role) -> State {
-        let has_finished = match (role, self.crash_test) {
-            (Role::LogsProgress, _) => false,
-            (Role::Workload, CrashTestPhase::Working(job)) => {
-                self.progress.is_workload_done || self.is_parked(job)
-            }
-            (Role::Workload, phase) => phase == CrashTestPhase::Idle,
-            _ if self.has_completed() => true,
-            (Role::LogsDone, _) => self.is_done,
-            _ => self.phase.job().is_some_and(|job| self.is_parked(job)),
+        let (job, is_done, has_ended) = match self.plan.crash_test {
+            Some(_) => (
+                self.crash_test.workload(),
+                self.progress.is_workload_done,
+                self.crash_test == CrashTestPhase::Idle,
+            ),
+            None => (self.phase.job(), self.is_done, self.has_completed()),
         };
-        match &self.progress.outcome {
-            Some(outcome) => outcome.clone(),
-            None if has_finished => State::Finished,
-            None => State::Unfinished,
+        let is_parked = job.is_some_and(|job| self.is_parked(job));
+        match (&self.progress.outcome, role) {
+            (Some(outcome), _) => outcome.clone(),
+            (None, Role::LogsProgress) => State::Unfinished,
+            _ if has_ended => State::Finished,
+            (None, Role::LogsDone) if !is_done => State::Unfinished,
+            (None, Role::LogsDone) if job.is_none() => State::Finished,
+            _ if is_parked => State::Finished,
+            (None, Role::LogsDone) => State::Lingering,
+            _ => State::Unfinished,
         }
-    }
-
-    /// Whether the workload will have been silent for longer than ever before by the time that it next runs. This only
-    /// decides whether a crash is worth a control run.
-    fn is_workload_overdue(&self) -> bool {
-        let next_step = if self.pending_syncs > 0 { Some(self.now) } else { self.guest.deadline() };
-        let Progress { silent_since, longest_silence, .. } = self.progress;
-        self.crash_test.workload().is_some()
-            && next_step.is_none_or(|at| at > silent_since.saturating_add(longest_silence))
     }
 
     /// Tells the run whether a program that checks itself has done anything that could have failed.
@@ -195,4 +202,9 @@ impl Host {
             None => {}
         });
     }
+}
+
+/// Whether the ending is waiting for the programs to finish.
+pub(super) fn is_awaited() -> bool {
+    work::access(|run| run.programs.are_awaited) == Some(true)
 }

@@ -1,0 +1,104 @@
+//! Finds the crash that is most likely to have hidden a hang.
+
+use sim_core::{Duration, Time};
+
+/// The periods in which a program ran without finishing or showing progress, across its restarts.
+#[derive(Clone, Default, Debug)]
+pub struct Silences {
+    current: Option<Current>,
+    /// The longest silence that the program has ended by itself.
+    longest: Duration,
+    interrupted: Vec<Interrupted>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Current {
+    since: Time,
+    /// The number of the latest step in which the program ran.
+    last_step: u64,
+    /// When the program will next run, unless it gets an input.
+    wakes: Time,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Interrupted {
+    last_step: u64,
+    /// How long the silence would have lasted by the time that the program next ran.
+    projected: Duration,
+    /// The part of that time before the restart.
+    observed: Duration,
+}
+
+impl Silences {
+    /// Records that the program has started, or that its machine has. If it was silent until then, it was interrupted.
+    pub fn restart(&mut self, now: Time) {
+        let interrupted = self.current.take().map(|it| Interrupted {
+            last_step: it.last_step,
+            projected: it.wakes.max(it.since).since(it.since),
+            observed: it.wakes.min(now).max(it.since).since(it.since),
+        });
+        self.interrupted.extend(interrupted);
+    }
+
+    /// Records that the program is still running after `step`, and when it will next run by itself.
+    pub fn extend(&mut self, now: Time, step: u64, wakes: Option<Time>) {
+        let since = self.current.map_or(now, |it| it.since);
+        self.current = Some(Current { since, last_step: step, wakes: wakes.unwrap_or(Time::MAX) });
+    }
+
+    /// Records that the program has finished or shown progress.
+    pub fn end(&mut self, now: Time) {
+        if let Some(Current { since, .. }) = self.current.take() {
+            self.longest = self.longest.max(now.since(since));
+        }
+    }
+
+    /// Records that the program has ended without showing how long it needs.
+    pub const fn discard(&mut self) {
+        self.current = None;
+    }
+
+    /// Of the interrupted silences that were longer than any that the program ended by itself, returns the last step of
+    /// the longest. If the program would have ended that one too, the others were not unusual.
+    #[must_use]
+    pub fn suspected_hang(&self) -> Option<u64> {
+        let unusual = self.interrupted.iter().filter(|it| it.projected > self.longest);
+        unusual.max_by_key(|it| it.observed).map(|it| it.last_step)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(seconds: u64) -> Time {
+        Time::ZERO + Duration::from_secs(seconds)
+    }
+
+    #[test]
+    fn only_the_longest_of_the_unusual_silences_is_suspected() {
+        let mut silences = Silences::default();
+        // The program polls from 0 s to 8 s, and is blocked from 10 s until its restart at 13 s.
+        silences.extend(at(0), 1, Some(at(7)));
+        silences.extend(at(7), 2, Some(at(8)));
+        silences.restart(at(10));
+        silences.extend(at(10), 3, None);
+        silences.restart(at(13));
+        assert_eq!(silences.suspected_hang(), Some(2));
+        silences.extend(at(13), 4, Some(at(22)));
+        silences.end(at(22));
+        assert_eq!(silences.suspected_hang(), Some(3));
+    }
+
+    #[test]
+    fn a_program_that_has_finished_or_failed_was_not_interrupted() {
+        let mut silences = Silences::default();
+        silences.extend(at(0), 1, None);
+        silences.end(at(1));
+        silences.restart(at(5));
+        silences.extend(at(5), 2, None);
+        silences.discard();
+        silences.restart(at(50));
+        assert_eq!(silences.suspected_hang(), None);
+    }
+}

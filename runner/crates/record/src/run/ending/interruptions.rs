@@ -1,0 +1,97 @@
+//! Finds out whether a program had hung before a crash or an action ended it. It may well finish after its restart.
+
+use sim_core::engine::{Continuation, EndingStep};
+use sim_core::fault::FaultKind;
+use sim_core::{NodeId, Time};
+use sim_probe::programs::Role;
+use sim_text::names::NodeNames;
+
+use super::cluster::ClusterState;
+use super::completion::{Awaited, with_programs};
+use super::prober::{Prober, Stopped};
+use super::{EndingRule, control};
+use crate::run::runnable::RunnableScenario;
+
+/// A program that had been silent for unusually long when it was ended.
+#[derive(Clone, Copy)]
+pub(super) struct Interruption {
+    node: NodeId,
+    /// The number of the last step in which it ran.
+    last_step: u64,
+}
+
+impl Interruption {
+    /// Returns those of the run on this thread. There is at most one for each node, which bounds the cost.
+    pub(super) fn all(rule: &EndingRule) -> Vec<Self> {
+        with_programs(|programs| {
+            let watched = programs
+                .iter()
+                .filter(|(node, it)| it.role != Role::Server && !rule.ignored.contains(node));
+            watched
+                .filter_map(|(node, it)| {
+                    Some(Self { node, last_step: it.silences.suspected_hang()? })
+                })
+                .collect()
+        })
+    }
+
+    /// Repeats the run up to the interruption, and continues it without faults. Returns why that does not pass.
+    pub(super) fn find_hang(
+        self,
+        scenario: &RunnableScenario,
+        rule: &EndingRule,
+    ) -> Option<String> {
+        let steps = || with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
+        // A crash can happen in the middle of the last step, so the runs must part before it.
+        let is_before_last_step = || steps() + 1 < self.last_step;
+        control::branch(scenario, rule, is_before_last_step, |run| {
+            self.examine(run, rule, scenario.names())
+        })
+    }
+
+    fn examine(
+        self,
+        run: &mut dyn Continuation,
+        rule: &EndingRule,
+        names: &NodeNames,
+    ) -> Option<String> {
+        if run.violation().is_none() {
+            let mut prober = Prober::new(run, rule);
+            if let Ok(hang) = self.continue_without_faults(&mut prober, rule, names) {
+                return hang;
+            }
+        }
+        // Without a violation, the run has only reached the time after which the command has no use for it.
+        let stop = run.violation()?;
+        Some(format!(
+            "the program on {} may have hung: a control run without its crash stopped at {}: {}",
+            names.node(self.node),
+            stop.time,
+            stop.message
+        ))
+    }
+
+    fn continue_without_faults(
+        self,
+        prober: &mut Prober<'_>,
+        rule: &EndingRule,
+        names: &NodeNames,
+    ) -> Result<Option<String>, Stopped> {
+        // An ending cancels all later faults, but the program may be waiting for a node that joins late.
+        let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
+        let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
+        let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
+        prober.begin()?;
+        prober.take_steps(starts)?;
+        prober.end_all_faults(rule)?;
+        if let Some(delay) = rule.fallback_delay {
+            prober.set_delays(delay)?;
+        }
+        // However late the program has started, it gets as long as in a run without faults.
+        let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
+        let unfinished = Awaited::after_step(self.node, self.last_step).wait(prober, limit)?;
+        let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
+        let hung = unfinished.filter(|it| !is_excused && it.role != Role::Server);
+        Ok(hung.map(|it| it.describe(names, "even without its crash")))
+    }
+}

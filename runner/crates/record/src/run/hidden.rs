@@ -1,0 +1,23 @@
+//! Runs that only serve to decide the verdict of another run.
+
+use sim_core::engine::{RunPlan, Simulator};
+use tracing::dispatcher::{self, Dispatch};
+
+use super::runnable::RunnableScenario;
+use super::watch;
+
+impl RunnableScenario {
+    /// Begins a run, and lets `work` drive it. Nothing of it appears in a trace.
+    pub(super) fn hidden_session<T>(
+        &self,
+        plan: RunPlan,
+        work: impl FnOnce(&mut dyn Simulator) -> T,
+    ) -> T {
+        let run = || {
+            let mut simulation = self.simulator();
+            simulation.begin(plan);
+            watch::session(&mut *simulation, work).0
+        };
+        dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
+    }
+}
