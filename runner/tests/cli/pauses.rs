@@ -12,6 +12,8 @@ run: { for: 2s, seeds: 0..50 }
 expect: { always: [assertions] }
 ";
 
+const ATOMIC_INCREMENT: &str = "__sync_fetch_and_add(&counter, 1)";
+
 fn sandbox(scenario: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.write("a.yaml", scenario);
@@ -64,10 +66,29 @@ fn a_lost_update_shrinks_to_one_pause_before_its_store_under_ptrace() {
 
     sandbox.shell("cc -O0 -pthread race.c -o program").assert_code(0);
     run(small.clone()).assert_code(1);
-    let atomic = "__sync_fetch_and_add(&counter, 1)";
-    sandbox.write("race.c", &sandbox.read("race.c").replace("counter = seen + 1", atomic));
+    sandbox
+        .write("race.c", &sandbox.read("race.c").replace("counter = seen + 1", ATOMIC_INCREMENT));
     sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);
     run(small.replace("variations: 200", "variations: 20")).assert_code(0);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_shrunk_race_does_not_pass_a_correction_that_hangs_under_ptrace() {
+    let sandbox = &sandbox(RACE);
+    sandbox.write("small.yaml", &shrink(sandbox).replace("variations: 200", "variations: 20"));
+    let correct = sandbox.read("race.c").replace("counter = seen + 1", ATOMIC_INCREMENT);
+    // The exact case passes the second correction, which hangs if its first random number is small.
+    let (hang, draw) = ("for (;;) sleep(1);", "unsigned char byte; getentropy(&byte, 1);");
+    for (correction, text) in [
+        (format!("{hang} pause();"), "the program on n0 may have hung"),
+        (format!("{draw} if (byte < 64) {hang} pause();"), "the variation `regression.only="),
+    ] {
+        sandbox.write("race.c", &correct.replace("pause();", &correction));
+        sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);
+        let report = sandbox.sim(&["run", "small.yaml"]).assert_code(3).words();
+        assert!(report.contains(text), "{report}");
+    }
 }
 
 #[test]

@@ -268,6 +268,7 @@ impl<'a> Shrinker<'a> {
             CandidateScenario::new(&options.text, options.seed).with_identifiers(renames);
         let scenario = original.prepare(options.catalogue);
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
+        let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
         let mut first = ending::for_candidates(&original.with("regression", None), options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
@@ -335,6 +336,7 @@ impl<'a> Shrinker<'a> {
             outage_limits: None,
             model_limits,
             earlier_regression,
+            original_ending,
         };
         // Publish an initial result now, because running the correct implementation for comparison may take a long
         // time.
@@ -413,7 +415,8 @@ impl<'a> Shrinker<'a> {
             StopReason::Interrupted => self.unfinished(found),
         };
         self.progress.over();
-        let draft = ending::for_regression(self, self.as_regression_test(found.draft));
+        let draft =
+            ending::for_regression(self, self.as_regression_test(found.draft), &found.outcome);
         let found = Counterexample { draft, ..found };
         let control = match self.is_control_unsuitable {
             true => ReferenceRunResult::Unsuitable,

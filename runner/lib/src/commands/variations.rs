@@ -45,6 +45,7 @@ pub(super) fn first_failing(
             variation.source.overrides.push(format!("regression.only={}", variation.number));
             return Ok(Some(variation));
         }
+        RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
         RegressionResult::Held(count) => {
             let text = format!("no violation in {} of this regression", counted(count));
             verdict.add_remarks([Variations.with_text(text)]);

@@ -3,7 +3,9 @@
 //! A failure in the ending needs the same ending in every candidate, although the keys from which its defaults derive
 //! are removed. Any other failure is shrunk without an ending, which would only slow down the candidates that pass.
 
+use sim_core::Time;
 use sim_core::check::builtin;
+use sim_record::run::report::RunReport;
 use sim_scenario::ending::{disabled_section, is_not_durable};
 use sim_yaml::{Node, list, scalar};
 
@@ -11,7 +13,7 @@ use super::control::ReferenceRunResult;
 use super::draft::{CandidateScenario, path};
 use super::requests::has_client_requests;
 use super::search::Shrinker;
-use super::{CONTROL_SEEDS, ShrinkOptions};
+use super::{CONTROL_SEEDS, ShrinkOptions, servers};
 
 /// Returns the original scenario with the ending that its candidates need.
 pub(super) fn for_candidates(
@@ -34,10 +36,23 @@ pub(super) fn for_candidates(
 ///
 /// A search without an ending may leave a cluster that cannot work, so the ending stays disabled unless the corrected
 /// code is known to pass it. Most shrunk scenarios have no ending anyway, and need no such key.
-pub(super) fn for_regression(search: &Shrinker<'_>, draft: CandidateScenario) -> CandidateScenario {
+///
+/// A program that does its own work is the exception, because nothing else would notice that a correction makes it hang.
+/// Its config is never shrunk, so it gets the ending and the time that it had in the original run.
+pub(super) fn for_regression(
+    search: &Shrinker<'_>,
+    draft: CandidateScenario,
+    failure: &RunReport,
+) -> CandidateScenario {
     let oracle = &search.oracle;
     if oracle.preconditions.keeps_ending {
         return draft;
+    }
+    let length = draft.duration().max(oracle.original_length);
+    // A violation that is only found at the end of a run may not survive its extension.
+    let can_last = length == draft.duration() || failure.ended < Time::ZERO + draft.duration();
+    if search.original_ending.is_some() && servers::has_own_workload(&draft) && can_last {
+        return draft.with_duration(length).with_ending(search.original_ending.clone());
     }
     let plain = draft.with_ending(None);
     let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());

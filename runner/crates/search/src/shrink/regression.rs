@@ -1,14 +1,17 @@
 //! Runs the [variations](super::variation) of a saved regression.
 //!
-//! Only a violation counts. A variation may well miss its faults or end without an answer, and the scenario's own seed
-//! has to show that the system works.
+//! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
+//! to show that the system works. Like any other run, however, a variation prevents a pass if it is stuck, loses data or
+//! cannot be simulated.
 
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
+use sim_core::report::{Reason, ReasonKind};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::report::RunReport;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
@@ -41,6 +44,8 @@ pub struct Variation {
 pub enum RegressionResult {
     /// This is the first variation with a violation that the scenario does not expect.
     Violated(Variation),
+    /// No variation has a violation, but one prevents a pass. Contains the reason.
+    Undecided(String),
     /// All variations ran. Contains their number.
     Held(u32),
     /// The budget or a signal stopped the sweep after this many variations.
@@ -94,22 +99,28 @@ impl<'a> RegressionSweep<'a> {
         /// Bounds the memory for results.
         const BATCH: usize = 1_024;
         let deadline = Deadline::new(budget.left().unwrap_or(Duration::MAX), stop);
+        let mut undecided = None;
         for first in self.numbers.clone().step_by(BATCH) {
             let numbers: Vec<u32> = (first..self.numbers.end).take(BATCH).collect();
-            let task = |index: usize| deadline.run(|| self.fails(numbers[index]));
-            let results = in_parallel(jobs, numbers.len(), || task, |it| !matches!(it, Ok(false)));
+            let task = |index: usize| deadline.run(|| self.outcome(numbers[index]));
+            let is_enough = |it: &Result<_, _>| matches!(it, Ok(Outcome::Violated) | Err(_));
+            let results = in_parallel(jobs, numbers.len(), || task, is_enough);
             for (&number, result) in numbers.iter().zip(results) {
                 match result.transpose()? {
-                    Some(false) => {}
-                    Some(true) => return self.variation(number).map(RegressionResult::Violated),
+                    Some(Outcome::Passed) => {}
+                    Some(Outcome::Undecided(why)) => undecided = undecided.or(Some(why)),
+                    Some(Outcome::Violated) => {
+                        return self.variation(number).map(RegressionResult::Violated);
+                    }
                     None => return Ok(RegressionResult::Stopped(number - self.numbers.start)),
                 }
             }
         }
-        Ok(RegressionResult::Held(self.numbers.end - self.numbers.start))
+        let count = self.numbers.end - self.numbers.start;
+        Ok(undecided.map_or(RegressionResult::Held(count), RegressionResult::Undecided))
     }
 
-    fn fails(&self, number: u32) -> Result<bool, ScenarioErrors> {
+    fn outcome(&self, number: u32) -> Result<Outcome, ScenarioErrors> {
         let draft = self.variations.draw(number);
         // Parsing the text would take longer than most of these runs.
         let scenario = match draft.prepare(self.catalogue) {
@@ -117,8 +128,29 @@ impl<'a> RegressionSweep<'a> {
             None => self.variation(number)?.scenario,
         };
         let report = scenario.worker().report(draft.seed);
-        Ok(report
-            .violated()
-            .is_some_and(|(name, _)| !scenario.expectations().violated.contains(&name)))
+        Ok(match (report.violated(), obstacle(&report)) {
+            (Some((name, _)), _) if !scenario.expectations().violated.contains(&name) => {
+                Outcome::Violated
+            }
+            (_, Some(reason)) => Outcome::Undecided(format!(
+                "the variation `regression.only={number}` is inconclusive: {}",
+                reason.text
+            )),
+            _ => Outcome::Passed,
+        })
     }
+}
+
+/// The result of one variation.
+enum Outcome {
+    Passed,
+    Violated,
+    Undecided(String),
+}
+
+/// Returns why a variation without a violation prevents a pass.
+pub(super) fn obstacle(report: &RunReport) -> Option<&Reason> {
+    let (_, reason) = report.undecided()?;
+    let lacks_evidence = matches!(reason.kind, ReasonKind::NoProgress | ReasonKind::Precondition);
+    (!lacks_evidence).then_some(reason)
 }

@@ -14,6 +14,7 @@ use sim_yaml::{Node, in_brackets};
 
 use super::draft::{CandidateScenario, PAUSE, PathSegment, kind, length, path};
 use super::outages::{is_outage, longest_disruption};
+use super::regression::obstacle;
 use super::search::Shrinker;
 use super::times::round_down;
 use super::variation::{PINNED_DURATIONS, Variations, has_deadline};
@@ -254,7 +255,8 @@ fn confirmed_by_control(
     let fails = |number| {
         oracle.control.replacing(&variations.draw(number)).is_some_and(|control| {
             run(search, &control).is_some_and(|it| {
-                it.violated().is_some() && !oracle.passes_as_control(&control, &it)
+                let has_failed = it.violated().is_some() || obstacle(&it).is_some();
+                has_failed && !oracle.passes_as_control(&control, &it)
             })
         })
     };

@@ -6,6 +6,7 @@ use crate::progress::Spinner;
 use crate::threads::in_parallel;
 use sim_record::run::report::RunReport;
 use sim_scenario::regression::RegressionSettings;
+use sim_yaml::Node;
 
 use super::budget::ShrinkBudget;
 use super::draft::{CandidateScenario, YamlPath};
@@ -51,6 +52,8 @@ pub(super) struct Shrinker<'a> {
     pub(super) model_limits: ModelLimits,
     /// The `regression` section of the original scenario, if that has been shrunk before.
     pub(super) earlier_regression: Option<RegressionSettings>,
+    /// The `run.ending` of the original scenario, if its runs have an ending.
+    pub(super) original_ending: Option<Node>,
 }
 
 impl Shrinker<'_> {

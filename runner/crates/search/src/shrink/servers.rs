@@ -101,9 +101,10 @@ pub(super) fn ending_at_violation(
 }
 
 /// Whether a program does work that neither requests nor test commands give it.
-fn has_own_workload(draft: &CandidateScenario) -> bool {
+pub(super) fn has_own_workload(draft: &CandidateScenario) -> bool {
     let has = |key| !draft.config_paths(key).is_empty();
-    has("done") || has("progress") || !has("client") && test_commands::count(draft) == 0
+    let is_driven = has("client") || test_commands::count(draft) > 0;
+    are_used_by(draft) && (has("done") || has("progress") || !is_driven)
 }
 
 /// Ends the run as soon as possible, which does not change its earlier events.

@@ -12,7 +12,7 @@ use sim_search::budget::TimeBudget;
 use sim_search::shrink::{RegressionResult, RegressionSweep, Variation};
 use sim_text::outputs;
 
-use super::session::{FailingSeed, TestResult, TestSession, require_pass};
+use super::session::{FailingSeed, TestResult, TestSession, require_pass, title};
 use super::{TestError, TestErrorKind, orphans};
 
 /// The number of further seeds for a file without a `regression` section.
@@ -68,8 +68,13 @@ impl TestSession<'_> {
         let sweep = RegressionSweep::new(&self.test.catalogue, (source, scenario), settings)?;
         let result =
             sweep.run(self.variables.jobs, TimeBudget::new(None), &AtomicBool::new(false))?;
-        let RegressionResult::Violated(Variation { seed, source, scenario, .. }) = result else {
-            return Ok(());
+        let Variation { seed, source, scenario, .. } = match result {
+            RegressionResult::Violated(variation) => variation,
+            RegressionResult::Undecided(why) => {
+                let report = format!("{}\nINCONCLUSIVE: {why}", title(source));
+                return Err(TestError::new(TestErrorKind::Inconclusive, report));
+            }
+            RegressionResult::Held(_) | RegressionResult::Stopped(_) => return Ok(()),
         };
         let mut error = match self.sweep(&*scenario, seed..seed + 1, TimeBudget::new(None))? {
             TestResult::Violated(failure) => self.diagnose_saved(&source, &*scenario, failure),
