@@ -4,7 +4,7 @@ about: >
   `--set config.env.SYNCHRONOUS=OFF`. `--set config.vars.store=NAME` tests NAME_store.py instead.
 protocol: linux
 nodes:
-  - { name: n0, config: { done: ^finished } }
+  - { name: n0, config: { done: ^finished, progress: ^committed } }
   - { name: n1, config: { setup: "true", command: "witness.py {{ address }}" } }
 config:
   vars: { store: sqlite }

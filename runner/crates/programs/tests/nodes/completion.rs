@@ -96,8 +96,10 @@ fn an_endless_program_must_repeat_its_progress_line() {
     for rest in [POLL, "exec sleep infinity", "while true; do echo waiting; sleep 1; done"] {
         expect(PROGRAM, &format!("echo round; {rest}"), progress, "failed", "still_works");
     }
+    let both = &[progress[0], "config.done=finished"];
+    expect(PROGRAM, "echo round; sleep 1; echo finished", both, "passed", "");
+    expect(PROGRAM, "while true; do echo round; sleep 1; done", both, "failed", "still_works");
     for (scenario, setting, error) in [
-        (PROGRAM, "config.done=x", "both `done` and `progress`"),
         (PROGRAM, "config.progress=x*", "matches an empty line"),
         (CRASH_TEST, "config.strace=false", "does not apply to a crash test"),
     ] {

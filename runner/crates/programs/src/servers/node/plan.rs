@@ -410,11 +410,6 @@ impl<'a> LaunchPlanBuilder<'a> {
                 "`progress` only applies to a `command`",
                 "set it only for the nodes that have one",
             )
-        } else if self.config.done.is_some() {
-            refuse(
-                "a node cannot have both `done` and `progress`",
-                "keep `done` if the program finishes, and `progress` if it runs forever",
-            )
         } else {
             self.awaited_line("progress", pattern).map(Some)
         }

@@ -87,8 +87,9 @@ impl Host {
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
-        // Only the line itself shows that a program with a `done` line has not hung.
-        let has_progressed = has_progressed && role != Role::LogsDone;
+        // A program with a `done` line is only judged by the lines that its config names.
+        let has_progressed =
+            has_progressed && (role != Role::LogsDone || self.plan.progress.is_some());
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
@@ -127,7 +128,7 @@ impl Host {
     /// Returns `None` if the machine has no program that must finish or show progress.
     fn role(&mut self) -> Option<Role> {
         let plan = &self.plan;
-        if plan.progress.is_some() {
+        if plan.progress.is_some() && plan.done.is_none() {
             return Some(Role::LogsProgress);
         }
         if !plan.machine.revision.has(Rule::Completion) {
