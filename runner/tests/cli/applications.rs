@@ -468,11 +468,17 @@ expect: { always: [assertions] }
 ";
     sandbox.write("a.yaml", scenario);
     sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
-    let run = |change| {
-        sandbox.sim(&["run", "small.yaml", "--set=regression.variations=3", "--set", change])
+    let run = |changes: &[&str]| {
+        let changes = changes.iter().flat_map(|change| ["--set", change]);
+        let command = ["run", "small.yaml", "--set=regression.variations=3"];
+        sandbox.sim(&command.into_iter().chain(changes).collect::<Vec<_>>())
     };
-    run("config.env.DELAY=1").assert_code(1);
-    run("config.env.SYNC=sync").assert_code(0);
+    run(&["config.env.DELAY=1"]).assert_code(1);
+    run(&["config.env.SYNC=sync"]).assert_code(0);
+    // Now only the variations crash after the first line.
+    run(&["config.env.SYNC=sync", "config.env.DELAY=1"]).assert_code(0);
+    let report = run(&["config.env.SYNC=exit"]).assert_code(3).words();
+    assert!(report.contains("no variation checked anything"), "{report}");
 }
 
 #[test]

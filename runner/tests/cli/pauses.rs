@@ -93,6 +93,21 @@ fn a_shrunk_race_does_not_pass_a_correction_that_hangs_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn a_shrunk_race_does_not_pass_a_correction_whose_child_crashes_under_ptrace() {
+    let sandbox = &sandbox(&RACE.replace("[assertions]", "[assertions, stays_up]"));
+    shrink(sandbox);
+    sandbox.sim(&["shrink", "failure.json", "--out=lesson.yaml", "--lesson"]).assert_code(0);
+    sandbox.sim(&["run", "lesson.yaml"]).assert_code(0);
+    let correct = sandbox.read("race.c").replace("counter = seen + 1", ATOMIC_INCREMENT);
+    sandbox
+        .write("race.c", &correct.replace("pause();", "if (!fork()) __builtin_trap(); pause();"));
+    sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);
+    let report = sandbox.sim(&["run", "small.yaml"]).assert_code(1).words();
+    assert!(report.contains("stays_up was violated"), "{report}");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn a_failure_that_needs_no_pause_keeps_none_under_ptrace() {
     let small = shrink(&sandbox(&RACE.replace("[lost]", "[done]")));
     assert!(!small.contains("pause"), "{small}");

@@ -42,6 +42,8 @@ pub struct RunWork {
     pub has_finished: bool,
     /// The programs that must finish or show progress.
     pub programs: Programs,
+    /// Whether the workload of a crash test has started.
+    pub has_crash_test: bool,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
     has_worked: bool,

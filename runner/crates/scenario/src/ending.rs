@@ -12,6 +12,9 @@ pub const PROPERTIES: [[&str; 2]; 2] = [
     [builtin::DURABLE, "no acknowledged write is lost at the end of a run"],
 ];
 
+/// The invariant that no server ends by itself. It makes the ending strict.
+pub const STAYS_UP: &str = "stays_up";
+
 /// Whether `name` is one of [`PROPERTIES`].
 pub fn is_ending_property(name: &str) -> bool {
     PROPERTIES.iter().any(|[known, _]| *known == name)

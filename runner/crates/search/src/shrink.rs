@@ -58,6 +58,7 @@ use std::sync::{Mutex, PoisonError};
 use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_scenario::ScenarioSource;
+use sim_scenario::ending::STAYS_UP;
 use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
@@ -535,7 +536,14 @@ impl ShrinkResult {
     /// Otherwise, it expects the property to hold.
     pub fn text(&self, about: &str, is_lesson: bool) -> String {
         let mut draft = self.found.draft.with("about", Some(scalar(about)));
-        if is_lesson && let Some(expect) = draft.get("expect").cloned() {
+        if is_lesson && let Some(mut expect) = draft.get("expect").cloned() {
+            // A lesson only shows its own property, and needs no guard against a correction that crashes.
+            if self.found.outcome.violated().is_some_and(|(property, _)| property != STAYS_UP) {
+                let mut always = expect.get("always").map_or(&[][..], Node::items).to_vec();
+                if always.pop_if(|last| last.text() == Some(STAYS_UP)).is_some() {
+                    expect.set("always", (!always.is_empty()).then(|| list(always)));
+                }
+            }
             let ending = draft.at(&draft::path(&["run", "ending"]));
             let has_ending = ending.is_some_and(|section| section.get("enabled").is_none());
             draft = match self.found.outcome.violated().filter(|_| has_ending) {

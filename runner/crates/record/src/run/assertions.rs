@@ -3,6 +3,7 @@
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_probe::assertions::RunAssertions;
+use sim_probe::work::RunWork;
 
 use super::report::RunReport;
 use super::runnable::RunnableScenario;
@@ -10,11 +11,17 @@ use crate::verdict::assertions::AssertionTallies;
 use crate::verdict::unchecked::has_fault;
 
 /// Stores the tallies, and withdraws the claim that a property held if the programs checked nothing.
-pub(super) fn add(report: &mut RunReport, assertions: RunAssertions, runs: &RunnableScenario) {
+pub(super) fn add(
+    report: &mut RunReport,
+    assertions: RunAssertions,
+    work: &RunWork,
+    runs: &RunnableScenario,
+) {
     if !assertions.are_expected && assertions.states.is_empty() {
         return;
     }
-    if let Some(why) = why_unchecked(&assertions, runs)
+    let may_be_idle = runs.is_exempt_from_evidence() || runs.excuses_idleness(report, work);
+    if let Some(why) = why_unchecked(&assertions, may_be_idle, runs)
         && let Some((_, result @ PropertyResult::Held)) =
             report.results.iter_mut().find(|(property, _)| *property == ASSERTIONS)
     {
@@ -23,7 +30,11 @@ pub(super) fn add(report: &mut RunReport, assertions: RunAssertions, runs: &Runn
     report.evidence.assertions = AssertionTallies::of_run(assertions, has_fault(report));
 }
 
-fn why_unchecked(assertions: &RunAssertions, runs: &RunnableScenario) -> Option<&'static str> {
+fn why_unchecked(
+    assertions: &RunAssertions,
+    may_be_idle: bool,
+    runs: &RunnableScenario,
+) -> Option<&'static str> {
     if !assertions.are_expected
         || runs.scenario.is_evidence_optional
         || assertions.has_checked_any()
@@ -36,5 +47,5 @@ fn why_unchecked(assertions: &RunAssertions, runs: &RunnableScenario) -> Option<
         );
     }
     // A shrunk case may end before the first assertion.
-    (!runs.is_exempt_from_evidence()).then_some("no assertion of an SDK was reached and true")
+    (!may_be_idle).then_some("no assertion of an SDK was reached and true")
 }

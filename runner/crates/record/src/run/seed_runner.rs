@@ -252,7 +252,7 @@ impl<'a> SeedRunner<'a> {
         };
         if let Some(((stalls, assertions), work)) = of_programs {
             super::work::overrule(&mut report, &work, self.runs);
-            super::assertions::add(&mut report, assertions, self.runs);
+            super::assertions::add(&mut report, assertions, &work, self.runs);
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
         } else {

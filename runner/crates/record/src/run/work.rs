@@ -7,10 +7,10 @@ use super::report::RunReport;
 use super::runnable::RunnableScenario;
 
 const CHECK_WITHOUT_INPUT: &str = "the `check` reads the workload's output, but that had printed no line before the \
-                                   crash; if it should have, make it flush its standard output";
+                                   crash; let the crash come later, or make the workload flush its standard output";
 
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
-    if runs.excuses_idleness(report) || report.violated().is_some() {
+    if runs.excuses_idleness(report, work) || report.violated().is_some() {
         return;
     }
     let why =

@@ -11,14 +11,11 @@ use super::expect::listed_properties;
 use super::topology::Topology;
 use crate::ExpectedProperties;
 use crate::de::Spanned;
-use crate::ending::{EndingSettings, NeededNodes, is_ending_property, is_not_durable};
+use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
-
-/// The invariant that no server ends by itself.
-const STAYS_UP: &str = "stays_up";
 
 /// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
 pub(super) fn ending(

@@ -1,14 +1,15 @@
 //! Runs the [variations](super::variation) of a saved regression.
 //!
 //! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
-//! to show that the system works. Like any other run, however, a variation prevents a pass if it is stuck, loses data or
-//! cannot be simulated.
+//! to show that the system works, except in a crash test, where any variation can. Like any other run, however, a
+//! variation prevents a pass if it is stuck, loses data or cannot be simulated.
 
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
-use sim_core::report::{Reason, ReasonKind};
+use sim_core::check::builtin::ASSERTIONS;
+use sim_core::report::{PropertyResult, Reason, ReasonKind};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::report::RunReport;
@@ -26,6 +27,7 @@ pub struct RegressionSweep<'a> {
     source: &'a ScenarioSource,
     variations: Variations,
     numbers: Range<u32>,
+    needs_evidence: bool,
 }
 
 /// A variation as a scenario of its own.
@@ -68,7 +70,8 @@ impl<'a> RegressionSweep<'a> {
         let name = format!("{} with regression.unpinned", source.path.display());
         catalogue.prepare(&ScenarioSource::new(name, variations.unpinned.text()))?;
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
-        Ok(Self { catalogue, source, variations, numbers })
+        let needs_evidence = settings.variations > 0 && !draft.config_paths("workload").is_empty();
+        Ok(Self { catalogue, source, variations, numbers, needs_evidence })
     }
 
     /// Returns the variation with this number.
@@ -99,7 +102,8 @@ impl<'a> RegressionSweep<'a> {
         /// Bounds the memory for results.
         const BATCH: usize = 1_024;
         let deadline = Deadline::new(budget.left().unwrap_or(Duration::MAX), stop);
-        let mut undecided = None;
+        let (mut undecided, mut why_unchecked, mut has_evidence) =
+            (None, None, !self.needs_evidence);
         for first in self.numbers.clone().step_by(BATCH) {
             let numbers: Vec<u32> = (first..self.numbers.end).take(BATCH).collect();
             let task = |index: usize| deadline.run(|| self.outcome(numbers[index]));
@@ -107,7 +111,8 @@ impl<'a> RegressionSweep<'a> {
             let results = in_parallel(jobs, numbers.len(), || task, is_enough);
             for (&number, result) in numbers.iter().zip(results) {
                 match result.transpose()? {
-                    Some(Outcome::Passed) => {}
+                    Some(Outcome::Passed) => has_evidence = true,
+                    Some(Outcome::Unchecked(why)) => why_unchecked = why_unchecked.or(Some(why)),
                     Some(Outcome::Undecided(why)) => undecided = undecided.or(Some(why)),
                     Some(Outcome::Violated) => {
                         return self.variation(number).map(RegressionResult::Violated);
@@ -116,6 +121,7 @@ impl<'a> RegressionSweep<'a> {
                 }
             }
         }
+        let undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence));
         let count = self.numbers.end - self.numbers.start;
         Ok(undecided.map_or(RegressionResult::Held(count), RegressionResult::Undecided))
     }
@@ -136,7 +142,13 @@ impl<'a> RegressionSweep<'a> {
                 "the variation `regression.only={number}` is inconclusive: {}",
                 reason.text
             )),
-            _ => Outcome::Passed,
+            _ => match report.results.iter().find(|(property, _)| *property == ASSERTIONS) {
+                Some((_, PropertyResult::NotChecked(reason))) => Outcome::Unchecked(format!(
+                    "no variation checked anything, because {}",
+                    reason.text
+                )),
+                _ => Outcome::Passed,
+            },
         })
     }
 }
@@ -144,6 +156,8 @@ impl<'a> RegressionSweep<'a> {
 /// The result of one variation.
 enum Outcome {
     Passed,
+    /// The programs gave no occasion to check their assertions.
+    Unchecked(String),
     Violated,
     Undecided(String),
 }

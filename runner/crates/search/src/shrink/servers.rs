@@ -11,10 +11,11 @@
 use std::collections::BTreeSet;
 
 use sim_core::{Duration, Time};
-use sim_yaml::Node;
+use sim_scenario::ending::STAYS_UP;
+use sim_yaml::{Node, list, scalar};
 
 use super::batches::{BatchSearch, Edit, edited};
-use super::draft::{CandidateScenario, kind, length};
+use super::draft::{CandidateScenario, kind, length, path};
 use super::search::Shrinker;
 use super::{
     coarse, pauses, pins, preconditions, recovery, requests, settings, size, test_commands, times,
@@ -65,7 +66,7 @@ fn make_first_cuts(batches: &mut BatchSearch<'_, '_>, has_drawn_faults: bool) {
     }
     let edits: [Edit<'_>; _] = [
         &|_, draft| resolved.clone().unwrap_or(draft),
-        &|search, draft| super::expecting_only_the_property(&search.oracle, &draft),
+        &expecting_less,
         &ending_at_violation,
         &|_, draft| preconditions::with_longer_client_timeout(&draft).unwrap_or(draft),
         &|_, draft| pauses::switched_off(&draft),
@@ -76,6 +77,21 @@ fn make_first_cuts(batches: &mut BatchSearch<'_, '_>, has_drawn_faults: bool) {
     if !guess.is_some_and(|guess| batches.accepts(guess)) {
         batches.edit(&edits);
     }
+}
+
+/// Removes the other expectations, except `stays_up`. Without that, a correction could pass by crashing.
+fn expecting_less(search: &Shrinker<'_>, draft: CandidateScenario) -> CandidateScenario {
+    let always = path(&["expect", "always"]);
+    let reduced = super::expecting_only_the_property(&search.oracle, &draft);
+    let checks_exits = |draft: &CandidateScenario| {
+        search.oracle.load(draft).is_some_and(|it| it.expectations().always.contains(&STAYS_UP))
+    };
+    if !checks_exits(&draft) || checks_exits(&reduced) {
+        return reduced;
+    }
+    let mut properties = reduced.at(&always).map_or(&[][..], Node::items).to_vec();
+    properties.push(scalar(STAYS_UP));
+    reduced.with_at(&always, Some(list(properties)))
 }
 
 /// Returns the time by which the current run has shown its violation, if that is before its end.

@@ -2,6 +2,7 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
+use sim_probe::work::RunWork;
 
 use super::RunnableScenario;
 use crate::run::report::RunReport;
@@ -18,12 +19,17 @@ impl RunnableScenario {
             || !self.outline().schedule.is_empty()
     }
 
-    /// Whether the programs of a run need not have done any work. A pinned decision, such as a crash, may come before
-    /// their first result, but a schedule that had no effect excuses nothing.
-    pub(crate) fn excuses_idleness(&self, report: &RunReport) -> bool {
+    /// Whether the programs of a run need not have done any work.
+    ///
+    /// A pinned decision, such as a crash, may come before their first result, but a schedule that had no effect excuses
+    /// nothing. A correction can also delay that result beyond the fixed crash of a shrunk crash test, whose variations
+    /// therefore provide the evidence.
+    pub(crate) fn excuses_idleness(&self, report: &RunReport, work: &RunWork) -> bool {
+        let has_variations = self.scenario.regression.as_ref().is_some_and(|it| it.variations > 0);
         self.scenario.is_evidence_optional
             || !self.scenario.asks.is_empty()
             || report.taken.contains(&true)
+            || work.has_crash_test && has_variations
     }
 
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.
