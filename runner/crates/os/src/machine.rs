@@ -215,6 +215,12 @@ impl Machine {
         self.console.flush(OutputStream::Channel(number), &mut self.fs.journal);
     }
 
+    /// Like [`flush_server_log`](Self::flush_server_log), for the output and the log of a program that is not a server.
+    pub fn flush_standard_streams(&mut self) {
+        self.console.flush(OutputStream::Output, &mut self.fs.journal);
+        self.console.flush(OutputStream::Log, &mut self.fs.journal);
+    }
+
     /// Reports the result of an [`Effect::Barrier`].
     pub fn complete_sync(&mut self, ticket: SyncTicket, is_durable: bool) {
         self.finished_syncs.insert(ticket, is_durable);

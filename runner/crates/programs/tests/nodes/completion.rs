@@ -177,8 +177,12 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
             ("true", "passed", ""),
             ("sleep 1000", "passed", ""),
             ("sleep 5; while true; do echo 2; sleep 1; done", "passed", ""),
-            (POLL, "inconclusive", "even without its crash"),
-            ("while true; do touch lock; sleep 1; done", "inconclusive", "even without its crash"),
+            (POLL, "inconclusive", "even if it is not interrupted"),
+            (
+                "while true; do touch lock; sleep 1; done",
+                "inconclusive",
+                "even if it is not interrupted",
+            ),
             ("sleep 2; exit 1", "inconclusive", "the workload on n0 failed"),
         ] {
             expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
@@ -191,7 +195,7 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
 #[ignore = "needs ptrace"]
 fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
     let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
-    expect(CRASH_TEST, script, &[], "inconclusive", "a control run without its crash stopped");
+    expect(CRASH_TEST, script, &[], "inconclusive", "is not interrupted, stopped at");
 }
 
 #[test]
@@ -200,6 +204,9 @@ fn a_workload_must_reach_its_done_line_even_if_every_crash_comes_earlier() {
     let (work, done) = ("for n in 1 2 3 4; do echo $n; sleep 0.6; done", &["config.done=finished"]);
     expect(CRASH_TEST, &format!("{work}; echo finished; {POLL}"), done, "passed", "");
     expect(CRASH_TEST, &format!("{work}; {POLL}"), done, "inconclusive", "matches `done`");
+    expect(CRASH_TEST, work, done, "inconclusive", "it may only exit after");
+    expect(CRASH_TEST, "echo 1", done, "failed", "assertions");
+    expect(CRASH_TEST, "echo 1; printf finished", done, "passed", "");
 }
 
 #[test]
@@ -221,10 +228,33 @@ fn a_restart_does_not_hide_a_command_that_had_hung() {
                 // The installation ends the program during its first sleep.
                 let script =
                     format!("sleep 1; [ -e again ] || {{ touch again; sync; {first}; }}; {rest}");
-                let text = if verdict == "passed" { "" } else { "even without its crash" };
+                let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
                 expect(PROGRAM, &script, &overrides, verdict, text);
             }
         }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_control_run_keeps_the_fault_that_caused_a_hang() {
+    let server =
+        r#"bind S, pack_sockaddr_in(80, INADDR_ANY); send S, "b", 0, recv(S, $_, 9, 0) while 1"#;
+    let client = r#"connect S, pack_sockaddr_in(80, inet_aton("10.0.0.1")); $| = 1;
+        while (1) { sleep 1; send S, "a", 0; vec($ready, fileno S, 1) = 1;
+        select $ready, undef, undef, TIMEOUT and recv S, $_, 9, 0; print "round\n" }"#;
+    let overrides = [
+        "nodes=[n0, { name: n1, config: { progress: round } }]",
+        TWO_NODES[1],
+        "run.for=10s",
+        "faults=[{ partition: n0 | n1, at: 1500ms, until: 2500ms }, { crash: n1, at: 8s, until: 9s }]",
+    ];
+    let perl =
+        |code: &str| format!("exec perl -MSocket -e 'socket S, AF_INET, SOCK_DGRAM, 0; {code}'");
+    for (timeout, verdict) in [("20", "passed"), ("undef", "inconclusive")] {
+        let client = perl(&client.replace("TIMEOUT", timeout));
+        let script = format!("[ $NODE = n1 ] || {}; {client}", perl(server));
+        expect(PROGRAM, &script, &overrides, verdict, "");
     }
 }
 
@@ -256,11 +286,14 @@ fn neither_a_schedule_nor_a_stopped_clock_excuses_a_hang() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_forbidden_line_does_not_stay_in_the_buffer_of_glibc() {
+fn a_forbidden_line_does_not_stay_in_a_buffer() {
     // `sed` prints with stdio, and then waits for more input. The output must still not count as a terminal.
     let script = "echo up; [ ! -t 1 ] || exit 1; (sleep 1; echo $WORD; sleep 1000d) | sed -n p";
     expect(PROGRAM, script, &["config.env.WORD=wrong"], "failed", "assertions");
     expect(PROGRAM, script, &["config.env.WORD=wrong", "config.kernel=1"], "passed", "");
+    for rest in ["printf wrong", "printf wrong >&2; exec sleep infinity"] {
+        expect(CRASH_TEST, &format!("echo 1; {rest}"), &["config.forbid=[wrong]"], "failed", "");
+    }
     expect(PROGRAM, script, &["config.env.WORD=right", "config.done=right"], "passed", "");
 }
 

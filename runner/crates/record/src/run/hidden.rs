@@ -7,12 +7,15 @@ use super::runnable::RunnableScenario;
 use super::watch;
 
 impl RunnableScenario {
-    /// Begins a run, and lets `work` drive it. Nothing of it appears in a trace.
+    /// Begins a run, and lets `work` drive it. It has no deadlines or expected replies, and nothing of it appears in a trace.
     pub(super) fn hidden_session<T>(
         &self,
-        plan: RunPlan,
+        mut plan: RunPlan,
         work: impl FnOnce(&mut dyn Simulator) -> T,
     ) -> T {
+        plan.demands.clear();
+        plan.reply_within = None;
+        plan.script.iter_mut().for_each(|line| line.expect = None);
         let run = || {
             let mut simulation = self.simulator();
             simulation.begin(plan);

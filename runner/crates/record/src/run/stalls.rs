@@ -40,9 +40,6 @@ fn retry_in_longer_run(
 ) -> Option<(NodeId, Vec<String>)> {
     let mut plan = runs.plan(report.seed);
     plan.decider = runs.schedule().map(|schedule| schedule as _);
-    plan.demands.clear();
-    plan.reply_within = None;
-    plan.script.iter_mut().for_each(|line| line.expect = None);
     plan.world.clients.until = plan.world.clients.until.min(plan.world.end);
     plan.world.end = plan.world.end.saturating_add(LONGEST_RETRY);
     let events = 2 * report.detected.event + EXTRA_EVENTS;

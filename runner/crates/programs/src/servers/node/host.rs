@@ -275,6 +275,7 @@ impl Host {
         if exit != Ok(None) || self.has_parked_server() {
             self.flush_output(exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job)));
         }
+        self.flush_crash_test(exit.as_ref().ok().and_then(Option::as_ref));
         self.guest
             .machine()
             .take_effects()

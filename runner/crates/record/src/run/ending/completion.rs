@@ -183,8 +183,8 @@ impl Unfinished {
                  work"
             ),
             (_, role @ (Role::LogsDone | Role::LogsProgress)) => format!(
-                "the program on {node} may have hung: {when}, it logs no line that matches `{}`; run the scenario \
-                 without faults to see why",
+                "the program on {node} may have hung: {when}, it logs no line that matches `{}`; remove the fault \
+                 that restarts it to see why",
                 if role == Role::LogsDone { "done" } else { "progress" }
             ),
             _ => format!(

@@ -1,5 +1,6 @@
 //! Control runs, which repeat a seed without some or all of its faults to show how the system behaves by design.
 
+use sim_core::Time;
 use sim_core::engine::{Continuation, RunPlan};
 use sim_core::fault::{Fault, FaultCategory};
 
@@ -50,32 +51,25 @@ pub(super) fn passive_nodes(scenario: &RunnableScenario, rule: &EndingRule) -> u
 
 fn plan_without_faults(scenario: &RunnableScenario, rule: &EndingRule) -> RunPlan {
     let mut plan = scenario.plan(rule.seed);
-    (plan.faults, plan.reply_within) = (None, None);
+    plan.faults = None;
     plan.world.faults.clear();
     plan.world.traps.clear();
-    plan.demands.clear();
     plan.restore_check = None;
-    plan.script.iter_mut().for_each(|line| line.expect = None);
     plan
 }
 
-/// Repeats the run of programs event by event while `is_same` holds, and examines it from there.
-pub(super) fn branch<T>(
+/// Begins the same run of programs again, but with the scheduled end `end`, and lets `work` drive it.
+pub(super) fn repeat<T>(
     scenario: &RunnableScenario,
     rule: &EndingRule,
-    is_same: impl Fn() -> bool,
-    examine: impl FnOnce(&mut dyn Continuation) -> Option<T>,
+    end: Time,
+    work: impl FnOnce(&mut dyn Continuation) -> Option<T>,
 ) -> Option<T> {
     let mut plan = scenario.plan(rule.seed);
     plan.decider = scenario.schedule().map(|schedule| schedule as _);
+    plan.world.end = end;
     scenario.hidden_session(plan, |simulation| {
-        let (result, _) = sim_probe::work::collect(|| {
-            while is_same() && watch::step(simulation).0 {
-                watch::report_progress(simulation);
-            }
-            simulation.continuation().and_then(examine)
-        });
-        result
+        sim_probe::work::collect(|| simulation.continuation().and_then(work)).0
     })
 }
 

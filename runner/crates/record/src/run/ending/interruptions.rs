@@ -11,6 +11,7 @@ use super::completion::{Awaited, with_programs};
 use super::prober::{Prober, Stopped};
 use super::{EndingRule, control};
 use crate::run::runnable::RunnableScenario;
+use crate::run::watch;
 
 /// A program that had been silent for unusually long when it was ended.
 #[derive(Clone, Copy)]
@@ -41,12 +42,27 @@ impl Interruption {
         scenario: &RunnableScenario,
         rule: &EndingRule,
     ) -> Option<String> {
-        let steps = || with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
-        // A crash can happen in the middle of the last step, so the runs must part before it.
-        let is_before_last_step = || steps() + 1 < self.last_step;
-        control::branch(scenario, rule, is_before_last_step, |run| {
+        // The runs must not part any earlier, because a fault after the program's last step may have caused the hang.
+        let time = control::repeat(scenario, rule, rule.end, |run| self.find_time(run))?;
+        let just_before = Time::from_nanos(time.as_nanos().saturating_sub(1));
+        control::repeat(scenario, rule, just_before, |run| {
+            watch::resume(run);
             self.examine(run, rule, scenario.names())
         })
+    }
+
+    /// Runs until the interruption, and returns its time. A machine cannot report that, because it has no step when it
+    /// crashes.
+    fn find_time(self, run: &mut dyn Continuation) -> Option<Time> {
+        let is_interrupted = |run: &dyn Continuation| {
+            let steps = with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
+            steps > self.last_step
+                || steps == self.last_step && run.node(self.node).readiness.is_none()
+        };
+        while !is_interrupted(run) && watch::step(run).0 {
+            watch::report_progress(run);
+        }
+        is_interrupted(run).then(|| run.now())
     }
 
     fn examine(
@@ -64,7 +80,7 @@ impl Interruption {
         // Without a violation, the run has only reached the time after which the command has no use for it.
         let stop = run.violation()?;
         Some(format!(
-            "the program on {} may have hung: a control run without its crash stopped at {}: {}",
+            "a control run, in which the program on {} is not interrupted, stopped at {}: {}",
             names.node(self.node),
             stop.time,
             stop.message
@@ -92,6 +108,6 @@ impl Interruption {
         let unfinished = Awaited::after_step(self.node, self.last_step).wait(prober, limit)?;
         let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
         let hung = unfinished.filter(|it| !is_excused && it.role != Role::Server);
-        Ok(hung.map(|it| it.describe(names, "even without its crash")))
+        Ok(hung.map(|it| it.describe(names, "even if it is not interrupted")))
     }
 }

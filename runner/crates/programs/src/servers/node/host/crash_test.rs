@@ -6,7 +6,7 @@
 
 use sim_core::Time;
 use sim_core::report::FailureKind;
-use sim_linux::{JobId, Termination};
+use sim_linux::{JobExit, JobId, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
 use sim_probe::work;
 
@@ -74,6 +74,7 @@ impl Host {
             (Some(test), None) => {
                 self.notes(|notes| notes.printed = Some(String::new()));
                 self.progress = Progress::default();
+                work::access(|run| run.has_crash_test = true);
                 CrashTestPhase::Working(self.start(&test.workload)?)
             }
             (Some(test), Some(printed)) => {
@@ -95,6 +96,16 @@ impl Host {
         self.crash_test.workload().is_some()
             && self.plan.crash_test.as_ref().is_some_and(|test| test.done.is_some())
             && !self.progress.is_workload_done
+    }
+
+    /// Emits the last line of a workload or a check that will never complete it.
+    pub(super) fn flush_crash_test(&mut self, exit: Option<&JobExit>) {
+        let is_over = |job| exit.is_some_and(|it| it.job == job) || self.is_parked(job);
+        if self.plan.machine.revision.has(Rule::LineBuffering)
+            && self.crash_test.job().is_some_and(is_over)
+        {
+            self.guest.machine().flush_standard_streams();
+        }
     }
 
     pub(super) fn on_crash_test_write(&mut self) {
@@ -126,8 +137,13 @@ impl Host {
         let is_check = matches!(self.crash_test, CrashTestPhase::Checking { .. });
         let (key, point) = if is_check { ("check", CHECKED) } else { ("workload", FINISHED) };
         let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
+        let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
         match end {
+            Termination::Exited(0) if lacks_done_line && !self.has_bad_disk() => {
+                let hint = "it may only exit after it has logged a line that matches `done`";
+                self.fail("failed workload", format!("{failure}\n{hint}"));
+            }
             Termination::Exited(0) => {
                 self.events.push(HostOutput::Reached(point));
                 if is_check {

@@ -106,6 +106,8 @@ impl Host {
                      service depend on it with `service_completed_successfully`"
                 } else if self.plan.done.is_some() && end == Termination::Exited(0) {
                     "\nit may only exit after it has logged a line that matches `done`"
+                } else if end == Termination::Exited(0) && !self.plan.cluster.is_driven() {
+                    "\nif it has finished its work, set `config.done` to its last line"
                 } else {
                     ""
                 };

@@ -77,7 +77,7 @@ impl Host {
             && self.phase.job().is_some_and(|job| self.is_parked(job))
     }
 
-    fn is_parked(&self, job: JobId) -> bool {
+    pub(super) fn is_parked(&self, job: JobId) -> bool {
         self.guest.is_parked(job, self.now + LONGEST_SLEEP)
     }
 
