@@ -190,7 +190,12 @@ fn a_broken_service_fails_under_planned_faults() {
 
 #[test]
 fn a_broken_service_fails_under_random_faults() {
-    passes_only_intact("swarm", &["run.seeds=0..6"], &common_sabotages("FAILED: reply"));
+    // This service stops five seconds after its last start, which in one seed is after the last request.
+    let sabotages = common_sabotages("FAILED: reply").map(|(name, verdict)| match name {
+        "stops_halfway" => (name, "FAILED: still_works and reply"),
+        _ => (name, verdict),
+    });
+    passes_only_intact("swarm", &["run.seeds=0..6"], &sabotages);
 }
 
 #[test]
