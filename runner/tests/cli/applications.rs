@@ -483,6 +483,27 @@ expect: { always: [assertions] }
 
 #[test]
 #[ignore = "needs ptrace"]
+fn the_regression_of_a_program_moves_and_ends_its_faults_under_ptrace() {
+    let sandbox = Sandbox::new();
+    // The program reports a long pause that begins during its second sleep.
+    let script = "sleep $DELAY; a=$(date +%s); sleep 0.5; [ $(date +%s) -lt $((a + 2)) ] || echo $WORD; echo finished";
+    let scenario = "
+protocol: linux
+nodes: [n0, n1]
+config: { command: sh /etc/test.sh, env: { DELAY: '1', WORD: wrong }, forbid: [wrong], done: finished }
+faults: [{ pause: n0, at: 1200ms, until: 4s }]
+run: { for: 10s, seeds: 0..1 }
+expect: { always: [assertions, stays_up] }
+";
+    sandbox.write("a.yaml", scenario);
+    let files = format!("--set=config.files={}", serde_json::json!({ "/etc/test.sh": script }));
+    sandbox.sim(&["shrink", "a.yaml", &files, "--out=small.yaml", "--budget=10min"]).assert_code(0);
+    sandbox.sim(&["run", "small.yaml", "--set=config.env.DELAY=1.5"]).assert_code(1);
+    sandbox.sim(&["run", "small.yaml", "--set=config.env.WORD=right"]).assert_code(0);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_shrunk_hang_leaves_a_correct_program_its_time_under_ptrace() {
     let sandbox = Sandbox::new();
     let scenario = "

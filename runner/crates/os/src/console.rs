@@ -68,6 +68,20 @@ impl ConsoleLineBuffers {
 }
 
 impl Machine {
+    /// Returns the first `limit` bytes of what a server has logged since its last newline. With `includes_others`, also
+    /// returns those of the output and the log of other programs. Empty lines are left out.
+    #[must_use]
+    pub fn incomplete_lines(&self, includes_others: bool, limit: usize) -> Vec<String> {
+        let is_included = |stream: &OutputStream| match stream {
+            OutputStream::ServerLog => true,
+            OutputStream::Output | OutputStream::Log => includes_others,
+            OutputStream::Channel(_) => false,
+        };
+        let lines =
+            self.console.0.iter().filter(|(stream, line)| is_included(stream) && !line.is_empty());
+        lines.map(|(_, line)| text(&line[..line.len().min(limit)])).collect()
+    }
+
     /// Whether what is written to `handle` is passed to the simulation as output or as a log.
     #[must_use]
     pub fn is_console(&self, handle: FileHandle) -> bool {

@@ -139,7 +139,7 @@ const INPUT: PipeId = 0;
 /// The operating system state of one node. It is discarded when the node crashes.
 pub struct Machine {
     fs: FileSystem,
-    console: ConsoleLineBuffers,
+    pub(crate) console: ConsoleLineBuffers,
     random: ChaCha8Rng,
     pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(InodeId, RecordLock)>,

@@ -45,7 +45,7 @@ pub struct EndingSettings {
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
-    /// model's recovery time, plus the start-up time. A compiled scenario always has a value.
+    /// model's recovery time, plus the start-up time, and the length of the run for a program with a `done` line. A compiled scenario always has a value.
     pub limit: Option<Duration>,
     /// The start-up time, if the scenario or its fault model has one.
     pub startup: Option<Duration>,

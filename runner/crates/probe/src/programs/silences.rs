@@ -6,7 +6,7 @@ use sim_core::{Duration, Time};
 #[derive(Clone, Default, Debug)]
 pub struct Silences {
     current: Option<Current>,
-    /// The longest silence that the program has ended by itself.
+    /// The longest silence that the program has ended with progress.
     longest: Duration,
     interrupted: Vec<Interrupted>,
 }
@@ -46,19 +46,19 @@ impl Silences {
         self.current = Some(Current { since, last_step: step, wakes: wakes.unwrap_or(Time::MAX) });
     }
 
-    /// Records that the program has finished or shown progress.
+    /// Records that the program has shown progress.
     pub fn end(&mut self, now: Time) {
         if let Some(Current { since, .. }) = self.current.take() {
             self.longest = self.longest.max(now.since(since));
         }
     }
 
-    /// Records that the program has ended without showing how long it needs.
+    /// Records that the program has finished or failed.
     pub const fn discard(&mut self) {
         self.current = None;
     }
 
-    /// Of the interrupted silences that were longer than any that the program ended by itself, returns the last step of
+    /// Of the interrupted silences that were longer than any that the program ended with progress, returns the last step of
     /// the longest. If the program would have ended that one too, the others were not unusual.
     #[must_use]
     pub fn suspected_hang(&self) -> Option<u64> {
@@ -93,9 +93,6 @@ mod tests {
     #[test]
     fn a_program_that_has_finished_or_failed_was_not_interrupted() {
         let mut silences = Silences::default();
-        silences.extend(at(0), 1, None);
-        silences.end(at(1));
-        silences.restart(at(5));
         silences.extend(at(5), 2, None);
         silences.discard();
         silences.restart(at(50));

@@ -151,6 +151,9 @@ fn a_restart_does_not_make_up_for_a_failure() {
 fn the_preset_needs_no_clients() {
     let swarm = ["swarm=all", "run={ seeds: 0..4 }", "config.done=finished"];
     expect(PROGRAM, "echo finished; sleep 1000", &swarm, "passed", "");
+    // Some runs of the preset are shorter than this, and others restart the program just before their end.
+    let long = ["swarm=all", "run={ seeds: 0..8, calm: 1min }", "config.done=finished"];
+    expect(PROGRAM, "sleep 45; echo finished", &long, "passed", "");
     expect(PROGRAM, POLL, &swarm, "failed", "still_works");
 }
 
@@ -232,6 +235,22 @@ fn a_restart_does_not_hide_a_command_that_had_hung() {
                 expect(PROGRAM, &script, &overrides, verdict, text);
             }
         }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
+    let overrides = ["faults=[{ crash: n0, at: 1s, until: 1500ms }]", "config.done=finished"];
+    for (first, forbid, verdict) in [
+        (POLL, "wrong", "inconclusive"),
+        ("printf wrong; sleep 2; echo", "wrong", "failed"),
+        ("printf wrong; sleep 2; echo ' answers: 0'", "^wrong$", "passed"),
+    ] {
+        let script =
+            format!("[ -e again ] || {{ touch again; sync; {first}; }}; sleep 5; echo finished");
+        let forbid = format!("config.forbid=[{forbid}]");
+        expect(PROGRAM, &script, &[overrides[0], overrides[1], &forbid], verdict, "");
     }
 }
 

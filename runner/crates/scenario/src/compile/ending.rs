@@ -1,10 +1,12 @@
 //! Compiles `run.ending`, and what other sections imply for the ending.
 
+use sim_core::Duration;
 use sim_core::check::builtin;
 use sim_core::engine::ProtocolMetadata;
 use sim_core::id::NodeId;
 use sim_core::subject::FaultModel;
 use sim_text::suggest;
+use sim_yaml::{Node, Value};
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
@@ -18,11 +20,12 @@ use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
+/// `length` is that of the longest run.
 pub(super) fn ending(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
-    document: &ScenarioDocument,
-    expect: &ExpectedProperties,
+    (document, tree): (&ScenarioDocument, &Node),
+    (expect, length): (&ExpectedProperties, Duration),
     (model, preset): (&FaultModel, Option<&Preset>),
     facts: &ProtocolMetadata,
 ) -> EndingSettings {
@@ -38,10 +41,15 @@ pub(super) fn ending(
     let reply = expect.within(builtin::REPLY);
     let recovery = preset.map_or_else(|| model.recovery_or_default(), |preset| preset.recovery);
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
+    // A program with a `done` line may need the whole run. It starts again after a late crash, and some runs of a swarm
+    // are short.
+    let awaits_done_line =
+        facts.runs_programs && section(&document.clients).is_none() && names_done_line(tree);
     let default_limit = reply
         .unwrap_or(recovery)
         .saturating_add(startup.unwrap_or_default())
-        .saturating_add(model.longest_task);
+        .saturating_add(model.longest_task)
+        .saturating_add(if awaits_done_line { length } else { Duration::ZERO });
 
     let must_be_strict =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
@@ -65,6 +73,14 @@ pub(super) fn ending(
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
         ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
     }
+}
+
+/// Whether the config of the cluster, of a group or of a node has `done`.
+fn names_done_line(node: &Node) -> bool {
+    let line = node.get("config").and_then(|config| config.get("done"));
+    line.is_some_and(|it| it.value != Value::Null)
+        || node.items().iter().any(names_done_line)
+        || node.entries().iter().any(|(_, value)| names_done_line(value))
 }
 
 /// Whether the scenario has `run.ending`, or lists a property of the ending.

@@ -13,7 +13,7 @@ use super::control::ReferenceRunResult;
 use super::draft::{CandidateScenario, path};
 use super::requests::has_client_requests;
 use super::search::Shrinker;
-use super::{CONTROL_SEEDS, ShrinkOptions, servers};
+use super::{CONTROL_SEEDS, ShrinkOptions, recovery, servers};
 
 /// Returns the original scenario with the ending that its candidates need.
 pub(super) fn for_candidates(
@@ -48,11 +48,16 @@ pub(super) fn for_regression(
     if oracle.preconditions.keeps_ending {
         return draft;
     }
-    let length = draft.duration().max(oracle.original_length);
-    // A violation that is only found at the end of a run may not survive its extension.
-    let can_last = length == draft.duration() || failure.ended < Time::ZERO + draft.duration();
-    if search.original_ending.is_some() && servers::has_own_workload(&draft) && can_last {
-        return draft.with_duration(length).with_ending(search.original_ending.clone());
+    if search.original_ending.is_some() && servers::has_own_workload(&draft) {
+        let draft = draft.with_ending(search.original_ending.clone());
+        // A violation that is only found at the end of a run may not survive its extension.
+        if failure.ended < Time::ZERO + draft.duration() {
+            let length = draft.duration().max(oracle.original_length);
+            return recovery::with_time_to_recover(&draft, failure, length);
+        }
+        if draft.duration() >= oracle.original_length {
+            return draft;
+        }
     }
     let plain = draft.with_ending(None);
     let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());

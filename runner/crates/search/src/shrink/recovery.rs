@@ -135,10 +135,21 @@ pub(super) fn with_timeout(
     (length(draft.at(&timeout))? < least).then(|| draft.with_text(&timeout, least.to_string()))
 }
 
-/// Returns a copy of the scenario in which permanent `crash`, `kill`, `partition`, `cut` and `link` faults end at time
-/// `at`, provided that they start before then.
+/// Returns a copy of the scenario in which permanent outages end at time `at`, provided that they start before then.
 fn healed(draft: &CandidateScenario, at: u64) -> CandidateScenario {
-    const CAN_END: [&str; 5] = ["crash", "kill", "partition", "cut", "link"];
+    const CAN_END: [&str; 11] = [
+        "crash",
+        "kill",
+        "partition",
+        "cut",
+        "link",
+        "clog",
+        "isolate",
+        "pause",
+        "clock_stops",
+        "disk_fails",
+        "disk_full",
+    ];
     let mut faults = draft.list("faults").to_vec();
     let is_endless = |fault: &Node| {
         let has_begun = length(fault.get("at")).is_none_or(|begins| begins.as_nanos() < at);

@@ -147,6 +147,9 @@ impl<'a> RegressionSweep<'a> {
                     "no variation checked anything, because {}",
                     reason.text
                 )),
+                _ if report.counters.faults.iter().all(|count| *count == 0) => {
+                    Outcome::Unchecked("no variation had a crash".into())
+                }
                 _ => Outcome::Passed,
             },
         })
@@ -156,7 +159,7 @@ impl<'a> RegressionSweep<'a> {
 /// The result of one variation.
 enum Outcome {
     Passed,
-    /// The programs gave no occasion to check their assertions.
+    /// Nothing is wrong, but the run is no evidence for a crash test.
     Unchecked(String),
     Violated,
     Undecided(String),

@@ -38,6 +38,8 @@ const RACE_VARIATIONS: u32 = 200;
 /// The variations of a crash test with a server, and of a much cheaper one without.
 const SERVER_CRASH_VARIATIONS: u32 = 10;
 const CRASH_VARIATIONS: u32 = 100;
+/// The variations that move the faults of a program that does its own work.
+const TIMED_VARIATIONS: u32 = 20;
 
 /// The `regression` section of a shrunk scenario, and the measurement on which it is based.
 #[derive(Clone)]
@@ -69,7 +71,7 @@ pub(super) fn plan(
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
         let earlier = search.earlier_regression.clone();
-        let settings = earlier.unwrap_or_else(|| unmeasured_settings(original, draft));
+        let settings = earlier.unwrap_or_else(|| unmeasured_settings(search, original, draft));
         return Some(RegressionPlan { settings, sampled: 0, failing: 0 });
     }
     let scenario = search.oracle.load(draft)?;
@@ -111,13 +113,16 @@ pub(super) fn plan(
 
 /// Chooses the variations of a race or of real servers.
 fn unmeasured_settings(
+    search: &Shrinker<'_>,
     original: &CandidateScenario,
     draft: &CandidateScenario,
 ) -> RegressionSettings {
-    let has_config = |key| draft.at(&path(&["config", key])).is_some();
+    let has_config = |key| !draft.config_paths(key).is_empty();
     let mut settings = RegressionSettings::of_seeds(SERVER_VARIATIONS);
-    // A power cut at a fixed time misses its write after the smallest edit, so the triggers are restored.
-    if has_config("workload") && original.list("faults").iter().any(|it| it.get("when").is_some()) {
+    // A fault at a fixed time misses a program's own work after the smallest edit.
+    let is_timed = (has_config("workload") || servers::has_own_workload(draft))
+        && (draft.has("faults") || draft.has("schedule"));
+    if is_timed && original.list("faults").iter().any(|it| it.get("when").is_some()) {
         let restored = |keys: &[&str]| {
             Some(format!("{}={}", keys.join("."), in_brackets(original.at(&path(keys))?)))
         };
@@ -128,6 +133,12 @@ fn unmeasured_settings(
             .collect();
         settings.variations =
             if has_config("command") { SERVER_CRASH_VARIATIONS } else { CRASH_VARIATIONS };
+    } else if is_timed {
+        // Without a line to wait for, the ending would not make up for a shorter run.
+        let may_be_shorter = ["done", "progress", "workload"].into_iter().any(has_config);
+        settings.vary = fair_changes(search, draft);
+        settings.vary.retain(|part| *part == LongerGaps || *part == ShorterGaps && may_be_shorter);
+        settings.variations = TIMED_VARIATIONS;
     }
     if pauses::count(draft) > 0 {
         settings.variations = RACE_VARIATIONS;

@@ -139,6 +139,8 @@ pub(super) struct SupervisorState {
     has_sent: bool,
     /// Whether its programs have reported a true assertion in this run.
     has_asserted: bool,
+    /// The lines that its programs had begun to log in its latest step, if `forbid` has to see them after a crash.
+    incomplete_lines: Vec<String>,
     client_starts: u32,
     service: ServiceHistory,
     /// Set during the start-up of a run that has one.
@@ -281,6 +283,7 @@ impl Host {
             .take_effects()
             .into_iter()
             .try_for_each(|effect| self.on_effect(effect))?;
+        self.remember_incomplete_lines();
         let stack = self.guest.take_stack();
         let with_stack = |error: ConfigError| ConfigError { what: error.what + &stack, ..error };
         let key = if self.phase == ServerPhase::SettingUp { "setup" } else { "command" };
@@ -367,7 +370,7 @@ impl Host {
             ServerPhase::Ready(Some(_)) if self.plan.done.is_some() && !self.is_done => {
                 waiting(&format!(
                     "has not logged and flushed its `done` line since it last started (if it only needs more time, \
-                     make the run longer){}",
+                     make the run longer or raise `run.ending.limit`){}",
                     self.server_log
                 ))
             }
@@ -434,6 +437,7 @@ impl Host {
                 None => self.start_server()?,
             },
             HostInput::Start => {
+                self.check_lines_cut_by_crash();
                 self.crash_test = CrashTestPhase::Waiting;
                 let has_started = self.supervisor().has_started;
                 match self.spawn(|plan| plan.prepare.as_ref().filter(|_| !has_started))? {

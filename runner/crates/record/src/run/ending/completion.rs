@@ -22,7 +22,9 @@ use super::{Ending, EndingRemark, EndingRule};
 /// Sleeping costs nothing to simulate, so once the limit has passed, the wait continues for this many events. A program
 /// that polls uses all of them in every run, and each can start a process.
 const EXTRA_EVENTS: u64 = 100;
-/// How often that longer wait checks whether any program can still wake up.
+/// How long programs are watched after their `done` lines.
+const LINGERING: Duration = Duration::from_secs(10);
+/// How often the wait for further events checks whether any program can still wake up.
 const WAKE_UP_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A program that has neither finished nor shown progress.
@@ -124,8 +126,8 @@ impl Ending<'_> {
                 return Ok(());
             }
         }
-        let (awaited, limit) =
-            (Awaited::from_now(self.prober.run, self.rule), self.prober.patience());
+        let awaited = Awaited::from_now(self.prober.run, self.rule);
+        let limit = if awaited.unfinished().is_some() { self.prober.patience() } else { LINGERING };
         let unfinished = match awaited.is_undecided() {
             true => awaited.wait(&mut self.prober, limit)?,
             false => awaited.unfinished(),
@@ -184,7 +186,7 @@ impl Unfinished {
             ),
             (_, role @ (Role::LogsDone | Role::LogsProgress)) => format!(
                 "the program on {node} may have hung: {when}, it logs no line that matches `{}`; remove the fault \
-                 that restarts it to see why",
+                 that interrupts it to see why",
                 if role == Role::LogsDone { "done" } else { "progress" }
             ),
             _ => format!(

@@ -8,6 +8,9 @@ use sim_os::Rule;
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
 
+/// How much of an incomplete line is copied after each step.
+const REMEMBERED_BYTES: usize = 4096;
+
 impl Host {
     /// Reports a line in the log called `name`, if a tool is listening.
     pub(in crate::servers::node) fn report_log(&self, name: &'static str, line: &str) {
@@ -46,6 +49,33 @@ impl Host {
                 clipped(&line.plain)
             );
             self.fail(format!("forbidden line /{pattern}/"), text);
+        }
+    }
+
+    /// Keeps the lines that have no newline yet, because a machine has no step when it crashes.
+    pub(super) fn remember_incomplete_lines(&mut self) {
+        if !self.plan.forbidden.is_empty()
+            && !self.is_installing
+            && self.plan.machine.revision.has(Rule::LineBuffering)
+        {
+            let is_crash_test = self.plan.crash_test.is_some();
+            let lines = self.guest.machine().incomplete_lines(is_crash_test, REMEMBERED_BYTES);
+            self.supervisor().incomplete_lines = lines;
+        }
+    }
+
+    /// Such a line only counts if it would also have matched with a continuation. `^error$` must not match `errors: 0`.
+    pub(super) fn check_lines_cut_by_crash(&mut self) {
+        let lines = std::mem::take(&mut self.supervisor().incomplete_lines);
+        for line in lines {
+            let is_forbidden = |pattern: &Regex| {
+                ["", "a", "\0"]
+                    .iter()
+                    .all(|rest| LogLine::new(&format!("{line}{rest}")).matches(pattern))
+            };
+            if self.plan.forbidden.iter().any(is_forbidden) {
+                self.fail_if_forbidden("program that crashed", &LogLine::new(&line));
+            }
         }
     }
 

@@ -120,7 +120,7 @@ impl Host {
             }
             // An action interrupts the program, as a crash does.
             _ if self.is_stopped_by_action() && !is_crash_test => {}
-            State::Lingering | State::Finished => silences.end(now),
+            // How long one start takes to finish says nothing about another, which may find other files.
             _ => silences.discard(),
         }
     }
