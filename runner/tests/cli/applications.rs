@@ -504,6 +504,31 @@ expect: { always: [assertions, stays_up] }
 
 #[test]
 #[ignore = "needs ptrace"]
+fn the_regression_of_a_program_keeps_the_action_that_lets_it_finish_under_ptrace() {
+    let sandbox = Sandbox::new();
+    let scenario = "
+protocol: linux
+nodes: [n0]
+config:
+  command: sh -c 'sleep 2; echo $WORD; until [ -e go ]; do sleep 1; done; echo finished'
+  env: { WORD: wrong }
+  forbid: [wrong]
+  done: finished
+  actions: { go: { run: touch go } }
+script: [{ at: TIME, through: n0, do: go }]
+run: { for: 10s, seeds: 0..1 }
+expect: { always: [assertions, stays_up] }
+";
+    for time in ["1s", "5s"] {
+        sandbox.write("a.yaml", &scenario.replace("TIME", time));
+        sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
+        sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+        sandbox.sim(&["run", "small.yaml", "--set=config.env.WORD=right"]).assert_code(0);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_shrunk_hang_leaves_a_correct_program_its_time_under_ptrace() {
     let sandbox = Sandbox::new();
     let scenario = "

@@ -338,6 +338,11 @@ impl<'a> Shrinker<'a> {
             model_limits,
             earlier_regression,
             original_ending,
+            written_script: if has_drawn_faults {
+                Vec::new()
+            } else {
+                original.list("script").to_vec()
+            },
         };
         // Publish an initial result now, because running the correct implementation for comparison may take a long
         // time.

@@ -3,16 +3,17 @@
 //! A failure in the ending needs the same ending in every candidate, although the keys from which its defaults derive
 //! are removed. Any other failure is shrunk without an ending, which would only slow down the candidates that pass.
 
-use sim_core::Time;
 use sim_core::check::builtin;
+use sim_core::{Duration, Time};
 use sim_record::run::report::RunReport;
 use sim_scenario::ending::{disabled_section, is_not_durable};
 use sim_yaml::{Node, list, scalar};
 
 use super::control::ReferenceRunResult;
-use super::draft::{CandidateScenario, path};
+use super::draft::{CandidateScenario, length, path};
 use super::requests::has_client_requests;
 use super::search::Shrinker;
+use super::times::round_up;
 use super::{CONTROL_SEEDS, ShrinkOptions, recovery, servers};
 
 /// Returns the original scenario with the ending that its candidates need.
@@ -52,8 +53,9 @@ pub(super) fn for_regression(
         let draft = draft.with_ending(search.original_ending.clone());
         // A violation that is only found at the end of a run may not survive its extension.
         if failure.ended < Time::ZERO + draft.duration() {
-            let length = draft.duration().max(oracle.original_length);
-            return recovery::with_time_to_recover(&draft, failure, length);
+            let least = draft.duration().max(oracle.original_length);
+            let longer = recovery::with_time_to_recover(&draft, failure, least);
+            return with_removed_actions(&longer, &search.written_script, failure);
         }
         if draft.duration() >= oracle.original_length {
             return draft;
@@ -69,6 +71,36 @@ pub(super) fn for_regression(
         true => plain,
         false => draft.with_ending(Some(disabled_section())),
     }
+}
+
+/// Puts the actions that the failure does not need after it, because the program may need them in order to finish.
+fn with_removed_actions(
+    draft: &CandidateScenario,
+    written: &[Node],
+    failure: &RunReport,
+) -> CandidateScenario {
+    if !draft.config_paths("client").is_empty() {
+        return draft.clone();
+    }
+    let (mut script, mut removed) = (draft.list("script").to_vec(), written.to_vec());
+    for kept in &script {
+        let is_same = |line: &Node| {
+            ["do", "through"]
+                .iter()
+                .all(|key| line.get(key).and_then(Node::text) == kept.get(key).and_then(Node::text))
+        };
+        if let Some(index) = removed.iter().position(is_same) {
+            removed.remove(index);
+        }
+    }
+    let earliest = Duration::from_nanos(round_up(failure.ended.as_nanos() + 1));
+    for mut line in removed {
+        if length(line.get("at")).is_some_and(|at| at < earliest) {
+            line.set("at", Some(scalar(earliest.to_string())));
+        }
+        script.push(line);
+    }
+    draft.with_list("script", script)
 }
 
 /// Returns the shortest `expect.always` that detects a violation of `property` in the ending, without asking more of

@@ -71,7 +71,8 @@ pub(super) fn plan(
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
         let earlier = search.earlier_regression.clone();
-        let settings = earlier.unwrap_or_else(|| unmeasured_settings(search, original, draft));
+        let settings =
+            earlier.unwrap_or_else(|| unmeasured_settings(search, options, original, draft));
         return Some(RegressionPlan { settings, sampled: 0, failing: 0 });
     }
     let scenario = search.oracle.load(draft)?;
@@ -114,6 +115,7 @@ pub(super) fn plan(
 /// Chooses the variations of a race or of real servers.
 fn unmeasured_settings(
     search: &Shrinker<'_>,
+    options: &ShrinkOptions<'_>,
     original: &CandidateScenario,
     draft: &CandidateScenario,
 ) -> RegressionSettings {
@@ -122,7 +124,10 @@ fn unmeasured_settings(
     // A fault at a fixed time misses a program's own work after the smallest edit.
     let is_timed = (has_config("workload") || servers::has_own_workload(draft))
         && (draft.has("faults") || draft.has("schedule"));
-    if is_timed && original.list("faults").iter().any(|it| it.get("when").is_some()) {
+    // Most triggers of a swarm never fire, so restoring them would not move a command's faults.
+    let has_triggers = original.list("faults").iter().any(|it| it.get("when").is_some())
+        && (has_config("workload") || !options.has_drawn_faults);
+    if is_timed && has_triggers {
         let restored = |keys: &[&str]| {
             Some(format!("{}={}", keys.join("."), in_brackets(original.at(&path(keys))?)))
         };
