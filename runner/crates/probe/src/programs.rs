@@ -77,7 +77,7 @@ pub struct Programs {
 impl Programs {
     /// Counts a step of a node's machine, and returns its program for the caller to update.
     pub fn step(&mut self, node: NodeId, role: Role, state: State) -> &mut Program {
-        let program = self.by_node.entry(node).or_insert(Program {
+        let program = self.by_node.entry(node).or_insert_with(|| Program {
             role,
             state: State::Unfinished,
             has_timer: false,
