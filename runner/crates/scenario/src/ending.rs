@@ -40,12 +40,13 @@ pub struct EndingSettings {
     pub is_strict: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,
-    /// Whether the nodes are programs that get no requests, so that only the ending can show that they have not hung.
+    /// Whether the nodes are programs that receive no requests. Only the ending can detect a hang in such a program.
     pub has_programs_without_requests: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
-    /// model's recovery time, plus the start-up time, and the length of the run for a program with a `done` line. A compiled scenario always has a value.
+    /// model's recovery time, plus the start-up time. For a program with a `done` line, it also includes the length of
+    /// the run. A compiled scenario always has a value.
     pub limit: Option<Duration>,
     /// The start-up time, if the scenario or its fault model has one.
     pub startup: Option<Duration>,

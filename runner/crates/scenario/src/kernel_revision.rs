@@ -2,6 +2,7 @@
 
 use sim_yaml::{self as yaml, Node};
 
+use crate::splice::holds_anywhere;
 use crate::{ScenarioSource, overrides};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
@@ -42,10 +43,8 @@ fn with_revision(text: &str, revision: u32) -> Option<String> {
 }
 
 /// Whether the config of the cluster, of a group or of a node has a program.
-fn names_program(node: &Node) -> bool {
-    node.get("program").is_some()
-        || node.items().iter().any(names_program)
-        || node.entries().iter().any(|(_, value)| names_program(value))
+fn names_program(tree: &Node) -> bool {
+    holds_anywhere(tree, &|node| node.get("program").is_some())
 }
 
 #[cfg(test)]

@@ -247,6 +247,12 @@ pub(super) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace('\'', "''"))
 }
 
+/// Whether `condition` holds for `node`, or for any value below it.
+pub(crate) fn holds_anywhere(node: &Node, condition: &impl Fn(&Node) -> bool) -> bool {
+    let mut children = node.items().iter().chain(node.entries().iter().map(|(_, value)| value));
+    condition(node) || children.any(|child| holds_anywhere(child, condition))
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::yaml;

@@ -190,7 +190,7 @@ fn a_broken_service_fails_under_planned_faults() {
 
 #[test]
 fn a_broken_service_fails_under_random_faults() {
-    // This service stops five seconds after its last start, which in one seed is after the last request.
+    // This sabotage begins five seconds after the service starts. In one seed, only the ending is late enough to see it.
     let sabotages = common_sabotages("FAILED: reply").map(|(name, verdict)| match name {
         "stops_halfway" => (name, "FAILED: still_works and reply"),
         _ => (name, verdict),

@@ -58,8 +58,8 @@ impl Silences {
         self.current = None;
     }
 
-    /// Of the interrupted silences that were longer than any that the program ended with progress, returns the last step of
-    /// the longest. If the program would have ended that one too, the others were not unusual.
+    /// Returns the last step of the longest interrupted silence. Silences are ignored unless they would have exceeded
+    /// every silence that ended with progress.
     #[must_use]
     pub fn suspected_hang(&self) -> Option<u64> {
         let unusual = self.interrupted.iter().filter(|it| it.projected > self.longest);

@@ -15,6 +15,7 @@ use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
+use crate::splice::holds_anywhere;
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
@@ -76,11 +77,11 @@ pub(super) fn ending(
 }
 
 /// Whether the config of the cluster, of a group or of a node has `done`.
-fn names_done_line(node: &Node) -> bool {
-    let line = node.get("config").and_then(|config| config.get("done"));
-    line.is_some_and(|it| it.value != Value::Null)
-        || node.items().iter().any(names_done_line)
-        || node.entries().iter().any(|(_, value)| names_done_line(value))
+fn names_done_line(tree: &Node) -> bool {
+    holds_anywhere(tree, &|node| {
+        let line = node.get("config").and_then(|config| config.get("done"));
+        line.is_some_and(|it| it.value != Value::Null)
+    })
 }
 
 /// Whether the scenario has `run.ending`, or lists a property of the ending.

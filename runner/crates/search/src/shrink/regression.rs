@@ -46,7 +46,7 @@ pub struct Variation {
 pub enum RegressionResult {
     /// This is the first variation with a violation that the scenario does not expect.
     Violated(Variation),
-    /// No variation has a violation, but one prevents a pass. Contains the reason.
+    /// No variation violated a property, but the result is inconclusive. Contains the reason.
     Undecided(String),
     /// All variations ran. Contains their number.
     Held(u32),
@@ -159,7 +159,7 @@ impl<'a> RegressionSweep<'a> {
 /// The result of one variation.
 enum Outcome {
     Passed,
-    /// Nothing is wrong, but the run is no evidence for a crash test.
+    /// The run passed, but it had no fault or checked no assertion. A crash test needs at least one run that did both.
     Unchecked(String),
     Violated,
     Undecided(String),

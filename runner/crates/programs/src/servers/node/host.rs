@@ -274,10 +274,11 @@ impl Host {
         self.kill_if_overdue(now)?;
         self.accept(now, input)?;
         let exit = self.guest.run();
+        let ended_job = exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job));
         if exit != Ok(None) || self.has_parked_server() {
-            self.flush_output(exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job)));
+            self.flush_output(ended_job);
         }
-        self.flush_crash_test(exit.as_ref().ok().and_then(Option::as_ref));
+        self.flush_crash_test(ended_job);
         self.guest
             .machine()
             .take_effects()

@@ -51,8 +51,8 @@ impl Interruption {
         })
     }
 
-    /// Runs until the interruption, and returns its time. A machine cannot report that, because it has no step when it
-    /// crashes.
+    /// Runs until the interruption, and returns its time. The original run could not record this time, because a node
+    /// executes no code when it crashes.
     fn find_time(self, run: &mut dyn Continuation) -> Option<Time> {
         let is_interrupted = |run: &dyn Continuation| {
             let steps = with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));

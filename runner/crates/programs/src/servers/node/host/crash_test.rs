@@ -6,7 +6,7 @@
 
 use sim_core::Time;
 use sim_core::report::FailureKind;
-use sim_linux::{JobExit, JobId, Termination};
+use sim_linux::{JobId, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
 use sim_probe::work;
 
@@ -99,8 +99,8 @@ impl Host {
     }
 
     /// Emits the last line of a workload or a check that will never complete it.
-    pub(super) fn flush_crash_test(&mut self, exit: Option<&JobExit>) {
-        let is_over = |job| exit.is_some_and(|it| it.job == job) || self.is_parked(job);
+    pub(super) fn flush_crash_test(&mut self, ended_job: Option<JobId>) {
+        let is_over = |job| ended_job == Some(job) || self.is_parked(job);
         if self.plan.machine.revision.has(Rule::LineBuffering)
             && self.crash_test.job().is_some_and(is_over)
         {

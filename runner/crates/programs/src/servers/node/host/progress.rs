@@ -19,7 +19,7 @@ pub(super) struct Progress {
     /// Whether the program has shown progress at all, and whether it has in the current step.
     has_progressed: bool,
     is_progress_new: bool,
-    /// Whether the run has been told about this start of the program.
+    /// Whether this start of the program has been published to the run.
     is_published: bool,
     /// Set if the program has ended in a way that decides its state.
     outcome: Option<State>,
@@ -87,7 +87,7 @@ impl Host {
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
-        // A program with a `done` line is only judged by the lines that its config names.
+        // For a program with a `done` line, only a line that matches `progress` counts as progress.
         let has_progressed =
             has_progressed && (role != Role::LogsDone || self.plan.progress.is_some());
         work::access(|run| {
@@ -163,14 +163,13 @@ impl Host {
             ),
             None => (self.phase.job(), self.is_done, self.has_completed()),
         };
-        let is_parked = job.is_some_and(|job| self.is_parked(job));
         match (&self.progress.outcome, role) {
             (Some(outcome), _) => outcome.clone(),
             (None, Role::LogsProgress) => State::Unfinished,
             _ if has_ended => State::Finished,
             (None, Role::LogsDone) if !is_done => State::Unfinished,
             (None, Role::LogsDone) if job.is_none() => State::Finished,
-            _ if is_parked => State::Finished,
+            _ if job.is_some_and(|job| self.is_parked(job)) => State::Finished,
             (None, Role::LogsDone) => State::Lingering,
             _ => State::Unfinished,
         }
