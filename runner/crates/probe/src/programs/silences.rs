@@ -1,4 +1,4 @@
-//! Finds the crash that is most likely to have hidden a hang.
+//! Finds the crashes that may have hidden a hang.
 
 use sim_core::{Duration, Time};
 
@@ -25,17 +25,14 @@ struct Interrupted {
     last_step: u64,
     /// How long the silence would have lasted by the time that the program next ran.
     projected: Duration,
-    /// The part of that time before the restart.
-    observed: Duration,
 }
 
 impl Silences {
     /// Records that the program has started, or that its machine has. If it was silent until then, it was interrupted.
-    pub fn restart(&mut self, now: Time) {
+    pub fn restart(&mut self) {
         let interrupted = self.current.take().map(|it| Interrupted {
             last_step: it.last_step,
             projected: it.wakes.max(it.since).since(it.since),
-            observed: it.wakes.min(now).max(it.since).since(it.since),
         });
         self.interrupted.extend(interrupted);
     }
@@ -58,12 +55,10 @@ impl Silences {
         self.current = None;
     }
 
-    /// Returns the last step of the longest interrupted silence. Silences are ignored unless they would have exceeded
+    /// Returns the last step of each interrupted silence, in order. A silence is left out unless it would have exceeded
     /// every silence that ended with progress.
-    #[must_use]
-    pub fn suspected_hang(&self) -> Option<u64> {
-        let unusual = self.interrupted.iter().filter(|it| it.projected > self.longest);
-        unusual.max_by_key(|it| it.observed).map(|it| it.last_step)
+    pub fn suspected_hangs(&self) -> impl Iterator<Item = u64> {
+        self.interrupted.iter().filter(|it| it.projected > self.longest).map(|it| it.last_step)
     }
 }
 
@@ -76,18 +71,18 @@ mod tests {
     }
 
     #[test]
-    fn only_the_longest_of_the_unusual_silences_is_suspected() {
+    fn every_unusual_silence_is_suspected() {
         let mut silences = Silences::default();
         // The program polls from 0 s to 8 s, and is blocked from 10 s until its restart at 13 s.
         silences.extend(at(0), 1, Some(at(7)));
         silences.extend(at(7), 2, Some(at(8)));
-        silences.restart(at(10));
+        silences.restart();
         silences.extend(at(10), 3, None);
-        silences.restart(at(13));
-        assert_eq!(silences.suspected_hang(), Some(2));
+        silences.restart();
+        assert_eq!(Vec::from_iter(silences.suspected_hangs()), [2, 3]);
         silences.extend(at(13), 4, Some(at(22)));
         silences.end(at(22));
-        assert_eq!(silences.suspected_hang(), Some(3));
+        assert_eq!(Vec::from_iter(silences.suspected_hangs()), [3]);
     }
 
     #[test]
@@ -95,7 +90,7 @@ mod tests {
         let mut silences = Silences::default();
         silences.extend(at(5), 2, None);
         silences.discard();
-        silences.restart(at(50));
-        assert_eq!(silences.suspected_hang(), None);
+        silences.restart();
+        assert_eq!(silences.suspected_hangs().next(), None);
     }
 }

@@ -14,7 +14,7 @@ use sim_probe::work;
 use sim_text::names::NodeNames;
 
 use super::cluster::ClusterState;
-use super::interruptions::Interruption;
+use super::interruptions::Interruptions;
 use super::prober::{Prober, Stopped};
 use super::problem::Symptom;
 use super::{Ending, EndingRemark, EndingRule};
@@ -134,7 +134,7 @@ impl Ending<'_> {
         };
         match unfinished {
             Some(program) => self.record_unfinished(&program),
-            None => self.findings.interruptions = Interruption::all(self.rule),
+            None => self.findings.interruptions = Interruptions::of_current_run(self.rule),
         }
         Ok(())
     }

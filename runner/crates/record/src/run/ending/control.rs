@@ -63,13 +63,14 @@ pub(super) fn repeat<T>(
     scenario: &RunnableScenario,
     rule: &EndingRule,
     end: Time,
-    work: impl FnOnce(&mut dyn Continuation) -> Option<T>,
-) -> Option<T> {
+    work: impl FnOnce(&mut dyn Continuation) -> T,
+) -> T {
     let mut plan = scenario.plan(rule.seed);
     plan.decider = scenario.schedule().map(|schedule| schedule as _);
     plan.world.end = end;
     scenario.hidden_session(plan, |simulation| {
-        sim_probe::work::collect(|| simulation.continuation().and_then(work)).0
+        let run = simulation.continuation().expect("the original run has had an ending");
+        sim_probe::work::collect(|| work(run)).0
     })
 }
 

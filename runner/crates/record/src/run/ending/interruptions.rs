@@ -15,54 +15,82 @@ use crate::run::watch;
 
 /// A program that had been silent for unusually long when it was ended.
 #[derive(Clone, Copy)]
-pub(super) struct Interruption {
+struct Interruption {
     node: NodeId,
     /// The number of the last step in which it ran.
     last_step: u64,
 }
 
-impl Interruption {
-    /// Returns those of the run on this thread. There is at most one for each node, which bounds the cost.
-    pub(super) fn all(rule: &EndingRule) -> Vec<Self> {
-        with_programs(|programs| {
+/// The interruptions of a run that need a control run.
+#[derive(Default)]
+pub(super) struct Interruptions(Vec<Interruption>);
+
+impl Interruptions {
+    /// Returns those of the run on this thread.
+    pub(super) fn of_current_run(rule: &EndingRule) -> Self {
+        Self(with_programs(|programs| {
             let watched = programs
                 .iter()
                 .filter(|(node, it)| it.role != Role::Server && !rule.ignored.contains(node));
             watched
-                .filter_map(|(node, it)| {
-                    Some(Self { node, last_step: it.silences.suspected_hang()? })
+                .flat_map(|(node, it)| {
+                    it.silences
+                        .suspected_hangs()
+                        .map(move |last_step| Interruption { node, last_step })
                 })
                 .collect()
-        })
+        }))
     }
 
-    /// Repeats the run up to the interruption, and continues it without faults. Returns why that does not pass.
+    /// Repeats the run up to each interruption, and continues it without faults. Returns why the first of these control
+    /// runs does not pass.
     pub(super) fn find_hang(
-        self,
+        &self,
         scenario: &RunnableScenario,
         rule: &EndingRule,
     ) -> Option<String> {
-        // The runs must not part any earlier, because a fault after the program's last step may have caused the hang.
-        let time = control::repeat(scenario, rule, rule.end, |run| self.find_time(run))?;
-        let just_before = Time::from_nanos(time.as_nanos().saturating_sub(1));
-        control::repeat(scenario, rule, just_before, |run| {
-            watch::resume(run);
-            self.examine(run, rule, scenario.names())
+        if self.0.is_empty() {
+            return None;
+        }
+        let times = control::repeat(scenario, rule, rule.end, |run| self.find_times(run));
+        self.0.iter().zip(times).find_map(|(interruption, time)| {
+            let Some(time) = time else {
+                return Some(format!(
+                    "the program on {} may have hung: it was interrupted too late for a control run; make the run longer",
+                    scenario.names().node(interruption.node)
+                ));
+            };
+            // The runs must not part any earlier, because a fault after the program's last step may have caused the hang.
+            let just_before = Time::from_nanos(time.as_nanos().saturating_sub(1));
+            control::repeat(scenario, rule, just_before, |run| {
+                watch::resume(run);
+                interruption.examine(run, rule, scenario.names())
+            })
         })
     }
 
-    /// Runs until the interruption, and returns its time. The original run could not record this time, because a node
-    /// executes no code when it crashes.
-    fn find_time(self, run: &mut dyn Continuation) -> Option<Time> {
-        let is_interrupted = |run: &dyn Continuation| {
-            let steps = with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
-            steps > self.last_step
-                || steps == self.last_step && run.node(self.node).readiness.is_none()
-        };
-        while !is_interrupted(run) && watch::step(run).0 {
+    /// Returns the time of each interruption, unless it comes after the scheduled end. The original run could not record
+    /// these times, because a node executes no code when it crashes.
+    fn find_times(&self, run: &mut dyn Continuation) -> Vec<Option<Time>> {
+        let mut times = vec![None; self.0.len()];
+        let mut is_running = true;
+        while is_running && times.contains(&None) {
+            is_running = watch::step(run).0;
             watch::report_progress(run);
+            for (interruption, time) in self.0.iter().zip(&mut times) {
+                if time.is_none() && interruption.has_happened(run) {
+                    *time = Some(run.now());
+                }
+            }
         }
-        is_interrupted(run).then(|| run.now())
+        times
+    }
+}
+
+impl Interruption {
+    fn has_happened(self, run: &dyn Continuation) -> bool {
+        let steps = with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
+        steps > self.last_step || steps == self.last_step && run.node(self.node).readiness.is_none()
     }
 
     fn examine(

@@ -13,7 +13,7 @@ use sim_text::names::NodeNames;
 use sim_text::paths::visible;
 use sim_text::words::{clipped, listed, many};
 
-use super::interruptions::Interruption;
+use super::interruptions::Interruptions;
 use super::prober::{Miss, Route};
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, control};
@@ -76,7 +76,7 @@ pub(in crate::run) struct Findings {
     pub(super) loss: Option<Evidence>,
     /// The description of a program that has neither finished nor shown progress.
     pub(super) unfinished: Option<String>,
-    pub(super) interruptions: Vec<Interruption>,
+    pub(super) interruptions: Interruptions,
     /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
@@ -140,7 +140,7 @@ impl Findings {
         scenario: &RunnableScenario,
         rule: &EndingRule,
     ) -> Option<PropertyResult> {
-        let find_hang = || self.interruptions.iter().find_map(|it| it.find_hang(scenario, rule));
+        let find_hang = || self.interruptions.find_hang(scenario, rule);
         let text = self.unfinished.take().or_else(find_hang)?;
         Some(PropertyResult::not_checked(ReasonKind::Undecided, text))
     }

@@ -108,7 +108,7 @@ impl Host {
         let job = if is_crash_test { self.crash_test.workload() } else { self.phase.job() };
         let (silences, now) = (&mut program.silences, self.now);
         if !std::mem::replace(&mut self.progress.is_published, true) {
-            silences.restart(now);
+            silences.restart();
         }
         if has_progressed {
             silences.end(now);
