@@ -40,7 +40,8 @@ pub struct EndingSettings {
     pub is_strict: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,
-    /// Whether the nodes are programs that receive no requests. Only the ending can detect a hang in such a program.
+    /// Whether the nodes are programs that receive no requests, apart from operators' actions. Only the ending can detect a
+    /// hang in such a program.
     pub has_programs_without_requests: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
@@ -76,9 +77,9 @@ impl CompiledScenario {
         let (outline, expect) = (&self.outline, &self.outline.expect);
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
         // Such a scenario describes one particular run, whose requests may well be meant to fail.
-        let has_schedule =
-            !outline.schedule.is_empty() && !self.ending.has_programs_without_requests;
-        let is_exact = !expect.violated.is_empty() || has_schedule || !self.asks.is_empty();
+        let is_scripted = !outline.schedule.is_empty() || !self.asks.is_empty();
+        let is_exact = !expect.violated.is_empty()
+            || is_scripted && !self.ending.has_programs_without_requests;
         !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
     }
 

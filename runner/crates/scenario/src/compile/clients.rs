@@ -310,6 +310,8 @@ pub(super) struct CompiledScript {
     pub(super) expectations: ScriptExpectations<ResultId>,
     /// The actions that must succeed in some run, which are those without an expected result.
     pub(super) required_actions: BTreeSet<&'static str>,
+    /// Whether any line is not an operator's action.
+    pub(super) has_client_operations: bool,
     /// The settings under `clients.admin`, with the lines to which they apply.
     pub(super) admin: Option<AdminRequests>,
 }
@@ -333,6 +335,7 @@ pub(super) fn script(
     let mut lines: Vec<_> =
         lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
+    let mut has_client_operations = false;
     for UnparsedRequest { sender, at, task, expect } in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
         let action = task.and_then(|task| action_name(task, terms));
@@ -342,6 +345,7 @@ pub(super) fn script(
         if let Some(admin) = admin.as_mut().filter(|it| it.includes_line(text, facts.operations)) {
             admin.scripted.insert(task);
         }
+        has_client_operations |= action.is_none();
         if let Some(name) = action {
             let machine = match sender {
                 RequestSender::AtNode(node) => Some(MachineId(node.0)),
@@ -374,7 +378,7 @@ pub(super) fn script(
         };
         expectations.extend(expected.map(|expected| (position, expected)));
     }
-    CompiledScript { script, asks, expectations, required_actions, admin }
+    CompiledScript { script, asks, expectations, required_actions, has_client_operations, admin }
 }
 
 /// Returns the operator's action that a script line names, if any.

@@ -21,12 +21,13 @@ use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
 
 /// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
-/// `length` is that of the longest run.
+/// `length` is that of the longest run. `has_requests` says whether clients send anything but operators' actions.
 pub(super) fn ending(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
     (document, tree): (&ScenarioDocument, &Node),
     (expect, length): (&ExpectedProperties, Duration),
+    has_requests: bool,
     (model, preset): (&FaultModel, Option<&Preset>),
     facts: &ProtocolMetadata,
 ) -> EndingSettings {
@@ -44,8 +45,7 @@ pub(super) fn ending(
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
     // A program with a `done` line may need the whole run. It starts again after a late crash, and some runs of a swarm
     // are short.
-    let awaits_done_line =
-        facts.runs_programs && section(&document.clients).is_none() && names_done_line(tree);
+    let awaits_done_line = facts.runs_programs && !has_requests && has_config_key(tree, "done");
     let default_limit = reply
         .unwrap_or(recovery)
         .saturating_add(startup.unwrap_or_default())
@@ -58,7 +58,6 @@ pub(super) fn ending(
         let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
         diagnostics.error(&at.span, what, remove("strict"));
     }
-    let has_requests = section(&document.clients).is_some() || section(&document.script).is_some();
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
@@ -68,7 +67,9 @@ pub(super) fn ending(
             && !expect.judges(builtin::DURABLE),
         scripts_administration: scripted_operations(document)
             .any(|name| facts.fault_model.recoverable.contains(&name)),
-        has_programs_without_requests: facts.runs_programs && !has_requests,
+        has_programs_without_requests: facts.runs_programs
+            && !has_requests
+            && !has_config_key(tree, "client"),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
@@ -76,11 +77,11 @@ pub(super) fn ending(
     }
 }
 
-/// Whether the config of the cluster, of a group or of a node has `done`.
-fn names_done_line(tree: &Node) -> bool {
+/// Whether the config of the cluster, of a group or of a node has `key`.
+fn has_config_key(tree: &Node, key: &str) -> bool {
     holds_anywhere(tree, &|node| {
-        let line = node.get("config").and_then(|config| config.get("done"));
-        line.is_some_and(|it| it.value != Value::Null)
+        let value = node.get("config").and_then(|config| config.get(key));
+        value.is_some_and(|it| it.value != Value::Null)
     })
 }
 
