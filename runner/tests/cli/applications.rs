@@ -479,6 +479,16 @@ expect: { always: [assertions] }
     run(&["config.env.SYNC=sync", "config.env.DELAY=1"]).assert_code(0);
     let report = run(&["config.env.SYNC=exit"]).assert_code(3).words();
     assert!(report.contains("no variation checked anything"), "{report}");
+    // These commands skip the variations, so the exact case needs evidence of its own.
+    for command in [
+        &["run", "--seed=0"][..],
+        &["replay", "--seed=0"],
+        &["run", "--set=matrix={ config.env.DELAY: ['0'] }"],
+    ] {
+        for (sync, code) in [("--set=config.env.SYNC=sync", 0), ("--set=config.env.SYNC=exit", 3)] {
+            sandbox.sim(&[command, &["small.yaml", sync]].concat()).assert_code(code);
+        }
+    }
 }
 
 #[test]

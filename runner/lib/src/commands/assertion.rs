@@ -58,7 +58,7 @@ fn failure_of(
     catalogue: &Catalogue,
     source: &ScenarioSource,
 ) -> Result<Option<String>, ScenarioErrors> {
-    let scenario = &*catalogue.prepare(source)?;
+    let scenario = &*variations::prepare(catalogue, source, true)?;
     let plan = SweepSettings {
         seeds: scenario.seeds(),
         jobs: threads(None),

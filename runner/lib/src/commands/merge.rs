@@ -71,7 +71,7 @@ pub(super) fn merge(
     let shard = files.values().next().expect("the sweep was read from a shard");
     let folder = ResultsFolder::of_shard(&args.out, &source, shard);
     results::ensure_writable(&folder)?;
-    let scenario = catalogue.prepare(&source)?;
+    let scenario = super::variations::prepare(catalogue, &source, true)?;
     let scenario = scenario.as_ref();
     let MergedShards { mut summary, first, elapsed, jobs } =
         merge_shards(scenario, &sweep, files.values())?;

@@ -28,6 +28,19 @@ pub(super) fn selected(
     Ok(RegressionSweep::new(catalogue, (&source, &*scenario), settings)?.variation(number)?.source)
 }
 
+/// Prepares a scenario for a sweep. `will_run` says whether its variations follow that sweep.
+pub(super) fn prepare(
+    catalogue: &Catalogue,
+    source: &ScenarioSource,
+    will_run: bool,
+) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    let mut scenario = catalogue.prepare(source)?;
+    if will_run {
+        scenario.rely_on_variations();
+    }
+    Ok(scenario)
+}
+
 /// Runs the variations of a scenario whose own seeds have not failed, and returns the first that fails. If none does,
 /// adds their result to the verdict.
 pub(super) fn first_failing(

@@ -240,6 +240,27 @@ fn a_restart_does_not_hide_a_command_that_had_hung() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn every_interrupted_start_is_examined() {
+    let overrides = [
+        "faults=[{ crash: n0, at: 10s, until: 11s }, { crash: n0, at: 19s, until: 20s }]",
+        "config.done=finished",
+        "run.for=25s",
+    ];
+    for (first, second, verdict) in [
+        ("sleep 12", "sleep 12", "passed"),
+        ("sleep 12", POLL, "inconclusive"),
+        (POLL, "sleep 12", "inconclusive"),
+    ] {
+        let script = format!(
+            "echo x >>n; sync; case $(wc -l <n) in 1) {first};; 2) {second};; esac; echo finished"
+        );
+        let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
+        expect(PROGRAM, &script, &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
     let overrides = ["faults=[{ crash: n0, at: 1s, until: 1500ms }]", "config.done=finished"];
     for (first, forbid, verdict) in [
@@ -299,8 +320,34 @@ fn neither_a_schedule_nor_a_stopped_clock_excuses_a_hang() {
     expect(PROGRAM, "echo up; sync; sleep 5", &schedule, "passed", "");
     expect(PROGRAM, &format!("echo up; sync; {POLL}"), &schedule, "inconclusive", "may have hung");
     expect(PROGRAM, "sleep 5", &schedule, "inconclusive", "logged no line");
+    expect(PROGRAM, "sync; sleep 5", &schedule, "inconclusive", "logged no line");
+    let sdk =
+        [schedule[0], schedule[1], "config.antithesis=true", "config.optional_assertions=[m]"];
+    let declare = ASSERT.replace(r#"\"hit\":true"#, r#"\"hit\":false"#);
+    expect(PROGRAM, &format!("{ASSERT}; sync; sleep 5"), &sdk, "passed", "");
+    expect(PROGRAM, &format!("{declare}; sync; sleep 5"), &sdk, "inconclusive", "no assertion");
     let stop = ["faults=[{ clock_stops: n0, at: 1s }]"];
     expect(PROGRAM, "echo up; sleep 5", &stop, "inconclusive", "its clock is still stopped");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_scripted_action_excuses_neither_a_hang_nor_idleness() {
+    let action = "config.actions={ go: { run: 'true' } }";
+    let on_node =
+        [action, "script=[{ at: 1s, through: n0, do: go }]", "schedule=[{ sync: n0#1, is: 1ms }]"];
+    let by_client = [action, "script=[{ at: 1s, by: c1, do: go }]", "clients={ count: 1 }"];
+    for settings in [&on_node, &by_client] {
+        expect(PROGRAM, "echo up; sync; sleep 5", settings, "passed", "");
+        expect(
+            PROGRAM,
+            &format!("echo up; sync; {POLL}"),
+            settings,
+            "inconclusive",
+            "may have hung",
+        );
+        expect(PROGRAM, "sync; sleep 5", settings, "inconclusive", "logged no line");
+    }
 }
 
 #[test]

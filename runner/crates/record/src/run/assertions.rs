@@ -20,8 +20,7 @@ pub(super) fn add(
     if !assertions.are_expected && assertions.states.is_empty() {
         return;
     }
-    let may_be_idle = runs.is_exempt_from_evidence() || runs.excuses_idleness(report, work);
-    if let Some(why) = why_unchecked(&assertions, may_be_idle, runs)
+    if let Some(why) = why_unchecked(&assertions, work, runs)
         && let Some((_, result @ PropertyResult::Held)) =
             report.results.iter_mut().find(|(property, _)| *property == ASSERTIONS)
     {
@@ -32,7 +31,7 @@ pub(super) fn add(
 
 fn why_unchecked(
     assertions: &RunAssertions,
-    may_be_idle: bool,
+    work: &RunWork,
     runs: &RunnableScenario,
 ) -> Option<&'static str> {
     if !assertions.are_expected
@@ -46,6 +45,5 @@ fn why_unchecked(
             "no SDK reported anything; check that the program was built with one, or remove `config.antithesis`",
         );
     }
-    // A shrunk case may end before the first assertion.
-    (!may_be_idle).then_some("no assertion of an SDK was reached and true")
+    runs.needs_true_assertion(work).then_some("no assertion of an SDK was reached and true")
 }

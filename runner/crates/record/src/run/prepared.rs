@@ -78,6 +78,9 @@ pub trait PreparedScenario: Send + Sync {
     fn regression(&self) -> Option<&RegressionSettings> {
         None
     }
+    /// Lets the variations of a crash test provide its evidence. The caller must run them before it reports a pass.
+    #[doc(hidden)]
+    fn rely_on_variations(&mut self) {}
     /// The fault model of the written cluster.
     #[doc(hidden)]
     fn configured_fault_model(&self) -> FaultModel {

@@ -10,7 +10,7 @@ const CHECK_WITHOUT_INPUT: &str = "the `check` reads the workload's output, but 
                                    crash; let the crash come later, or make the workload flush its standard output";
 
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
-    if runs.excuses_idleness(report, work) || report.violated().is_some() {
+    if runs.excuses_idleness(work) || report.violated().is_some() {
         return;
     }
     let why =

@@ -14,6 +14,7 @@ use sim_text::outputs;
 
 use super::session::{FailingSeed, TestResult, TestSession, require_pass, title};
 use super::{TestError, TestErrorKind, orphans};
+use crate::commands::variations;
 
 /// The number of further seeds for a file without a `regression` section.
 const SEEDS_OF_OLDER_FILES: u32 = 200;
@@ -46,7 +47,7 @@ impl TestSession<'_> {
         let source =
             catalogue.read(path)?.with_overrides(&[format!("protocol={}", self.test.protocol)])?;
         let source = ScenarioSource { overrides: Vec::new(), ..source };
-        let scenario = catalogue.prepare(&source)?;
+        let scenario = variations::prepare(catalogue, &source, true)?;
         match self.sweep(&*scenario, scenario.seeds(), TimeBudget::new(None))? {
             TestResult::Violated(failure) => {
                 Err(self.diagnose_regression(&source, &*scenario, failure))

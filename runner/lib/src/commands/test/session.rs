@@ -17,7 +17,7 @@ use super::alerts::Alerts;
 use super::location::TestLocation;
 use super::variables::TestVariables;
 use super::{Test, TestError, TestErrorKind, notes};
-use crate::commands::cells;
+use crate::commands::{cells, variations};
 
 /// The number of seeds that run twice, in addition to a failing one. One run may happen not to depend on a hash map.
 const REPEATED_SEEDS: u64 = 3;
@@ -44,7 +44,7 @@ pub(super) struct FailingSeed {
 
 impl TestSession<'_> {
     pub(super) fn run(&self) -> Result<(), TestError> {
-        let scenarios = self.scenarios()?;
+        let scenarios = self.scenarios(self.variables.seed.is_none())?;
         let regressions = self.saved_regressions()?;
         if self.variables.seed.is_none() {
             self.run_regressions(&regressions)?;
@@ -85,7 +85,7 @@ impl TestSession<'_> {
     /// Returns the property that the first failing seed violates.
     pub(super) fn first_violation(&self) -> Result<Option<&'static str>, TestError> {
         self.alerts.expect_violation();
-        for (source, scenario) in self.scenarios()? {
+        for (source, scenario) in self.scenarios(false)? {
             match self.sweep_own_seeds(&source, &*scenario, TimeBudget::new(None))? {
                 TestResult::Violated(failure) => return Ok(Some(failure.property)),
                 TestResult::Finished { verdict, .. } => require_pass(&source, &verdict)?,
@@ -95,11 +95,14 @@ impl TestSession<'_> {
     }
 
     /// Prepares the test's scenario, or each configuration of its `matrix`.
-    fn scenarios(&self) -> Result<Vec<Configuration>, TestError> {
+    fn scenarios(&self, runs_variations: bool) -> Result<Vec<Configuration>, TestError> {
         if self.test.seeds == Some(0) {
             return Err(TestError::new(TestErrorKind::InvalidInput, "`seeds` must be at least 1"));
         }
-        let prepare = |source| Ok(self.test.catalogue.prepare(&source).map(|it| (source, it))?);
+        let prepare = |source| {
+            let scenario = variations::prepare(&self.test.catalogue, &source, runs_variations)?;
+            Ok((source, scenario))
+        };
         cells(self.test.source()?)?.into_iter().map(prepare).collect()
     }
 

@@ -5,7 +5,6 @@ use sim_core::engine::PropertyKind;
 use sim_probe::work::RunWork;
 
 use super::RunnableScenario;
-use crate::run::report::RunReport;
 use crate::verdict::evidence::{EvidenceRule, MessageRule};
 
 impl RunnableScenario {
@@ -19,17 +18,20 @@ impl RunnableScenario {
             || !self.outline().schedule.is_empty()
     }
 
-    /// Whether the programs of a run need not have done any work.
+    /// Whether programs that check themselves need not have done any work in a run.
     ///
-    /// A pinned decision, such as a crash, may come before their first result, but a schedule that had no effect excuses
-    /// nothing. A correction can also delay that result beyond the fixed crash of a shrunk crash test, whose variations
-    /// therefore provide the evidence.
-    pub(crate) fn excuses_idleness(&self, report: &RunReport, work: &RunWork) -> bool {
-        let has_variations = self.scenario.regression.as_ref().is_some_and(|it| it.variations > 0);
-        self.scenario.is_evidence_optional
-            || !self.scenario.asks.is_empty()
-            || report.taken.contains(&true)
-            || work.has_crash_test && has_variations
+    /// A correction can delay a crash test's first result beyond the fixed crash of its regression. The variations then
+    /// have to provide the evidence.
+    pub(crate) const fn excuses_idleness(&self, work: &RunWork) -> bool {
+        self.scenario.is_evidence_optional || work.has_crash_test && self.relies_on_variations
+    }
+
+    /// Whether a run must reach an assertion of an SDK. A shrunk case may end before the first one, unless its ending
+    /// waits for the programs.
+    pub(crate) fn needs_true_assertion(&self, work: &RunWork) -> bool {
+        let awaits_programs =
+            self.scenario.ending.has_programs_without_requests && self.scenario.has_ending();
+        !self.excuses_idleness(work) && (awaits_programs || !self.is_exempt_from_evidence())
     }
 
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.

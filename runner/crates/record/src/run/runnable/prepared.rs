@@ -105,6 +105,10 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.regression.as_ref()
     }
 
+    fn rely_on_variations(&mut self) {
+        self.relies_on_variations = self.regression().is_some_and(|it| it.variations > 0);
+    }
+
     fn configured_fault_model(&self) -> FaultModel {
         let cluster = self.scenario.configs.cluster(self.outline().world.nodes);
         self.terms.fault_model(&cluster).unwrap_or(self.facts.fault_model)
