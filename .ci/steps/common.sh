@@ -97,6 +97,13 @@ changed_files() {
 # Whether the path of a changed file matches a regular expression.
 has_changed() { grep -qE "$1" <<<"$(changed_files)"; }
 
+# Whether a long check runs: always at night, and otherwise if a changed path matches a regular expression.
+is_due() { # what is checked, and the expression
+    if is_nightly || has_changed "$2"; then return 0; fi
+    echo "$1" >>"$scratch/deferred"
+    return 1
+}
+
 # Keeps the lines of standard input that belong to SHARD, which has the form K/N with K from 1 to N.
 shard() {
     if ! [[ ${SHARD:-1/1} =~ ^([1-9][0-9]*)/([1-9][0-9]*)$ ]] || ((BASH_REMATCH[1] > BASH_REMATCH[2])); then
@@ -107,9 +114,10 @@ shard() {
 }
 
 # The protocols for the long checks. The sample has Raft, each protocol whose scenarios changed, and each that depends
-# on a crate that changed, which means all of them after a change to the engine.
+# on a crate that changed, which means all of them after a change to the engine. A change to the layers that compile and
+# run scenarios adds every fourth protocol, because the ledger compares the behaviour of all.
 protocols() {
-    if is_nightly || has_changed '^(sim-core/(checkers/|derive/)?src|protocols/src|runner/crates/(scenario|record)/src)/'; then
+    if is_nightly || has_changed '^(sim-core/(checkers/|derive/)?src|protocols/src)/'; then
         ls protocols/crates
         echo maelstrom
         return
@@ -117,6 +125,7 @@ protocols() {
     local name
     {
         echo raft
+        ! has_changed '^runner/crates/(scenario|record)/src/' || printf '%s\n' protocols/crates/* | sed -n 's|.*/||; p; n; n; n'
         ! has_changed '^runner/crates/programs/' || echo maelstrom
         for name in $(changed_files | sed -n 's|^scenarios/\([^/]*\)/.*\.yaml$|\1|p' | sort -u); do
             [ ! -d "scenarios/$name" ] || echo "$name"

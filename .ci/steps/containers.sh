@@ -58,6 +58,7 @@ check_compose() {
 }
 
 step_containers() {
+    is_due "the starter compose" '^runner/(crates/(compose|images)|servers/compose)/' || return 0
     needs_release_build
     runs_linux_programs || { skip "containers: this machine cannot run Linux programs"; return; }
     with_server compose umoci skopeo busybox redis-server python3-redis

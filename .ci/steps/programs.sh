@@ -76,6 +76,7 @@ check_examples() { # the `sim` binary, and the runtime
 }
 
 step_programs() {
+    is_due "the WASI programs in Go and C" '^runner/(crates/programs/(examples|src/wasi)|tests/sabotage/store)' || return 0
     needs_release_build
     build_examples
     check_examples "$sim" interpreter

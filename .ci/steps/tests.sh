@@ -35,6 +35,7 @@ has_chromium() {
 }
 
 step_browser() {
+    is_due "the HTML views in a browser" '^runner/(crates/view|tests/browser)/' || return 0
     has_chromium || { skip "the HTML timeline: Chromium cannot be installed"; return; }
     with_oldest_rust cargo test --workspace --test browser -- --ignored --skip site:: --test-threads 2
 }
@@ -72,6 +73,7 @@ step_diagnosis() {
 step_manual() {
     needs_release_build
     SIM=$sim with_oldest_rust cargo test --workspace --test manual -- --ignored --skip tutorial::
+    is_due "the controls of the worked examples" '^(docs/course/|scenarios/|runner/tests/scenarios/controls)' || return 0
     SIM=$sim with_oldest_rust cargo test --workspace --test scenarios controls:: -- --ignored
 }
 

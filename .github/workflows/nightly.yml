@@ -37,6 +37,8 @@ jobs:
           - { step: loader }
           - { step: starters }
           - { step: sabotage }
+          - { step: browser }
+          - { step: manual }
           - { step: instructions }
           - { step: peers }
           - { step: tokio }
