@@ -97,6 +97,8 @@ run: { for: 9s, seeds: 0..1 }
 expect: { always: [stays_up] }
 ";
 
+const FEW_VARIATIONS: &str = "--set=regression.variations=20";
+
 fn sandbox(scenario: &str) -> Sandbox {
     let sandbox = Sandbox::new();
     sandbox.write("a.yaml", scenario);
@@ -509,7 +511,9 @@ expect: { always: [assertions, stays_up] }
     let files = format!("--set=config.files={}", serde_json::json!({ "/etc/test.sh": script }));
     sandbox.sim(&["shrink", "a.yaml", &files, "--out=small.yaml", "--budget=10min"]).assert_code(0);
     sandbox.sim(&["run", "small.yaml", "--set=config.env.DELAY=1.5"]).assert_code(1);
-    sandbox.sim(&["run", "small.yaml", "--set=config.env.WORD=right"]).assert_code(0);
+    sandbox
+        .sim(&["run", "small.yaml", "--set=config.env.WORD=right", FEW_VARIATIONS])
+        .assert_code(0);
 }
 
 #[test]
@@ -533,7 +537,49 @@ expect: { always: [assertions, stays_up] }
         sandbox.write("a.yaml", &scenario.replace("TIME", time));
         sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
         sandbox.sim(&["run", "small.yaml"]).assert_code(1);
-        sandbox.sim(&["run", "small.yaml", "--set=config.env.WORD=right"]).assert_code(0);
+        sandbox
+            .sim(&["run", "small.yaml", "--set=config.env.WORD=right", FEW_VARIATIONS])
+            .assert_code(0);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_regression_must_reach_the_assertion_that_failed_under_ptrace() {
+    let sandbox = Sandbox::new();
+    let scenario = r#"
+protocol: linux
+nodes: [n0]
+config:
+  command: sh /etc/test.sh
+  antithesis: true
+  done: finished
+  env: { BALANCED: 'false' }
+  files:
+    /etc/test.sh: |
+      always() {
+        echo '{"antithesis_assert":{"must_hit":true,"assert_type":"always","hit":true,"message":"'$1'","condition":'$2'}}'
+      } >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl
+      always started true
+      [ $BALANCED = skipped ] || always balanced $BALANCED
+      echo finished
+run: { for: 2s, seeds: 0..1 }
+expect: { always: [assertions] }
+"#;
+    sandbox.write("a.yaml", scenario);
+    sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
+    for variations in [0, 2].map(|count| format!("--set=regression.variations={count}")) {
+        let run = |value| {
+            sandbox.sim(&[
+                "run",
+                "small.yaml",
+                &variations,
+                &format!("--set=config.env.BALANCED={value}"),
+            ])
+        };
+        run("true").assert_code(0);
+        let report = run("skipped").assert_code(3).words();
+        assert!(report.contains("no run reached the assertion \"balanced\""), "{report}");
     }
 }
 
@@ -551,5 +597,5 @@ expect: { always: [assertions, stays_up] }
     sandbox.write("a.yaml", scenario);
     sandbox.sim(&["shrink", "a.yaml", "--out=small.yaml", "--budget=10min"]).assert_code(0);
     sandbox.sim(&["run", "small.yaml"]).assert_code(1);
-    sandbox.sim(&["run", "small.yaml", "--set=config.env.HANG=0"]).assert_code(0);
+    sandbox.sim(&["run", "small.yaml", "--set=config.env.HANG=0", FEW_VARIATIONS]).assert_code(0);
 }

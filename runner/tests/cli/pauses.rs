@@ -110,7 +110,28 @@ fn a_shrunk_race_does_not_pass_a_correction_whose_child_crashes_under_ptrace() {
 #[ignore = "needs ptrace and cc"]
 fn a_failure_that_needs_no_pause_keeps_none_under_ptrace() {
     let small = shrink(&sandbox(&RACE.replace("[lost]", "[done]")));
-    assert!(!small.contains("pause"), "{small}");
+    let (exact, variations) = small.split_once("regression:").unwrap();
+    assert!(!exact.contains("pause"), "{small}");
+    assert!(variations.contains("variations: 200"), "{small}");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_regression_without_a_pause_still_finds_a_narrower_race_under_ptrace() {
+    let on_node = RACE.replace(", pauses: memory", "");
+    let on_node = on_node.replace("[n0]", "[{ name: n0, config: { pauses: memory } }]");
+    for scenario in [RACE, &on_node] {
+        let sandbox = sandbox(scenario);
+        let wide =
+            include_str!("lost_update.c").replace("counter = seen", "usleep(1), counter = seen");
+        sandbox.write("wide.c", &wide);
+        sandbox.shell("cc -O1 -pthread wide.c -o program").assert_code(0);
+        assert!(!shrink(&sandbox).contains("pause_only"));
+        sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);
+        let report = sandbox.sim(&["run", "small.yaml", "--seed=0"]).assert_code(0).words();
+        assert!(report.contains("--seed skips 200 variations"), "{report}");
+        sandbox.sim(&["run", "small.yaml"]).assert_code(1);
+    }
 }
 
 #[test]

@@ -38,6 +38,8 @@ pub struct RegressionSettings {
     pub longest: BTreeMap<String, Duration>,
     /// Overrides that restore the random ranges which the schedule replaced.
     pub unpinned: Vec<String>,
+    /// The message of the `always` assertion that failed. The scenario or one of its variations must reach it.
+    pub assertion: Option<String>,
     /// Whether shrinking ran out of budget.
     pub stopped_early: bool,
     /// The variation to run in place of the scenario.
@@ -68,6 +70,7 @@ impl RegressionSettings {
             let is_empty = value.items().is_empty() && value.entries().is_empty();
             section.set(key, (!is_empty).then_some(value));
         }
+        section.set("assertion", self.assertion.as_deref().map(scalar));
         section.set("stopped_early", self.stopped_early.then(|| scalar("true")));
         section.set("only", self.only.map(|number| scalar(number.to_string())));
         section

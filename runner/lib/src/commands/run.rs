@@ -154,6 +154,8 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
         {
             return report_variation(task, failing);
         }
+    } else {
+        variations::note_skipped(scenario, &mut conclusion.verdict);
     }
     reports.add(save_results(task, &sweep, &conclusion, elapsed)?)
 }

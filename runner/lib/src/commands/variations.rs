@@ -77,6 +77,17 @@ pub(super) fn first_failing(
     Ok(None)
 }
 
+/// Says in the verdict that the scenario's variations have not run.
+pub(super) fn note_skipped(scenario: &dyn PreparedScenario, verdict: &mut Verdict) {
+    let count = scenario.regression().map(|it| it.variations).filter(|count| *count > 0);
+    verdict.add_remarks(count.map(|count| {
+        Variations.with_text(format!(
+            "--seed skips {} of this regression",
+            many(count.into(), "variation")
+        ))
+    }));
+}
+
 /// Returns the lines with which `sim shrink` describes the variations.
 pub(super) fn plan_report(plan: &RegressionPlan) -> Vec<String> {
     let mut text = format!("also runs {}", many(plan.variations().into(), "variation"));

@@ -11,6 +11,7 @@ use crate::run::ending::EndingReport;
 use crate::run::offenders::Offender;
 use crate::run::outcome::OperationStats;
 use crate::run::signature::FailureGroupKey;
+use crate::verdict::assertions::AssertionTally;
 use crate::verdict::evidence::SweepEvidence;
 
 /// The results, counters and measurements of one run.
@@ -73,6 +74,12 @@ impl RunReport {
             PropertyResult::Violated(evidence) => Some((*property, evidence)),
             _ => None,
         })
+    }
+
+    /// The assertions that the run's programs reported.
+    #[doc(hidden)]
+    pub fn assertions(&self) -> impl Iterator<Item = &AssertionTally> {
+        self.evidence.assertions.iter()
     }
 
     /// The requests that show the violation, if there is one.

@@ -42,6 +42,7 @@ pub(super) fn regression(
     }
     let unpinned = section(&spec.unpinned).into_iter().flat_map(|overrides| &overrides.0);
     settings.unpinned = unpinned.filter_map(|it| it.value.clone()).collect();
+    settings.assertion = section(&spec.assertion).cloned();
     settings.stopped_early = given(&spec.stopped_early).unwrap_or(false);
     settings.only = given(&spec.only);
     Some(settings)

@@ -16,7 +16,7 @@ use sim_yaml::{Node, list, map, scalar};
 
 use super::Counterexample;
 use super::batches::BatchSearch;
-use super::draft::{CandidateScenario, path};
+use super::draft::{CandidateScenario, node_as_map, path};
 use super::oracle::{CandidateTester, SeedPolicy};
 use super::search::Shrinker;
 
@@ -85,6 +85,27 @@ pub(super) fn switched_off(draft: &CandidateScenario) -> CandidateScenario {
     paths.fold(draft.clone(), |draft, path| draft.with_at(&path, None))
 }
 
+/// Returns the overrides that give `shrunk` the pauses of `original` again, if it has lost them.
+pub(super) fn removed_modes(
+    original: &CandidateScenario,
+    shrunk: &CandidateScenario,
+) -> Vec<String> {
+    let mode_of = |section: &Node| section.get(MODE)?.text().map(String::from);
+    let of_cluster =
+        original.get("config").and_then(mode_of).map(|mode| format!("config.{MODE}={mode}"));
+    let of_nodes =
+        original.list("nodes").iter().zip(original.nodes()).filter_map(|(node, name)| {
+            let mode = node.get("config").and_then(mode_of)?;
+            let index = shrunk.nodes().iter().position(|it| *it == name)?;
+            Some(format!("nodes.{index}.config.{MODE}={mode}"))
+        });
+    let is_on = |path: &Vec<_>| original.at(path).and_then(Node::text) != Some("false");
+    if !shrunk.config_paths(MODE).is_empty() || !original.config_paths(MODE).iter().any(is_on) {
+        return Vec::new();
+    }
+    of_cluster.into_iter().chain(of_nodes).collect()
+}
+
 /// Like [`switched_off`], for the text of a standalone scenario. Returns `None` if that does not mention pauses.
 pub(crate) fn without_pauses(text: &str, seed: u64) -> Option<String> {
     let draft = CandidateScenario::new(text, seed);
@@ -113,8 +134,7 @@ fn with_only(draft: &CandidateScenario, pauses: &[NodePause]) -> CandidateScenar
         let own = pauses.iter().filter(|it| it.node == name).map(NodePause::entry);
         let mut config = node.get("config").cloned().unwrap_or_else(|| map([]));
         config.set(LIST, Some(list(own.collect())));
-        let mut node =
-            if node.text().is_some() { map([("name", node.clone())]) } else { node.clone() };
+        let mut node = node_as_map(node);
         node.set("config", Some(config));
         node
     });

@@ -2,7 +2,8 @@
 //!
 //! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
 //! to show that the system works, except in a crash test, where any variation can. Like any other run, however, a
-//! variation prevents a pass if it is stuck, loses data or cannot be simulated.
+//! variation prevents a pass if it is stuck, loses data or cannot be simulated. If an assertion of an SDK had failed, some run
+//! must also reach that assertion.
 
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
@@ -27,7 +28,9 @@ pub struct RegressionSweep<'a> {
     source: &'a ScenarioSource,
     variations: Variations,
     numbers: Range<u32>,
+    /// Whether the scenario is a crash test that relies on its variations.
     needs_evidence: bool,
+    assertion: Option<String>,
 }
 
 /// A variation as a scenario of its own.
@@ -71,7 +74,8 @@ impl<'a> RegressionSweep<'a> {
         catalogue.prepare(&ScenarioSource::new(name, variations.unpinned.text()))?;
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
         let needs_evidence = settings.variations > 0 && !draft.config_paths("workload").is_empty();
-        Ok(Self { catalogue, source, variations, numbers, needs_evidence })
+        let assertion = settings.assertion.clone();
+        Ok(Self { catalogue, source, variations, numbers, needs_evidence, assertion })
     }
 
     /// Returns the variation with this number.
@@ -104,29 +108,56 @@ impl<'a> RegressionSweep<'a> {
         let deadline = Deadline::new(budget.left().unwrap_or(Duration::MAX), stop);
         let (mut undecided, mut why_unchecked, mut has_evidence) =
             (None, None, !self.needs_evidence);
+        let mut has_reached_assertion = false;
         for first in self.numbers.clone().step_by(BATCH) {
             let numbers: Vec<u32> = (first..self.numbers.end).take(BATCH).collect();
             let task = |index: usize| deadline.run(|| self.outcome(numbers[index]));
-            let is_enough = |it: &Result<_, _>| matches!(it, Ok(Outcome::Violated) | Err(_));
+            let is_enough = |it: &Result<_, _>| matches!(it, Ok((Outcome::Violated, _)) | Err(_));
             let results = in_parallel(jobs, numbers.len(), || task, is_enough);
             for (&number, result) in numbers.iter().zip(results) {
-                match result.transpose()? {
-                    Some(Outcome::Passed) => has_evidence = true,
-                    Some(Outcome::Unchecked(why)) => why_unchecked = why_unchecked.or(Some(why)),
-                    Some(Outcome::Undecided(why)) => undecided = undecided.or(Some(why)),
-                    Some(Outcome::Violated) => {
+                let Some((outcome, has_reached)) = result.transpose()? else {
+                    return Ok(RegressionResult::Stopped(number - self.numbers.start));
+                };
+                has_reached_assertion |= has_reached;
+                match outcome {
+                    Outcome::Passed => has_evidence = true,
+                    Outcome::Unchecked(why) => why_unchecked = why_unchecked.or(Some(why)),
+                    Outcome::Undecided(why) => undecided = undecided.or(Some(why)),
+                    Outcome::Violated => {
                         return self.variation(number).map(RegressionResult::Violated);
                     }
-                    None => return Ok(RegressionResult::Stopped(number - self.numbers.start)),
                 }
             }
         }
-        let undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence));
+        let mut undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence));
+        if undecided.is_none() && !has_reached_assertion {
+            undecided = self.unreached_assertion()?;
+        }
         let count = self.numbers.end - self.numbers.start;
         Ok(undecided.map_or(RegressionResult::Held(count), RegressionResult::Undecided))
     }
 
-    fn outcome(&self, number: u32) -> Result<Outcome, ScenarioErrors> {
+    /// Given that no variation has reached the required assertion, returns why that prevents a pass.
+    fn unreached_assertion(&self) -> Result<Option<String>, ScenarioErrors> {
+        let Some(message) = &self.assertion else { return Ok(None) };
+        let scenario = self.catalogue.prepare(self.source)?;
+        let report = scenario.worker().report(scenario.seeds().end - 1);
+        Ok((!self.reaches_assertion(&report)).then(|| {
+            format!(
+                "no run reached the assertion {message:?}, for which this scenario was shrunk; if that is intended, \
+                 change or remove `regression.assertion`"
+            )
+        }))
+    }
+
+    fn reaches_assertion(&self, report: &RunReport) -> bool {
+        report
+            .assertions()
+            .any(|it| Some(&it.message) == self.assertion.as_ref() && it.held + it.violated > 0)
+    }
+
+    /// Runs a variation. Also returns whether it has reached the required assertion.
+    fn outcome(&self, number: u32) -> Result<(Outcome, bool), ScenarioErrors> {
         let draft = self.variations.draw(number);
         // Parsing the text would take longer than most of these runs.
         let scenario = match draft.prepare(self.catalogue) {
@@ -134,7 +165,7 @@ impl<'a> RegressionSweep<'a> {
             None => self.variation(number)?.scenario,
         };
         let report = scenario.worker().report(draft.seed);
-        Ok(match (report.violated(), obstacle(&report)) {
+        let outcome = match (report.violated(), obstacle(&report)) {
             (Some((name, _)), _) if !scenario.expectations().violated.contains(&name) => {
                 Outcome::Violated
             }
@@ -152,7 +183,8 @@ impl<'a> RegressionSweep<'a> {
                 }
                 _ => Outcome::Passed,
             },
-        })
+        };
+        Ok((outcome, self.reaches_assertion(&report)))
     }
 }
 

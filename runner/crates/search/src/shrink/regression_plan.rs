@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use sim_core::check::builtin;
 use sim_core::{Duration, Time};
+use sim_probe::assertions::AssertionKind;
 use sim_record::run::report::RunReport;
 use sim_scenario::FaultTypeDefinition;
 use sim_scenario::regression::VariedPart::{LongerGaps, Schedule, ShorterGaps};
@@ -33,13 +34,12 @@ const MAX_EVENTS: u64 = 500_000;
 const MAX_PROGRAM_VARIATIONS: u64 = 20;
 /// A run of a real server takes seconds, so nothing is measured.
 const SERVER_VARIATIONS: u32 = 2;
-/// After a rebuild, only the variations can find a race again, and few seeds pause in the right place.
+/// After a rebuild, only the variations can find a race again, and few seeds switch threads in the right place. Any failure of
+/// a program that does its own work may be such a race.
 const RACE_VARIATIONS: u32 = 200;
 /// The variations of a crash test with a server, and of a much cheaper one without.
 const SERVER_CRASH_VARIATIONS: u32 = 10;
 const CRASH_VARIATIONS: u32 = 100;
-/// The variations that move the faults of a program that does its own work.
-const TIMED_VARIATIONS: u32 = 20;
 
 /// The `regression` section of a shrunk scenario, and the measurement on which it is based.
 #[derive(Clone)]
@@ -71,8 +71,9 @@ pub(super) fn plan(
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
         let earlier = search.earlier_regression.clone();
-        let settings =
+        let mut settings =
             earlier.unwrap_or_else(|| unmeasured_settings(search, options, original, draft));
+        settings.assertion = violated_assertion(&found.outcome);
         return Some(RegressionPlan { settings, sampled: 0, failing: 0 });
     }
     let scenario = search.oracle.load(draft)?;
@@ -87,6 +88,9 @@ pub(super) fn plan(
     });
     settings.longest.retain(|name, _| durations(draft).any(|(kind, _)| kind == name));
     settings.unpinned.extend(replaced_ranges(original, draft));
+    if scenario.runs_natively() {
+        settings.unpinned.extend(pauses::removed_modes(original, draft));
+    }
     loop {
         if !settings.vary.contains(&LongerGaps) {
             settings.longest.clear();
@@ -136,19 +140,31 @@ fn unmeasured_settings(
             .into_iter()
             .filter_map(restored)
             .collect();
-        settings.variations =
-            if has_config("command") { SERVER_CRASH_VARIATIONS } else { CRASH_VARIATIONS };
     } else if is_timed {
         // Without a line to wait for, the ending would not make up for a shorter run.
         let may_be_shorter = ["done", "progress", "workload"].into_iter().any(has_config);
         settings.vary = fair_changes(search, draft);
         settings.vary.retain(|part| *part == LongerGaps || *part == ShorterGaps && may_be_shorter);
-        settings.variations = TIMED_VARIATIONS;
     }
-    if pauses::count(draft) > 0 {
+    if pauses::count(draft) > 0 || servers::has_own_workload(draft) && !has_config("workload") {
         settings.variations = RACE_VARIATIONS;
+    } else if has_config("workload") {
+        settings.variations =
+            if has_config("command") { SERVER_CRASH_VARIATIONS } else { CRASH_VARIATIONS };
     }
+    // A correction may remove the system call at which the threads switched, and still have the race.
+    let removed_pauses = pauses::removed_modes(original, draft);
+    if !removed_pauses.is_empty() && !settings.vary.contains(&Schedule) {
+        settings.vary.push(Schedule);
+    }
+    settings.unpinned.extend(removed_pauses);
     settings
+}
+
+/// Returns the message of the assertion that has failed, if a correct program has to reach it.
+fn violated_assertion(failure: &RunReport) -> Option<String> {
+    let mut violated = failure.assertions().filter(|it| it.violated > 0);
+    violated.find(|it| it.kind == AssertionKind::Always).map(|it| it.message.clone())
 }
 
 /// Returns the changes that ask no more of a system than the original run did, starting with the mildest.

@@ -14,7 +14,7 @@ use sim_scenario::regression::{DELAY, RegressionSettings, VariedPart};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_yaml::{Node, scalar};
 
-use super::draft::{CandidateScenario, kind, length, path};
+use super::draft::{CandidateScenario, kind, length, node_as_map, path};
 use super::outages::time;
 use super::times::{instants, moved};
 use super::{pauses, servers};
@@ -47,7 +47,13 @@ impl Variations {
         schedule.retain(|pin| {
             ["crash", "drop", "copy", "left"].iter().any(|key| pin.get(key).is_some())
         });
-        let text = exact.with_list("schedule", schedule).text();
+        let mut unpinned = exact.with_list("schedule", schedule);
+        // An override cannot add a key to a node that is only a name.
+        if settings.unpinned.iter().any(|it| it.starts_with("nodes.")) {
+            let nodes = unpinned.list("nodes").iter().map(node_as_map).collect();
+            unpinned = unpinned.with_list("nodes", nodes);
+        }
+        let text = unpinned.text();
         let source = ScenarioSource::new("regression.unpinned", text)
             .with_overrides_for(draft.renames, &settings.unpinned)?;
         let unpinned =
