@@ -34,6 +34,18 @@ impl Guest {
         self.awaited_futexes(job).any(|futex| self.is_end_of_thread(job, futex))
     }
 
+    /// Returns whether a signal from outside could wake a thread of a job that waits on a futex, because its process has a
+    /// handler that may post a semaphore.
+    #[must_use]
+    pub fn may_be_woken_by_signal(&self, job: JobId) -> bool {
+        self.threads_of(job).any(|thread| {
+            matches!(thread.call.wait, Some(WaitCondition::Futex { .. }))
+                && self
+                    .find_process(thread.pid)
+                    .is_some_and(|it| it.signals.handles_external_signal())
+        })
+    }
+
     /// Returns whether a job has chosen to do nothing more: each thread is in `pause`, or sleeps beyond `horizon`, and
     /// no process has a handler for a signal that could give it more work.
     #[must_use]

@@ -41,12 +41,15 @@ pub(crate) fn install(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Re
 }
 
 impl Guest {
-    /// Handles an SDK that would not find its library, and so would discard its assertions.
+    /// Handles a program that would not find the library or the output file, and so would lose its assertions.
     pub(crate) fn note_sdk_lookup(&mut self, path: &str) -> SyscallResult<()> {
-        if path.strip_prefix('/') == Some(LIBRARY)
-            && self.options.sdk_channel.is_none()
-            && self.options.revision.has(Rule::SdkLibrary)
-        {
+        if self.options.sdk_channel.is_some() || !self.options.revision.has(Rule::SdkLibrary) {
+            return Ok(());
+        }
+        // This is what a shell makes of `$ANTITHESIS_OUTPUT_DIR/sdk.jsonl` if the variable is not set.
+        if path == "/sdk.jsonl" {
+            self.notices.push(Notice::MissingSdkLibrary);
+        } else if path.strip_prefix('/') == Some(LIBRARY) {
             self.options.sdk_channel = self.options.sdk_channel_on_demand;
             match self.options.sdk_channel {
                 Some(_) => install(self.machine.fs(), &self.options)?,

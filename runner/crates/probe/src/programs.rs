@@ -4,7 +4,7 @@ mod silences;
 
 use std::collections::BTreeMap;
 
-use sim_core::{Duration, NodeId};
+use sim_core::{Duration, NodeId, Time};
 
 pub use self::silences::Silences;
 
@@ -58,6 +58,8 @@ pub struct Program {
     pub has_sent: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,
+    /// When it last started.
+    pub started: Time,
     /// The number of steps that the machine has taken, across restarts.
     pub steps: u64,
     /// The number of the latest step in which the program showed progress, or 0.
@@ -83,6 +85,7 @@ impl Programs {
             has_timer: false,
             has_sent: false,
             log: String::new(),
+            started: Time::ZERO,
             steps: 0,
             last_progress: 0,
             silences: Silences::default(),

@@ -46,7 +46,7 @@ pub struct EndingSettings {
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
-    /// model's recovery time, plus the start-up time. For a program with a `done` line, it also includes the length of
+    /// model's recovery time, plus the start-up time. For a program with a `done` or `progress` line, it also includes the length of
     /// the run. A compiled scenario always has a value.
     pub limit: Option<Duration>,
     /// The start-up time, if the scenario or its fault model has one.

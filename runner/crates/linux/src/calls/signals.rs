@@ -28,19 +28,16 @@ const IGNORED_BY_DEFAULT: u64 =
     bit(libc::SIGCHLD) | bit(libc::SIGCONT) | bit(libc::SIGURG) | bit(libc::SIGWINCH);
 const STOPPING: u64 = bit(SIGSTOP) | bit(libc::SIGTSTP) | bit(libc::SIGTTIN) | bit(libc::SIGTTOU);
 pub(super) const FIRST_REAL_TIME: i32 = 32;
-/// The signals for which runtimes install handlers on their own: faults, requests to terminate, and the first two real-time
-/// signals, which glibc reserves (see nptl(7)).
-const ROUTINELY_HANDLED: u64 = bit(SIGSEGV)
+/// The signals that a process causes itself: faults, and the first two real-time signals, which glibc reserves (see nptl(7)).
+const INTERNAL: u64 = bit(SIGSEGV)
     | bit(libc::SIGBUS)
     | bit(libc::SIGFPE)
     | bit(libc::SIGILL)
     | bit(libc::SIGABRT)
     | bit(libc::SIGPIPE)
-    | bit(libc::SIGINT)
-    | bit(libc::SIGTERM)
-    | bit(libc::SIGQUIT)
     | bit(FIRST_REAL_TIME)
     | bit(FIRST_REAL_TIME + 1);
+const REQUESTS_TO_TERMINATE: u64 = bit(libc::SIGINT) | bit(libc::SIGTERM) | bit(libc::SIGQUIT);
 
 const DEFAULT: u64 = 0;
 const IGNORE: u64 = 1;
@@ -120,8 +117,17 @@ impl ProcessSignals {
 
     /// Whether the process handles a signal that reports an event, as opposed to a fault or a request to terminate.
     pub(crate) fn awaits_notification(&self) -> bool {
+        self.handles_any_except(INTERNAL | REQUESTS_TO_TERMINATE)
+    }
+
+    /// Whether the process handles a signal that another process may send.
+    pub(crate) fn handles_external_signal(&self) -> bool {
+        self.handles_any_except(INTERNAL)
+    }
+
+    fn handles_any_except(&self, set: u64) -> bool {
         self.actions.iter().any(|(signal, action)| {
-            !matches!(action.handler, DEFAULT | IGNORE) && bit(*signal) & ROUTINELY_HANDLED == 0
+            !matches!(action.handler, DEFAULT | IGNORE) && bit(*signal) & set == 0
         })
     }
 

@@ -93,6 +93,8 @@ fn an_endless_program_must_repeat_its_progress_line() {
     let progress = &["config.progress=^round"];
     expect(PROGRAM, "while true; do echo round; sleep 0.5; done", progress, "passed", "");
     expect(PROGRAM, "while true; do echo round; sleep 600; done", progress, "passed", "");
+    let slow = "while true; do echo round; for n in $(seq 150); do sleep 0.2; done; done";
+    expect(PROGRAM, slow, &[progress[0], "run.for=35s"], "passed", "");
     for rest in [POLL, "exec sleep infinity", "while true; do echo waiting; sleep 1; done"] {
         expect(PROGRAM, &format!("echo round; {rest}"), progress, "failed", "still_works");
     }
@@ -257,6 +259,77 @@ fn every_interrupted_start_is_examined() {
         let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
         expect(PROGRAM, &script, &overrides, verdict, text);
     }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_second_crash_hides_neither_a_hung_check_nor_a_hung_recovery() {
+    let crashes = [
+        "faults=[{ crash: n0, at: 1s, until: 2s }, { crash: n0, at: 9s, until: 10s }]",
+        "run.for=20s",
+    ];
+    for (wait, verdict) in [("sleep 12", "passed"), (POLL, "inconclusive")] {
+        let once = format!("[ -e again ] || {{ touch again; sync; {wait}; }}");
+        let check = format!("config.check={}", serde_json::json!(format!("sh -c '{once}'")));
+        expect(CRASH_TEST, "echo 1", &[crashes[0], crashes[1], &check], verdict, "");
+        let server = format!("sh -c '[ ! -e used ] || {once}; echo up; exec sleep infinity'");
+        let server = format!("config.command={}", serde_json::json!(server));
+        let overrides = [crashes[0], crashes[1], &server, "config.ready=up"];
+        expect(CRASH_TEST, "touch used; sync; echo 1", &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn one_line_after_a_late_restart_does_not_show_that_a_program_works() {
+    let rounds = "while true; do echo round; sleep 1; done";
+    for crash in ["{ crash: n0, at: 5s }", "{ crash: n0, at: 8s, until: 9500ms }"] {
+        let overrides = ["config.progress=round", "run.for=10s", &format!("faults=[{crash}]")];
+        for (recovered, verdict) in [(rounds, "passed"), (POLL, "failed")] {
+            let script = format!(
+                "[ ! -e again ] || {{ sleep 1; echo round; {recovered}; }}; touch again; sync; {rounds}"
+            );
+            expect(PROGRAM, &script, &overrides, verdict, "");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_program_that_gives_up_on_its_disk_in_every_run_does_not_pass() {
+    let work = "touch dirty; for n in 1 2 3; do echo $n >file; sync file || exit 1; sleep 1; done";
+    let overrides = [
+        "config.done=finished",
+        "run.for=9s",
+        "faults=[{ disk_fails: n0, at: 500ms, until: 1500ms }]",
+    ];
+    for (recovery, verdict, text) in [("true", "passed", ""), ("exit 1", "inconclusive", "gave up")]
+    {
+        let script = format!("[ ! -e dirty ] || {recovery}; {work}; echo finished");
+        let summary = sweep_source(&source(PROGRAM, &script, &overrides)).unwrap();
+        let found = summary.conclusion();
+        assert_eq!(found.kind().name(), verdict, "{found:?}");
+        assert!(format!("{found:?}").contains(text), "{found:?}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_installation_does_not_hide_what_a_program_reports() {
+    let first = "[ -e again ] || { : >again; echo wrong; }";
+    expect(PROGRAM, &format!("{first}; echo up; sleep 9"), &[], "failed", "assertions");
+    // Before its `ready` line, a program is only starting, unless it has a line that shows its work.
+    let (script, ready) =
+        (format!("{first}; echo up; while sleep 1; do echo round; done"), "config.ready=up");
+    expect(PROGRAM, &format!("{first}; echo up; sleep 9"), &[ready], "passed", "");
+    expect(PROGRAM, &script, &[ready, "config.progress=round"], "failed", "assertions");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_test_loses_neither_a_crashed_child_nor_an_assertion() {
+    expect(CRASH_TEST, "echo 1; sh -c 'kill -SEGV $$'; true", &[], "inconclusive", "SIGSEGV");
+    expect(CRASH_TEST, &format!("echo 1; {ASSERT}"), &[], "inconclusive", "config.antithesis");
 }
 
 #[test]

@@ -38,6 +38,7 @@ static void wait_alone(const char *mode) {
     while (IS("spins")) sched_yield();
     while (IS("polls")) usleep(100000);
     if (IS("misses-a-signal")) signal(SIGUSR1, post), raise(SIGUSR1), pause();
+    if (IS("joins-until-signal")) signal(SIGTERM, post), puts("finished"), fflush(stdout), mode = "joins";
     if (!IS("parks")) pthread_create(&thread, NULL, wait_forever, NULL);
     if (IS("joins")) pthread_join(thread, NULL);
     if (IS("sleeps")) pause();

@@ -94,6 +94,7 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
     for (mode, verdicts) in [
         ("finishes", ["passed", "passed", "passed"]),
         ("finishes-and-joins", ["failed", "failed", "failed"]),
+        ("joins-until-signal", ["passed", "inconclusive", "inconclusive"]),
         ("joins", ["failed", "failed", "failed"]),
         ("waits", ["failed", "inconclusive", "inconclusive"]),
         ("sleeps", ["failed", "inconclusive", "inconclusive"]),

@@ -43,14 +43,16 @@ pub(super) fn ending(
     let reply = expect.within(builtin::REPLY);
     let recovery = preset.map_or_else(|| model.recovery_or_default(), |preset| preset.recovery);
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
-    // A program with a `done` line may need the whole run. It starts again after a late crash, and some runs of a swarm
-    // are short.
-    let awaits_done_line = facts.runs_programs && !has_requests && has_config_key(tree, "done");
+    // A program may need the whole run to log its `done` or `progress` line. It starts again after a late crash, and some
+    // runs of a swarm are short.
+    let awaits_line = facts.runs_programs
+        && !has_requests
+        && ["done", "progress"].iter().any(|key| has_config_key(tree, key));
     let default_limit = reply
         .unwrap_or(recovery)
         .saturating_add(startup.unwrap_or_default())
         .saturating_add(model.longest_task)
-        .saturating_add(if awaits_done_line { length } else { Duration::ZERO });
+        .saturating_add(if awaits_line { length } else { Duration::ZERO });
 
     let must_be_strict =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);

@@ -508,9 +508,9 @@ impl Host {
         self.end_outage();
         self.supervisor().has_started = true;
         let upgrade = self.supervisor().upgrade;
-        // A program with a `done` line is the test itself, so the installation must not do its work.
+        // A program with a `done` or `progress` line is the test itself, so the installation must not do its work.
         let is_skipped = self.has_completed()
-            || self.is_installing && self.plan.done.is_some() && !self.plan.cluster.has_client;
+            || self.is_installing && self.plan.awaits_line() && !self.plan.cluster.has_client;
         let server = self.plan.server_after(upgrade).filter(|_| !is_skipped);
         let job = server.map(|it| self.guest.spawn_main(it)).transpose();
         match job.map_err(|end| not_simulated(&self.plan, &end))? {
@@ -599,6 +599,7 @@ impl Host {
                 self.server_log
             );
             self.events.push(HostOutput::ChildCrashed(report));
+            self.note_crashed_child(*job, notice.to_string());
         }
         Ok(())
     }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use sim_core::engine::Continuation;
 use sim_core::subject::Readiness;
-use sim_core::{Duration, NodeId};
+use sim_core::{Duration, NodeId, Time};
 use sim_probe::programs::{LONGEST_SLEEP, Program, Programs, Role, State};
 use sim_probe::work;
 use sim_text::names::NodeNames;
@@ -22,7 +22,7 @@ use super::{Ending, EndingRemark, EndingRule};
 /// Sleeping costs nothing to simulate, so once the limit has passed, the wait continues for this many events. A program
 /// that polls uses all of them in every run, and each can start a process.
 const EXTRA_EVENTS: u64 = 100;
-/// How long programs are watched after their `done` lines.
+/// How long programs are watched after their `done` lines, and after a restart.
 const LINGERING: Duration = Duration::from_secs(10);
 /// How often the wait for further events checks whether any program can still wake up.
 const WAKE_UP_CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -42,14 +42,17 @@ impl Awaited {
         Self([(node, step)].into())
     }
 
+    fn all_from_now() -> Self {
+        Self(with_programs(|programs| programs.iter().map(|(node, it)| (node, it.steps)).collect()))
+    }
+
+    /// Leaves out the programs that have halted or that the scenario ignores.
     fn from_now(run: &dyn Continuation, rule: &EndingRule) -> Self {
-        let is_awaited = |node: &NodeId| {
+        let mut awaited = Self::all_from_now();
+        awaited.0.retain(|node, _| {
             run.node(*node).readiness != Some(Readiness::Halted) && !rule.ignored.contains(node)
-        };
-        Self(with_programs(|programs| {
-            let steps = programs.iter().map(|(node, program)| (node, program.steps));
-            steps.filter(|(node, _)| is_awaited(node)).collect()
-        }))
+        });
+        awaited
     }
 
     /// Returns a program that keeps the run from passing. One that has ended comes first, and a server last.
@@ -75,6 +78,18 @@ impl Awaited {
                 (it.state == State::Unfinished, it.role == Role::Server)
             })?;
             Some(Unfinished { node, role: *role, state: state.clone() })
+        })
+    }
+
+    /// Whether one of the programs has finished or made progress.
+    fn has_any_worked(&self) -> bool {
+        with_programs(|programs| {
+            let mut all =
+                self.0.iter().filter_map(|(node, step)| Some((programs.get(*node)?, step)));
+            all.any(|(it, step)| {
+                let has_finished = matches!(it.state, State::Lingering | State::Finished);
+                it.role != Role::Server && (has_finished || it.last_progress > *step)
+            })
         })
     }
 
@@ -119,6 +134,28 @@ impl Ending<'_> {
         if self.findings.stuck.is_some() || self.findings.loss.is_some() || self.rule.may_be_stuck {
             return Ok(());
         }
+        let all = Awaited::all_from_now();
+        self.await_programs()?;
+        // A fault of a disk excuses a program, but a run in which it excuses all of them has shown nothing.
+        let is_excused = self.findings.stuck.is_none() && self.findings.unfinished.is_none();
+        if is_excused && self.expects_line() && !all.has_any_worked() {
+            work::access(|run| run.has_given_up = true);
+        }
+        Ok(())
+    }
+
+    /// Whether the run has no requests, and a program must log a `done` or `progress` line instead.
+    fn expects_line(&self) -> bool {
+        self.scenario.scenario.ending.has_programs_without_requests
+            && with_programs(|programs| {
+                programs.iter().any(|(node, it)| {
+                    matches!(it.role, Role::LogsDone | Role::LogsProgress)
+                        && !self.rule.ignored.contains(&node)
+                })
+            })
+    }
+
+    fn await_programs(&mut self) -> Result<(), Stopped> {
         if Awaited::from_now(self.prober.run, self.rule).unfinished().is_some() {
             // A program may be waiting for a node that is down or cut off.
             self.prober.end_all_faults(self.rule)?;
@@ -126,6 +163,7 @@ impl Ending<'_> {
                 return Ok(());
             }
         }
+        self.watch_restarted_programs()?;
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         let limit = if awaited.unfinished().is_some() { self.prober.patience() } else { LINGERING };
         let unfinished = match awaited.is_undecided() {
@@ -135,6 +173,26 @@ impl Ending<'_> {
         match unfinished {
             Some(program) => self.record_unfinished(&program),
             None => self.findings.interruptions = Interruptions::of_current_run(self.rule),
+        }
+        Ok(())
+    }
+
+    /// A program may hang soon after its recovery, so its first sign of progress does not count if it has only just restarted.
+    fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
+        let awaited = Awaited::from_now(self.prober.run, self.rule);
+        let last_start = || {
+            with_programs(|programs| {
+                let all = awaited.0.keys().filter_map(|node| programs.get(*node));
+                let endless = all.filter(|it| matches!(it.role, Role::Driver | Role::LogsProgress));
+                endless.filter(|it| it.state == State::Unfinished).map(|it| it.started).max()
+            })
+        };
+        let Some(started) = last_start() else { return Ok(()) };
+        let least = LINGERING.min(self.rule.end.since(Time::ZERO));
+        let uptime = self.prober.run.now().since(started);
+        if uptime < least {
+            with_programs(|programs| programs.are_awaited = true);
+            self.prober.run_while(least - uptime, |_| last_start().is_some())?;
         }
         Ok(())
     }
@@ -150,7 +208,8 @@ impl Ending<'_> {
         } else if program.role == Role::LogsProgress && program.state == State::Unfinished {
             let log = with_programs(|it| it.get(node).map(|program| program.log.clone()));
             let state = format!(
-                "has not logged and flushed a line that matches `progress` since the scheduled end{}",
+                "has stopped logging and flushing lines that match `progress` (if it only needs more time, raise \
+                 `run.ending.limit`){}",
                 log.unwrap_or_default()
             );
             self.blame(Symptom::NotReady { node, state }, &cluster);
@@ -172,7 +231,7 @@ impl Unfinished {
                  logs when it has finished"
             ),
             (State::Failed(how), _) => format!(
-                "the program on {node} failed, and was restarted: {how}; list `stays_up` under `expect.always` to \
+                "the program on {node} failed: {how}; list `stays_up` under `expect.always` to \
                  make this a failure"
             ),
             (_, Role::Workload) => format!(

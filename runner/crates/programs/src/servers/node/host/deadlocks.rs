@@ -48,8 +48,8 @@ impl Host {
         }
     }
 
-    /// A futex does not say whether it is a lock or the queue of an idle pool, so only a join shows a deadlock. With
-    /// several other waiters, the run is inconclusive, unless a `done` or `progress` line decides.
+    /// A futex does not say whether it is a lock or the queue of an idle pool, so only a join shows a deadlock, and
+    /// only if no signal handler can end it. With several other waiters, the run is inconclusive, unless a `done` or `progress` line decides.
     fn deadlock_without_request(
         &mut self,
         job: JobId,
@@ -60,7 +60,7 @@ impl Host {
         {
             return Ok(None);
         }
-        if self.guest.awaits_own_thread(job) {
+        if self.guest.awaits_own_thread(job) && !self.guest.may_be_woken_by_signal(job) {
             return Ok(Some(NEVER_JOINED));
         }
         let awaits_line = match &self.plan.crash_test {

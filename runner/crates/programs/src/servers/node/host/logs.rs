@@ -38,9 +38,17 @@ impl Host {
         self.events.extend(line.matching(&self.plan.points).map(HostOutput::Reached));
     }
 
-    /// The installation is exempt, because a server's first start often logs errors that later ones must not.
+    /// A server's first start often logs errors that later ones must not, so the installation is exempt. A program without
+    /// clients begins its test as soon as it is ready, however.
+    fn is_exempt_from_forbid(&self) -> bool {
+        let is_testing = matches!(self.phase, ServerPhase::Ready(Some(_)))
+            && !self.plan.cluster.is_driven()
+            && self.plan.machine.revision.has(Rule::Completion);
+        self.is_installing && !is_testing
+    }
+
     pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) {
-        if !self.is_installing
+        if !self.is_exempt_from_forbid()
             && let Some(pattern) = self.plan.forbidden.iter().find(|it| line.matches(it))
         {
             let text = format!(

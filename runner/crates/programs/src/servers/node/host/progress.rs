@@ -70,6 +70,13 @@ impl Host {
         }
     }
 
+    /// Like its own crash, that of a child keeps a crash test from passing, even if `stays_up` is not checked.
+    pub(super) fn note_crashed_child(&mut self, job: JobId, how: String) {
+        if self.crash_test.job() == Some(job) && !self.has_bad_disk() {
+            self.progress.outcome = Some(State::Failed(how));
+        }
+    }
+
     /// Whether the server will never complete the line that it has begun, which `forbid` must still see.
     pub(super) fn has_parked_server(&self) -> bool {
         self.plan.machine.revision.has(Rule::Completion)
@@ -105,16 +112,18 @@ impl Host {
 
     fn record_silence(&mut self, program: &mut Program, has_progressed: bool) {
         let is_crash_test = self.plan.crash_test.is_some();
-        let job = if is_crash_test { self.crash_test.workload() } else { self.phase.job() };
+        let is_running =
+            if is_crash_test { self.is_crash_test_running() } else { self.phase.job().is_some() };
         let (silences, now) = (&mut program.silences, self.now);
         if !std::mem::replace(&mut self.progress.is_published, true) {
             silences.restart();
+            program.started = now - self.head_start;
         }
         if has_progressed {
             silences.end(now);
         }
         match program.state {
-            State::Unfinished if job.is_some() => {
+            State::Unfinished if is_running => {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
                 silences.extend(now, program.steps, wakes);
             }
