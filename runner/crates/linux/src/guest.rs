@@ -205,6 +205,9 @@ impl Guest {
         let network =
             NetworkStack::new(NodeId(options.node), hosts.len().max(1) as u32, &hosts, salt);
         let mut machine = Machine::new(fs, random);
+        if options.is_line_buffered {
+            machine.separate_server_streams();
+        }
         if options.revision.has(sim_os::Rule::WaitQueues) {
             machine.enable_wait_queues();
         }

@@ -16,6 +16,8 @@ pub(crate) enum OutputStream {
     Output,
     Log,
     ServerLog,
+    /// A server's standard error, if its lines are assembled separately from those of its standard output.
+    ServerErrors,
     Channel(u8),
 }
 
@@ -32,9 +34,7 @@ impl ConsoleLineBuffers {
     ) -> Result<(), ResourceLimit> {
         let (lines, size) = match stream {
             OutputStream::Output => (ResourceLimit::Messages, ResourceLimit::MessageBytes),
-            OutputStream::Log | OutputStream::ServerLog | OutputStream::Channel(_) => {
-                (ResourceLimit::LogLines, ResourceLimit::LogBytes)
-            }
+            _ => (ResourceLimit::LogLines, ResourceLimit::LogBytes),
         };
         journal.usage.add(size, bytes.len() as u64)?;
         for part in bytes.split_inclusive(|byte| *byte == b'\n') {
@@ -55,7 +55,9 @@ impl ConsoleLineBuffers {
             journal.effects.push(match stream {
                 OutputStream::Output => Effect::Output(text(line)),
                 OutputStream::Log => Effect::Log(text(line)),
-                OutputStream::ServerLog => Effect::ServerLog(text(line)),
+                OutputStream::ServerLog | OutputStream::ServerErrors => {
+                    Effect::ServerLog(text(line))
+                }
                 OutputStream::Channel(number) => Effect::Channel(number, text(line)),
             });
             line.clear();
@@ -68,18 +70,30 @@ impl ConsoleLineBuffers {
 }
 
 impl Machine {
+    /// Keeps what a server writes to standard error out of the line that it has begun on standard output, and the reverse.
+    pub const fn separate_server_streams(&mut self) {
+        self.has_separate_server_streams = true;
+    }
+
     /// Returns the first `limit` bytes of what a server has logged since its last newline. With `includes_others`, also
     /// returns those of the output and the log of other programs. Empty lines are left out.
     #[must_use]
     pub fn incomplete_lines(&self, includes_others: bool, limit: usize) -> Vec<String> {
         let is_included = |stream: &OutputStream| match stream {
-            OutputStream::ServerLog => true,
+            OutputStream::ServerLog | OutputStream::ServerErrors => true,
             OutputStream::Output | OutputStream::Log => includes_others,
             OutputStream::Channel(_) => false,
         };
         let lines =
             self.console.0.iter().filter(|(stream, line)| is_included(stream) && !line.is_empty());
         lines.map(|(_, line)| text(&line[..line.len().min(limit)])).collect()
+    }
+
+    /// Removes and returns what a server has logged since its last newline.
+    pub fn take_incomplete_server_lines(&mut self) -> Vec<String> {
+        let streams = [OutputStream::ServerLog, OutputStream::ServerErrors];
+        let lines = streams.iter().filter_map(|stream| self.console.0.remove(stream));
+        lines.filter(|line| !line.is_empty()).map(|line| text(&line)).collect()
     }
 
     /// Whether what is written to `handle` is passed to the simulation as output or as a log.

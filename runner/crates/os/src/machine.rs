@@ -140,6 +140,7 @@ const INPUT: PipeId = 0;
 pub struct Machine {
     fs: FileSystem,
     pub(crate) console: ConsoleLineBuffers,
+    pub(crate) has_separate_server_streams: bool,
     random: ChaCha8Rng,
     pub(crate) descriptions: BTreeMap<FileHandle, OpenFileDescription>,
     pub(crate) record_locks: Vec<(InodeId, RecordLock)>,
@@ -166,6 +167,7 @@ impl Machine {
         Self {
             fs,
             console: ConsoleLineBuffers::default(),
+            has_separate_server_streams: false,
             random,
             descriptions: BTreeMap::new(),
             record_locks: Vec::new(),
@@ -208,6 +210,7 @@ impl Machine {
     /// Emits any buffered server log output that does not end with a newline.
     pub fn flush_server_log(&mut self) {
         self.console.flush(OutputStream::ServerLog, &mut self.fs.journal);
+        self.console.flush(OutputStream::ServerErrors, &mut self.fs.journal);
     }
 
     /// Like [`flush_server_log`](Self::flush_server_log), for a [channel](Device::Channel).
@@ -268,10 +271,12 @@ impl Machine {
     }
 
     pub(crate) fn logged_streams(&mut self, log: OutputStream) -> [FileHandle; 3] {
+        let is_separate = log == OutputStream::ServerLog && self.has_separate_server_streams;
+        let errors = if is_separate { OutputStream::ServerErrors } else { log };
         [
             self.add(KernelObject::Device(Device::Null), READ),
             self.add(KernelObject::Console(log), WRITE),
-            self.add(KernelObject::Console(log), WRITE),
+            self.add(KernelObject::Console(errors), WRITE),
         ]
     }
 

@@ -42,8 +42,8 @@ pub enum Rule {
     /// nothing if it reads an empty input. Before, such runs passed.
     Completion,
 
-    /// glibc flushes each line of output if the verdict depends on it, and a crash test's last line needs no newline.
-    /// Before, a forbidden line could stay in a buffer.
+    /// glibc flushes each line of output if the verdict depends on it, and standard output and error have separate lines.
+    /// A forbidden line needs no newline. Before, it could stay in a buffer.
     LineBuffering,
 
     /// The output of a crash test reaches coverage points, which can trigger faults. Before, only a server's log did.

@@ -46,7 +46,7 @@ pub struct RunWork {
     pub has_crash_test: bool,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
-    /// Whether a program owes a `done` or `progress` line that a fault of a disk has excused, and no other has shown one.
+    /// Whether a program owes a `done` or `progress` line that a fault has excused, and no other has shown one.
     pub has_given_up: bool,
     has_worked: bool,
     why_idle: Option<&'static str>,

@@ -334,6 +334,100 @@ fn a_crash_test_loses_neither_a_crashed_child_nor_an_assertion() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_check_is_not_blamed_for_a_fault_during_it() {
+    let crash = "{ crash: n0, at: 1s, until: 2s }";
+    let pause = format!("faults=[{crash}, {{ pause: n0, at: 2500ms, until: 40s }}]");
+    for (check, verdict) in [("sleep 1", "passed"), ("sleep 100", "failed")] {
+        let check = format!("config.check=sh -c 'sleep 1; {check}'");
+        expect(CRASH_TEST, "echo 1", &[&pause, "run.for=80s", &check], verdict, "");
+    }
+    let fails = format!("faults=[{crash}, {{ disk_fails: n0, at: 1500ms, until: 2500ms }}]");
+    for (check, verdict) in [("echo 1 >marker; sync marker", "inconclusive"), ("false", "failed")] {
+        expect(
+            CRASH_TEST,
+            "echo 1",
+            &[&fails, &format!("config.check=sh -c '{check}'")],
+            verdict,
+            "",
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_verdict_names_a_node_whose_check_never_ran() {
+    for (crashed, warnings) in [("n0", 1), ("'n0,n1'", 0)] {
+        let faults = format!("faults=[{{ crash: {crashed}, at: 1s, until: 2s }}]");
+        let summary =
+            sweep_source(&source(CRASH_TEST, "echo 1", &[TWO_NODES[0], &faults])).unwrap();
+        assert_eq!(summary.warnings().len(), warnings);
+        assert!(summary.warnings().iter().all(|it| it.contains("the `check` on n1 never ran")));
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_test_must_wait_for_its_children() {
+    let check = "config.check=sh -c '(sleep 1; false) & true'";
+    expect(CRASH_TEST, "echo 1", &[check], "inconclusive", "before its children");
+    expect(CRASH_TEST, "echo 1; sleep 0.1 & true", &[], "inconclusive", "before its children");
+    expect(CRASH_TEST, "echo 1; sleep 0.1 & wait", &[], "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_line_is_matched_as_its_own_stream_wrote_it() {
+    let anchored = ["config.done=^finished", "config.forbid=['^wrong$']"];
+    expect(
+        PROGRAM,
+        "printf checking; echo wrong >&2; echo; echo finished",
+        &anchored,
+        "failed",
+        "",
+    );
+    expect(PROGRAM, "printf . >&2; echo finished", &anchored, "passed", "");
+    let running = format!("echo finished; printf wrong; {POLL}");
+    expect(PROGRAM, &running, &anchored[..1], "failed", "assertions");
+    let restart = [
+        "config.actions={ bounce: { restart: 100ms } }",
+        "script=[{ at: 1s, through: n0, do: bounce }]",
+    ];
+    let script = "printf wrong; sleep 2; echo ' answers: 0'; echo finished";
+    expect(PROGRAM, script, &[anchored, restart].concat(), "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_action_may_be_slow_or_restart_a_program_that_has_finished() {
+    let script = "echo x >>n; [ $(wc -l <n) = 1 ] || echo $WORD; echo finished";
+    for (action, word, verdict) in [
+        ("run: sleep 3", "wrong", "passed"),
+        ("restart: 1s", "right", "passed"),
+        ("restart: 1s", "wrong", "failed"),
+    ] {
+        let overrides = [
+            "config.done=finished",
+            "run.for=5s",
+            "script=[{ at: 1s, through: n0, do: go }]",
+            &format!("config.actions={{ go: {{ {action} }} }}"),
+            &format!("config.env.WORD={word}"),
+        ];
+        expect(PROGRAM, script, &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_program_whose_node_has_left_need_not_finish() {
+    for (nodes, verdict) in [("n1", "passed"), ("'n0,n1'", "inconclusive")] {
+        let leave = format!("faults=[{{ leave: {nodes}, at: 1s }}]");
+        let overrides = [TWO_NODES[0], "config.done=finished", &leave];
+        expect(PROGRAM, "sleep 3; echo finished", &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
     let overrides = ["faults=[{ crash: n0, at: 1s, until: 1500ms }]", "config.done=finished"];
     for (first, forbid, verdict) in [
@@ -424,12 +518,22 @@ fn a_scripted_action_excuses_neither_a_hang_nor_idleness() {
 }
 
 #[test]
-#[ignore = "needs ptrace"]
+#[ignore = "needs ptrace and perl"]
 fn a_forbidden_line_does_not_stay_in_a_buffer() {
     // `sed` prints with stdio, and then waits for more input. The output must still not count as a terminal.
     let script = "echo up; [ ! -t 1 ] || exit 1; (sleep 1; echo $WORD; sleep 1000d) | sed -n p";
     expect(PROGRAM, script, &["config.env.WORD=wrong"], "failed", "assertions");
     expect(PROGRAM, script, &["config.env.WORD=wrong", "config.kernel=1"], "passed", "");
+    // A program that asks by itself still sees the pipe.
+    let piped = format!("perl -e '-p STDOUT or print STDERR qq(wrong\\n)' | cat; {script} | cat");
+    expect(
+        PROGRAM,
+        &piped,
+        &["config.env.WORD=wrong", "config.done=finished"],
+        "failed",
+        "assertions",
+    );
+    expect(PROGRAM, &piped, &["config.env.WORD=right", "config.done=right"], "passed", "");
     for rest in ["printf wrong", "printf wrong >&2; exec sleep infinity"] {
         expect(CRASH_TEST, &format!("echo 1; {rest}"), &["config.forbid=[wrong]"], "failed", "");
     }

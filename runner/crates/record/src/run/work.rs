@@ -9,8 +9,8 @@ use super::runnable::RunnableScenario;
 const CHECK_WITHOUT_INPUT: &str = "the `check` reads the workload's output, but that had printed no line before the \
                                    crash; let the crash come later, or make the workload flush its standard output";
 
-const GAVE_UP: &str = "the program gave up after a fault of a disk, without logging its `done` or `progress` line; let it \
-                       recover, or add runs without that fault";
+const GAVE_UP: &str = "the program left, or gave up after a fault of a disk, without logging its `done` or `progress` \
+                       line; add runs without that fault";
 
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
     if runs.excuses_idleness(work) || report.violated().is_some() {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use sim_core::check::builtin;
-use sim_core::report::{PropertyResult, Reason};
+use sim_core::report::{PropertyResult, Reason, Warning, WarningKind};
 use sim_text::words::{grouped, many};
 
 use super::summary::SweepSummary;
@@ -68,8 +68,12 @@ fn describe(remark: EndingRemark) -> VerdictReason {
 impl RunReport {
     /// The remarks to show with the result of this run alone.
     pub(crate) fn remarks(&self) -> Vec<VerdictReason> {
-        let warnings =
-            self.warnings.iter().map(|it| VerdictReasonKind::Warning.with_text(&it.text));
+        let is_refuted = |warning: &Warning| {
+            matches!(warning.kind, WarningKind::UnreachedPoint | WarningKind::AttemptedPoint)
+                && self.counters.reached.iter().any(|(point, _)| *point == warning.topic)
+        };
+        let warnings = self.warnings.iter().filter(|it| !is_refuted(it));
+        let warnings = warnings.map(|it| VerdictReasonKind::Warning.with_text(&it.text));
         self.ending.remarks.iter().copied().map(describe).chain(warnings).collect()
     }
 

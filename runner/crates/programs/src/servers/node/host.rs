@@ -139,8 +139,6 @@ pub(super) struct SupervisorState {
     has_sent: bool,
     /// Whether its programs have reported a true assertion in this run.
     has_asserted: bool,
-    /// The lines that its programs had begun to log in its latest step, if `forbid` has to see them after a crash.
-    incomplete_lines: Vec<String>,
     client_starts: u32,
     service: ServiceHistory,
     /// Set during the start-up of a run that has one.
@@ -261,6 +259,7 @@ impl Host {
         wall: Time,
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
+        self.excuse_pause_of_check(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
         let result = self.advance(now, input);
@@ -275,7 +274,8 @@ impl Host {
         self.accept(now, input)?;
         let exit = self.guest.run();
         let ended_job = exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job));
-        if exit != Ok(None) || self.has_parked_server() {
+        let is_cut_short = matches!(&exit, Ok(Some(exit)) if self.is_cut_short(exit));
+        if exit != Ok(None) && !is_cut_short || self.has_parked_server() {
             self.flush_output(ended_job);
         }
         self.flush_crash_test(ended_job);
@@ -284,7 +284,7 @@ impl Host {
             .take_effects()
             .into_iter()
             .try_for_each(|effect| self.on_effect(effect))?;
-        self.remember_incomplete_lines();
+        self.check_incomplete_lines();
         let stack = self.guest.take_stack();
         let with_stack = |error: ConfigError| ConfigError { what: error.what + &stack, ..error };
         let key = if self.phase == ServerPhase::SettingUp { "setup" } else { "command" };
@@ -410,11 +410,14 @@ impl Host {
 
     /// Whether a correct program may give up, because its disk has failed, was full, or holds damaged data.
     pub(super) fn has_bad_disk(&mut self) -> bool {
-        let fs = self.guest.machine().fs();
-        self.has_failed_sync
-            || fs.has_refused_space()
-            || fs.disk().has_rotted()
+        self.has_disk_error()
+            || self.guest.machine().fs().disk().has_rotted()
             || self.notes(|notes| notes.is_damaged)
+    }
+
+    /// Whether the disk has refused a write or a sync since the machine started.
+    fn has_disk_error(&mut self) -> bool {
+        self.has_failed_sync || self.guest.machine().fs().has_refused_space()
     }
 
     /// Kills all programs, and returns the packets that close their connections.
@@ -438,7 +441,6 @@ impl Host {
                 None => self.start_server()?,
             },
             HostInput::Start => {
-                self.check_lines_cut_by_crash();
                 self.crash_test = CrashTestPhase::Waiting;
                 let has_started = self.supervisor().has_started;
                 match self.spawn(|plan| plan.prepare.as_ref().filter(|_| !has_started))? {

@@ -6,9 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::engine::Continuation;
+use sim_core::engine::{Continuation, NodeView};
 use sim_core::subject::Readiness;
-use sim_core::{Duration, NodeId, Time};
+use sim_core::{Duration, NodeId, ProcessStatus, Time};
 use sim_probe::programs::{LONGEST_SLEEP, Program, Programs, Role, State};
 use sim_probe::work;
 use sim_text::names::NodeNames;
@@ -46,11 +46,14 @@ impl Awaited {
         Self(with_programs(|programs| programs.iter().map(|(node, it)| (node, it.steps)).collect()))
     }
 
-    /// Leaves out the programs that have halted or that the scenario ignores.
+    /// Leaves out the programs that have halted or left, or that the scenario ignores.
     fn from_now(run: &dyn Continuation, rule: &EndingRule) -> Self {
         let mut awaited = Self::all_from_now();
         awaited.0.retain(|node, _| {
-            run.node(*node).readiness != Some(Readiness::Halted) && !rule.ignored.contains(node)
+            let NodeView { status, readiness, .. } = run.node(*node);
+            status != ProcessStatus::Left
+                && readiness != Some(Readiness::Halted)
+                && !rule.ignored.contains(node)
         });
         awaited
     }
@@ -136,7 +139,7 @@ impl Ending<'_> {
         }
         let all = Awaited::all_from_now();
         self.await_programs()?;
-        // A fault of a disk excuses a program, but a run in which it excuses all of them has shown nothing.
+        // Some faults excuse a program, but a run in which they excuse all of them has shown nothing.
         let is_excused = self.findings.stuck.is_none() && self.findings.unfinished.is_none();
         if is_excused && self.expects_line() && !all.has_any_worked() {
             work::access(|run| run.has_given_up = true);

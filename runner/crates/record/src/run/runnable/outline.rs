@@ -34,7 +34,7 @@ pub(super) fn expectations(
     words: ProtocolVocabulary,
     measures: Vec<MeasuredQuantity>,
     scripted: u64,
-    has_script: bool,
+    has_clients: bool,
 ) -> Expectations {
     let expect = &outline.expect;
     Expectations {
@@ -44,7 +44,7 @@ pub(super) fn expectations(
         often: expect.often.clone(),
         violated: expect.violated.clone(),
         enough_seeds: outline.seeds.end - outline.seeds.start,
-        has_clients: outline.world.clients.count > 0 || has_script,
+        has_clients,
         scripted,
         planned: families(outline),
         measures,

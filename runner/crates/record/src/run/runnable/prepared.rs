@@ -136,14 +136,17 @@ impl PreparedScenario for RunnableScenario {
     }
 
     fn expectations(&self) -> Expectations {
-        let has_script = !self.scenario.script.is_empty();
+        let has_requests =
+            self.outline().world.clients.count > 0 || !self.scenario.script.is_empty();
+        // An operator's action may outlast the timeout of its request, and has evidence of its own.
+        let has_clients = has_requests && !self.scenario.ending.has_programs_without_requests;
         let words = ProtocolVocabulary::new(&self.facts);
         super::outline::expectations(
             self.outline(),
             words,
             self.measures(),
             self.scripted(),
-            has_script,
+            has_clients,
         )
     }
 

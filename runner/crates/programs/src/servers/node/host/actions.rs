@@ -63,6 +63,10 @@ impl RunningActions {
         self.scripts.remove(index.expect("the job is a script")).1
     }
 
+    pub(super) fn is_stopping(&self, job: JobId) -> bool {
+        self.shutdown.as_ref().is_some_and(|it| it.server == job)
+    }
+
     pub(super) fn has_script(&self, job: JobId) -> bool {
         self.scripts.iter().any(|(script, _)| *script == job)
     }
@@ -84,6 +88,12 @@ impl Host {
         let config = &action.config;
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),
+            // As after a crash, a program that has finished starts again.
+            (None, None) if self.has_finished_program() && run.may_stop_server => {
+                self.actions.has_stopped_server = true;
+                self.phase = ServerPhase::Stopped;
+                return self.work(now, run);
+            }
             (None, _) => self.answer(&run, Err((UNAVAILABLE, "the server is not running".into()))),
             (Some(server), Some(pause)) => {
                 let length = pause.draw(&mut run.draw);
@@ -105,6 +115,10 @@ impl Host {
             }
         }
         Ok(())
+    }
+
+    fn has_finished_program(&self) -> bool {
+        self.is_done && self.phase == ServerPhase::Ready(None) && self.plan.service.is_none()
     }
 
     pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
@@ -134,6 +148,7 @@ impl Host {
 
     pub(super) fn on_server_stopped(&mut self, now: Time) -> Result<(), ConfigError> {
         self.phase = ServerPhase::Stopped;
+        self.drop_incomplete_lines();
         self.events.push(HostOutput::Role(ROLES[0]));
         self.actions.shutdown.take().map_or(Ok(()), |shutdown| self.work(now, shutdown.run))
     }

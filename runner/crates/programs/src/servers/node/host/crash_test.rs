@@ -4,11 +4,12 @@
 //! A crash can cut a step short after the workload has printed a line. The check still gets that line, which is sound:
 //! the step's dropped writes were unsynced, because a sync only completes at the start of a step.
 
-use sim_core::Time;
-use sim_core::report::FailureKind;
+use sim_core::report::{FailureKind, ReasonKind};
+use sim_core::{Duration, Time};
 use sim_linux::{JobId, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
 use sim_probe::work;
+use sim_text::intern::intern;
 
 use super::assertions::warn_unless_reached;
 use super::progress::Progress;
@@ -21,6 +22,9 @@ use crate::servers::{CHECKED, FINISHED, PRINTED, WROTE};
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
 
+/// A timer of a drifting clock can fire slightly late.
+const CLOCK_TOLERANCE: Duration = Duration::from_millis(1);
+
 const STUCK_CHECK: &str = "stuck check";
 
 /// The progress of a crash test since the machine started.
@@ -32,6 +36,8 @@ pub(super) enum CrashTestPhase {
     Checking {
         job: JobId,
         deadline: Option<Time>,
+        /// Whether the disk had already refused a write or a sync when the check began.
+        had_disk_error: bool,
     },
     Idle,
 }
@@ -75,6 +81,13 @@ impl Host {
                 self.notes(|notes| notes.printed = Some(String::new()));
                 self.progress = Progress::default();
                 work::access(|run| run.has_crash_test = true);
+                if let Some(point) = self.own_check_point() {
+                    let text = format!(
+                        "the `check` on {} never ran to its end; add a crash of that node",
+                        plan.host()
+                    );
+                    warn_unless_reached(point, text);
+                }
                 CrashTestPhase::Working(self.start(&test.workload)?)
             }
             (Some(test), Some(printed)) => {
@@ -86,10 +99,29 @@ impl Host {
                 CrashTestPhase::Checking {
                     job: self.start(&test.check)?,
                     deadline: Some(now + CHECK_LIMIT),
+                    had_disk_error: self.has_disk_error(),
                 }
             }
         };
         Ok(())
+    }
+
+    /// In a cluster, any node can reach [`CHECKED`], so each also has a point of its own.
+    fn own_check_point(&self) -> Option<&'static str> {
+        let machine = &self.plan.machine;
+        (machine.hosts.len() > 1 && machine.revision.has(Rule::Completion))
+            .then(|| intern(&format!("{CHECKED}_on_{}", self.plan.host())))
+    }
+
+    /// A step only comes late if a fault has paused the node. The check could not run meanwhile, so its time begins again.
+    pub(super) fn excuse_pause_of_check(&mut self, now: Time) {
+        let is_late = self.deadline().is_some_and(|due| due.saturating_add(CLOCK_TOLERANCE) < now);
+        if let CrashTestPhase::Checking { deadline: Some(deadline), .. } = &mut self.crash_test
+            && is_late
+            && self.plan.machine.revision.has(Rule::Completion)
+        {
+            *deadline = now + CHECK_LIMIT;
+        }
     }
 
     /// Whether the workload, a recovery from a crash or the check is in progress.
@@ -140,14 +172,26 @@ impl Host {
     pub(super) fn on_crash_test_exit(
         &mut self,
         end: &Termination,
+        had_other_processes: bool,
         stack: &str,
     ) -> Result<(), ConfigError> {
+        let is_current = self.plan.machine.revision.has(Rule::Completion);
+        let has_met_disk_error = self.has_disk_error()
+            && matches!(self.crash_test, CrashTestPhase::Checking { had_disk_error: false, .. });
         let is_check = matches!(self.crash_test, CrashTestPhase::Checking { .. });
         let (key, point) = if is_check { ("check", CHECKED) } else { ("workload", FINISHED) };
         let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
         let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
         match end {
+            // The children are killed, so whatever they would have written or verified is missing.
+            Termination::Exited(0) if had_other_processes && is_current => {
+                let what = format!(
+                    "the `{key}` on {} ended before its children; let it wait for them",
+                    self.plan.host()
+                );
+                return Err(self.plan.error(key, what, "").with_kind(ReasonKind::Undecided));
+            }
             Termination::Exited(0) if lacks_done_line && !self.has_bad_disk() => {
                 let hint = "it may only exit after it has logged a line that matches `done`";
                 self.fail("failed workload", format!("{failure}\n{hint}"));
@@ -155,12 +199,15 @@ impl Host {
             Termination::Exited(0) => {
                 self.events.push(HostOutput::Reached(point));
                 if is_check {
+                    self.events.extend(self.own_check_point().map(HostOutput::Reached));
                     self.report_missing_input();
                 }
             }
             _ if cannot_run(end) => {
                 return Err(self.plan.error(key, failure, "correct the command"));
             }
+            // The run does not reach `checked`, so it is no evidence either.
+            _ if has_met_disk_error && is_current => {}
             _ if is_check => self.fail_check("failed check", &format!("{end}{stack}")),
             _ if self.has_bad_disk() => {}
             _ => self.fail("failed workload", failure + stack),

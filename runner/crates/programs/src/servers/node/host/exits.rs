@@ -54,7 +54,9 @@ impl Host {
                 return Err(self.client_error(&format!("ended: {end}")));
             }
             _ if self.actions.has_script(job) => self.on_script_exit(now, job, &end)?,
-            _ if self.crash_test.job() == Some(job) => self.on_crash_test_exit(&end, stack)?,
+            _ if self.crash_test.job() == Some(job) => {
+                self.on_crash_test_exit(&end, had_other_processes, stack)?
+            }
             ServerPhase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
             // The server would be blamed for the unfinished work of a killed process.
             ServerPhase::Preparing if end == Termination::Exited(0) && had_other_processes => {
@@ -108,6 +110,11 @@ impl Host {
                     "\nit may only exit after it has logged a line that matches `done`"
                 } else if end == Termination::Exited(0) && !self.plan.cluster.is_driven() {
                     "\nif it has finished its work, set `config.done` to its last line"
+                } else if !(self.plan.cluster.is_driven()
+                    || self.plan.awaits_line()
+                    || end.is_crash())
+                {
+                    "\nit has also run during the installation, unless you set `config.done` or `config.progress`"
                 } else {
                     ""
                 };

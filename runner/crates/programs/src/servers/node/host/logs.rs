@@ -3,13 +3,14 @@
 use std::borrow::Cow;
 
 use regex_lite::Regex;
+use sim_linux::{JobExit, Termination};
 use sim_os::Rule;
 
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
 
-/// How much of an incomplete line is copied after each step.
-const REMEMBERED_BYTES: usize = 4096;
+/// How much of an incomplete line is examined after each step.
+const EXAMINED_BYTES: usize = 4096;
 
 impl Host {
     /// Reports a line in the log called `name`, if a tool is listening.
@@ -60,29 +61,39 @@ impl Host {
         }
     }
 
-    /// Keeps the lines that have no newline yet, because a machine has no step when it crashes.
-    pub(super) fn remember_incomplete_lines(&mut self) {
-        if !self.plan.forbidden.is_empty()
-            && !self.is_installing
-            && self.plan.machine.revision.has(Rule::LineBuffering)
-        {
-            let is_crash_test = self.plan.crash_test.is_some();
-            let lines = self.guest.machine().incomplete_lines(is_crash_test, REMEMBERED_BYTES);
-            self.supervisor().incomplete_lines = lines;
+    /// A line may never get its newline, because a machine has no step when it crashes or when its run ends. It therefore counts
+    /// as soon as it matches however it continues. `^error$` must not match the beginning of `errors: 0`.
+    pub(super) fn check_incomplete_lines(&mut self) {
+        if self.plan.forbidden.is_empty() || !self.plan.machine.revision.has(Rule::LineBuffering) {
+            return;
+        }
+        let is_crash_test = self.plan.crash_test.is_some();
+        for line in self.guest.machine().incomplete_lines(is_crash_test, EXAMINED_BYTES) {
+            let is_forbidden = |pattern: &Regex| {
+                let mut continued = (0..128).map(|byte| format!("{line}{}", char::from(byte)));
+                LogLine::new(&line).matches(pattern)
+                    && continued.all(|it| LogLine::new(&it).matches(pattern))
+            };
+            if self.plan.forbidden.iter().any(is_forbidden) {
+                self.fail_if_forbidden("program", &LogLine::new(&line));
+            }
         }
     }
 
-    /// Such a line only counts if it would also have matched with a continuation. `^error$` must not match `errors: 0`.
-    pub(super) fn check_lines_cut_by_crash(&mut self) {
-        let lines = std::mem::take(&mut self.supervisor().incomplete_lines);
-        for line in lines {
-            let is_forbidden = |pattern: &Regex| {
-                ["", "a", "\0"]
-                    .iter()
-                    .all(|rest| LogLine::new(&format!("{line}{rest}")).matches(pattern))
-            };
-            if self.plan.forbidden.iter().any(is_forbidden) {
-                self.fail_if_forbidden("program that crashed", &LogLine::new(&line));
+    /// Whether the server has died of the signal that was to stop it, possibly in the middle of a line.
+    pub(super) fn is_cut_short(&self, exit: &JobExit) -> bool {
+        self.plan.machine.revision.has(Rule::LineBuffering)
+            && self.actions.is_stopping(exit.job)
+            && matches!(exit.end, Termination::Killed(_))
+    }
+
+    /// Logs the lines that a stopped server has not completed, without matching them as whole lines.
+    pub(super) fn drop_incomplete_lines(&mut self) {
+        if self.plan.machine.revision.has(Rule::LineBuffering) {
+            for line in self.guest.machine().take_incomplete_server_lines() {
+                self.server_log.add(&line);
+                self.report_log("server", &line);
+                self.events.push(HostOutput::ServerLog(line));
             }
         }
     }
