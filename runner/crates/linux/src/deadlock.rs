@@ -1,16 +1,17 @@
 //! Detects jobs that can never run again.
 
 use sim_core::Time;
-use sim_os::{FileKind, Readiness};
+use sim_os::{FileHandle, FileKind, Metadata, Readiness, Rule};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
 use crate::thread::{Thread, WaitCondition};
+use crate::tracee::Registers;
 
 impl Guest {
     /// Returns whether each thread of a job waits forever, either on a futex that only its own process can wake, or for
-    /// a child process, which is then stuck too.
+    /// a child process or an earlier stage of its pipeline, which is then stuck too.
     #[must_use]
     pub fn is_deadlocked(&self, job: JobId) -> bool {
         self.find_process(job.0).is_some() && self.members(job).all(|it| self.is_stuck(it))
@@ -105,10 +106,35 @@ impl Guest {
                         matches!(location.backing, MemoryBacking::Private(_))
                     }
                     Some(WaitCondition::Child) => true,
+                    Some(WaitCondition::Files) => self.reads_from_own_job(process, thread),
                     _ => false,
                 };
                 waits_within_job && self.ready_at(*tid, thread).is_none()
             })
+    }
+
+    /// Whether a thread is reading an unnamed pipe that only other processes of its job can write to, as `tee` does.
+    fn reads_from_own_job(&self, process: &Process, thread: &Thread) -> bool {
+        let Registers { orig_rax, rdi, .. } = thread.registers;
+        if !self.options.revision.has(Rule::DeadlocksWithoutRequests)
+            || orig_rax != libc::SYS_read as u64
+        {
+            return false;
+        }
+        let pipe_of = |handle: FileHandle| {
+            let Metadata { kind, number, .. } = self.machine.metadata(handle);
+            (kind == FileKind::Pipe && self.machine.named_inode(handle).is_none()).then_some(number)
+        };
+        let Some(pipe) = process.descriptors.get(rdi as u32).ok().and_then(pipe_of) else {
+            return false;
+        };
+        let can_write = |other: &&Process| {
+            let mut handles =
+                other.descriptors.open().filter_map(|it| other.descriptors.get(it).ok());
+            handles.any(|handle| self.machine.flags(handle).write && pipe_of(handle) == Some(pipe))
+        };
+        let mut writers = self.processes().filter(can_write).peekable();
+        writers.peek().is_some() && writers.all(|it| it.job == process.job && it.pid != process.pid)
     }
 
     fn has_input(&self, process: &Process) -> bool {

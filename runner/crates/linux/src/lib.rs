@@ -36,6 +36,7 @@
 
 mod abi;
 mod address_space;
+mod buffering;
 mod calls;
 mod code;
 mod container;

@@ -1,15 +1,13 @@
 //! Reading and changing the metadata of files.
 
 use libc::{AT_EMPTY_PATH, AT_NO_AUTOMOUNT};
-use sim_os::{Access, FileHandle, FileKind, Metadata, ResourceLimit};
+use sim_os::{Access, FileKind, Metadata, ResourceLimit};
 
 use super::paths::FileTarget;
 use crate::abi::{CStructBuilder, MICROSECOND, PAGE, SECOND, int};
-use crate::address_space::PROGRAM_BASE;
 use crate::guest::{Guest, USER, USUAL_OWNER};
 use crate::procfs::inode_number;
 use crate::termination::{SyscallResult, fail};
-use crate::tracee::Registers;
 
 /// The device number of a pseudo-terminal. glibc flushes each line of a stream whose device has its major number, without
 /// calling `isatty` (`DEV_TTY_P` in `_IO_file_doallocate`). That call still fails, so programs start no pager and keep the
@@ -40,25 +38,7 @@ pub(super) const fn file_type(kind: FileKind) -> u32 {
     }
 }
 
-/// The executable ends below this address, and libraries are mapped above it.
-const FIRST_LIBRARY: u64 = PROGRAM_BASE + (1 << 32);
-
 impl Guest {
-    /// Whether the C library is choosing how to buffer a standard output that is a pipe, as in `program | tee log`. Its wrapper
-    /// of the call has no stack frame, so a return address in the same library shows that the program itself has not asked.
-    fn is_buffering_pipe(&self, descriptor: u64, handle: FileHandle) -> bool {
-        let Registers { rip, rsp, .. } = self.thread().registers;
-        int(descriptor) == libc::STDOUT_FILENO
-            && self.machine.metadata(handle).kind == FileKind::Pipe
-            && rip >= FIRST_LIBRARY
-            && self.tracee.read_words(rsp).is_ok_and(|[caller]| {
-                let mappings = self.tracee.mappings().unwrap_or_default();
-                mappings
-                    .iter()
-                    .any(|it| it.addresses.contains(&rip) && it.addresses.contains(&caller))
-            })
-    }
-
     pub(super) fn stat(
         &mut self,
         descriptor: u64,
@@ -74,8 +54,12 @@ impl Guest {
             }
             None => self.target_of(self.handle(descriptor)?),
         };
-        let is_line_buffered = self.options.is_line_buffered
-            && matches!(target, FileTarget::Unnamed(handle) if self.machine.is_console(handle) || self.is_buffering_pipe(descriptor, handle));
+        let is_line_buffered = match target {
+            FileTarget::Unnamed(handle) if self.options.is_line_buffered => {
+                self.machine.is_console(handle) || self.is_buffering_pipe(descriptor, handle)
+            }
+            _ => false,
+        };
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),
             FileTarget::Unnamed(handle) => {

@@ -366,6 +366,32 @@ fn the_verdict_names_a_node_whose_check_never_ran() {
 }
 
 #[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn python_flushes_its_lines_even_if_it_does_not_read_the_environment() {
+    for python in ["env -i /usr/bin/python3", "/usr/bin/python3 -I", "/usr/bin/python3 -sE"] {
+        let script =
+            format!("exec {python} -c 'import time; print(\"finished\"); time.sleep(9e6)'");
+        expect(PROGRAM, &script, &["config.done=finished"], "passed", "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_verdict_mentions_a_failed_shutdown() {
+    let overrides = [
+        "config.done=finished",
+        "config.actions={ bounce: { restart: 100ms } }",
+        "script=[{ at: 1s, through: n0, do: bounce }]",
+    ];
+    for (code, warnings) in [(0, 0), (143, 0), (1, 1)] {
+        let script =
+            format!("trap 'exit {code}' TERM; echo finished; while true; do sleep 0.3; done");
+        let summary = sweep_source(&source(PROGRAM, &script, &overrides)).unwrap();
+        assert_eq!(summary.warnings().len(), warnings, "{:?}", summary.warnings());
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace"]
 fn a_crash_test_must_wait_for_its_children() {
     let check = "config.check=sh -c '(sleep 1; false) & true'";
@@ -386,6 +412,7 @@ fn a_line_is_matched_as_its_own_stream_wrote_it() {
         "",
     );
     expect(PROGRAM, "printf . >&2; echo finished", &anchored, "passed", "");
+    expect(PROGRAM, r"printf 'working\rwrong\n'; echo finished", &anchored, "failed", "");
     let running = format!("echo finished; printf wrong; {POLL}");
     expect(PROGRAM, &running, &anchored[..1], "failed", "assertions");
     let restart = [

@@ -111,6 +111,16 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
 }
 
 #[test]
+#[ignore = "needs ptrace and cc"]
+fn a_pipe_does_not_hide_a_deadlock() {
+    for (mode, verdict) in [("finishes", "passed"), ("finishes-and-joins", "failed")] {
+        let command = format!("sh -c '\\\"$0\\\" {mode} alone | tee log' '{}'", *PROGRAM);
+        let config = format!("done: finished, command: \"{command}\", image: ['{}']", *PROGRAM);
+        assert_eq!(verdict_alone(&config), verdict, "{mode}");
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace"]
 fn the_work_of_a_prepare_script_is_never_lost() {
     for (script, verdict) in [

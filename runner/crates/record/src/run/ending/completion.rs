@@ -211,8 +211,8 @@ impl Ending<'_> {
         } else if program.role == Role::LogsProgress && program.state == State::Unfinished {
             let log = with_programs(|it| it.get(node).map(|program| program.log.clone()));
             let state = format!(
-                "has stopped logging and flushing lines that match `progress` (if it only needs more time, raise \
-                 `run.ending.limit`){}",
+                "has not logged and flushed a line that matches `progress` in the ending (if it only needs more time, \
+                 raise `run.ending.limit`){}",
                 log.unwrap_or_default()
             );
             self.blame(Symptom::NotReady { node, state }, &cluster);

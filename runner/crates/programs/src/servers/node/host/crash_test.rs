@@ -115,12 +115,15 @@ impl Host {
 
     /// A step only comes late if a fault has paused the node. The check could not run meanwhile, so its time begins again.
     pub(super) fn excuse_pause_of_check(&mut self, now: Time) {
-        let is_late = self.deadline().is_some_and(|due| due.saturating_add(CLOCK_TOLERANCE) < now);
-        if let CrashTestPhase::Checking { deadline: Some(deadline), .. } = &mut self.crash_test
-            && is_late
-            && self.plan.machine.revision.has(Rule::Completion)
+        if self.crash_test.deadline().is_none() || !self.plan.machine.revision.has(Rule::Completion)
         {
-            *deadline = now + CHECK_LIMIT;
+            return;
+        }
+        let due = self.deadline().map_or(now, |due| due.max(self.now));
+        if let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
+            && due.saturating_add(CLOCK_TOLERANCE) < now
+        {
+            *deadline = Some(now + CHECK_LIMIT);
         }
     }
 
@@ -175,7 +178,7 @@ impl Host {
         had_other_processes: bool,
         stack: &str,
     ) -> Result<(), ConfigError> {
-        let is_current = self.plan.machine.revision.has(Rule::Completion);
+        let checks_completion = self.plan.machine.revision.has(Rule::Completion);
         let has_met_disk_error = self.has_disk_error()
             && matches!(self.crash_test, CrashTestPhase::Checking { had_disk_error: false, .. });
         let is_check = matches!(self.crash_test, CrashTestPhase::Checking { .. });
@@ -185,9 +188,9 @@ impl Host {
         self.crash_test = CrashTestPhase::Idle;
         match end {
             // The children are killed, so whatever they would have written or verified is missing.
-            Termination::Exited(0) if had_other_processes && is_current => {
+            Termination::Exited(0) if had_other_processes && checks_completion => {
                 let what = format!(
-                    "the `{key}` on {} ended before its children; let it wait for them",
+                    "the `{key}` on {} ended before its children; let it wait, or sleep until they have ended",
                     self.plan.host()
                 );
                 return Err(self.plan.error(key, what, "").with_kind(ReasonKind::Undecided));
@@ -207,7 +210,7 @@ impl Host {
                 return Err(self.plan.error(key, failure, "correct the command"));
             }
             // The run does not reach `checked`, so it is no evidence either.
-            _ if has_met_disk_error && is_current => {}
+            _ if has_met_disk_error && checks_completion => {}
             _ if is_check => self.fail_check("failed check", &format!("{end}{stack}")),
             _ if self.has_bad_disk() => {}
             _ => self.fail("failed workload", failure + stack),

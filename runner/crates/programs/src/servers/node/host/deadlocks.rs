@@ -49,7 +49,8 @@ impl Host {
     }
 
     /// A futex does not say whether it is a lock or the queue of an idle pool, so only a join shows a deadlock, and
-    /// only if no signal handler can end it. With several other waiters, the run is inconclusive, unless a `done` or `progress` line decides.
+    /// only if no signal handler can end it. With several other waiters, the run is inconclusive, unless a `done` or
+    /// `progress` line decides.
     fn deadlock_without_request(
         &mut self,
         job: JobId,

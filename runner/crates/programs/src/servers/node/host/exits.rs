@@ -1,7 +1,7 @@
 //! Decides what it means when one of a machine's programs ends.
 
 use sim_core::Time;
-use sim_core::report::ReasonKind;
+use sim_core::report::{ReasonKind, Warning, warn};
 use sim_linux::{JobExit, Termination};
 
 use super::progress::is_awaited;
@@ -98,6 +98,12 @@ impl Host {
                         "the server on {host} crashed during its shutdown: {end}{log}{stack}"
                     );
                     self.events.push(HostOutput::Exited(report));
+                } else if let Termination::Exited(code @ 1..) = end
+                    && !STOP_SIGNALS.iter().any(|signal| i32::from(code) == 128 + signal)
+                {
+                    let text =
+                        format!("a server exited with code {code} when an action asked it to stop");
+                    warn(Warning::new("failed shutdown", text));
                 }
                 self.on_server_stopped(now)?;
             }
@@ -114,7 +120,7 @@ impl Host {
                     || self.plan.awaits_line()
                     || end.is_crash())
                 {
-                    "\nit has also run during the installation, unless you set `config.done` or `config.progress`"
+                    "\nif the installation must not run it first, set `config.done` or `config.progress`"
                 } else {
                     ""
                 };

@@ -50,7 +50,7 @@ impl Host {
 
     pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) {
         if !self.is_exempt_from_forbid()
-            && let Some(pattern) = self.plan.forbidden.iter().find(|it| line.matches(it))
+            && let Some(pattern) = self.plan.forbidden.iter().find(|it| line.shows(it))
         {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",
@@ -134,6 +134,13 @@ impl<'a> LogLine<'a> {
         patterns: &[(&'static str, Regex)],
     ) -> impl Iterator<Item = &'static str> {
         patterns.iter().filter(|(_, pattern)| self.matches(pattern)).map(|(name, _)| *name)
+    }
+
+    /// Like [`matches`](Self::matches), but also tries each text with which a carriage return overwrites the line.
+    fn shows(&self, pattern: &Regex) -> bool {
+        self.matches(pattern)
+            || self.written.contains('\r')
+                && self.written.split('\r').any(|it| LogLine::new(it).matches(pattern))
     }
 
     /// Whether `pattern` matches either form.
