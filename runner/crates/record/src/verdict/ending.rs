@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use sim_core::check::builtin;
-use sim_core::report::{PropertyResult, Reason, Warning, WarningKind};
+use sim_core::report::{PropertyResult, Reason};
 use sim_text::words::{grouped, many};
 
-use super::summary::SweepSummary;
+use super::summary::{SweepSummary, is_refuted};
 use super::{VerdictReason, VerdictReasonKind};
 use crate::run::ending::EndingRemark;
 use crate::run::report::RunReport;
@@ -68,11 +68,9 @@ fn describe(remark: EndingRemark) -> VerdictReason {
 impl RunReport {
     /// The remarks to show with the result of this run alone.
     pub(crate) fn remarks(&self) -> Vec<VerdictReason> {
-        let is_refuted = |warning: &Warning| {
-            matches!(warning.kind, WarningKind::UnreachedPoint | WarningKind::AttemptedPoint)
-                && self.counters.reached.iter().any(|(point, _)| *point == warning.topic)
-        };
-        let warnings = self.warnings.iter().filter(|it| !is_refuted(it));
+        let is_reached = |topic: &str| self.counters.reached.iter().any(|(it, _)| *it == topic);
+        let warnings =
+            self.warnings.iter().filter(|it| !is_refuted(it.kind, &it.topic, is_reached));
         let warnings = warnings.map(|it| VerdictReasonKind::Warning.with_text(&it.text));
         self.ending.remarks.iter().copied().map(describe).chain(warnings).collect()
     }

@@ -69,6 +69,15 @@ pub struct Expectations {
     pub traps: Vec<(usize, String)>,
 }
 
+/// Whether a warning is about a coverage point that has been reached after all.
+pub(super) fn is_refuted(
+    kind: WarningKind,
+    topic: &str,
+    is_reached: impl Fn(&str) -> bool,
+) -> bool {
+    matches!(kind, WarningKind::UnreachedPoint | WarningKind::AttemptedPoint) && is_reached(topic)
+}
+
 /// Scenario details that affect the verdict. They are not part of [`Expectations`], because adding fields to that
 /// public struct would be a breaking change.
 #[derive(Clone, Default, Debug)]
@@ -465,9 +474,7 @@ impl SweepSummary {
     /// Removes the warnings about coverage points that some run has reached.
     fn drop_refuted_warnings(&mut self) {
         self.warning_topics.retain(|(kind, topic), text| {
-            let is_refuted =
-                matches!(kind, WarningKind::UnreachedPoint | WarningKind::AttemptedPoint)
-                    && self.reached.contains_key(topic.as_str());
+            let is_refuted = is_refuted(*kind, topic, |point| self.reached.contains_key(point));
             if is_refuted {
                 self.conditions.warnings.retain(|other| other != text);
             }

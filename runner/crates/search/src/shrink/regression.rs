@@ -137,7 +137,8 @@ impl<'a> RegressionSweep<'a> {
         Ok(undecided.map_or(RegressionResult::Held(count), RegressionResult::Undecided))
     }
 
-    /// Given that no variation has reached the required assertion, returns why that prevents a pass.
+    /// Called if no variation has reached the required assertion. Unless the exact case reaches it, returns the reason
+    /// for an inconclusive verdict.
     fn unreached_assertion(&self) -> Result<Option<String>, ScenarioErrors> {
         let Some(message) = &self.assertion else { return Ok(None) };
         let scenario = self.catalogue.prepare(self.source)?;
