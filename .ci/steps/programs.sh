@@ -135,7 +135,12 @@ step_linux() {
         skip "Linux programs: this machine is not x86-64 Linux, or does not allow ptrace"
         return
     fi
-    with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored
+    local left_out=()
+    if ! has_packages musl-tools ruby; then
+        skip "the output of musl and Ruby: they cannot be installed"
+        left_out=(--skip musl_and_ruby)
+    fi
+    with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
     sabotage_linux_program
     with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
     if grep -q '^SKIPPED' "$scratch/ptrace.log"; then

@@ -1,4 +1,7 @@
-//! Finds the places at which a runtime chooses to buffer its output, so that it can be made to flush each line.
+//! Makes runtimes flush each line of output, as they do for a terminal, so that no line stays in a buffer.
+//!
+//! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
+//! buffering therefore reports one.
 
 use sim_os::{FileHandle, FileKind};
 
@@ -10,37 +13,102 @@ use crate::tracee::{Mapping, Registers};
 /// The executable ends below this address, and libraries are mapped above it.
 const FIRST_LIBRARY: u64 = PROGRAM_BASE + (1 << 32);
 
+/// The end of the instruction with which glibc's stdio calls the method `stat` of a stream: its offset in `_IO_jump_t`.
+const GLIBC_STAT_METHOD: [u8; 4] = 0x90_u32.to_le_bytes();
+
+/// The offsets of `fd` and `lbf` in musl's `FILE`. The latter holds the character after which the stream is flushed.
+const MUSL_DESCRIPTOR: u64 = 0x78;
+const MUSL_LINE_END: u8 = 0x90;
+
+/// The end of an instruction that sets `lbf` to -1, and how far from its system call `__stdout_write` has that instruction.
+const MUSL_FULL_BUFFERING: [u8; 5] = [MUSL_LINE_END, 0, 0, 0, 0xff];
+const MUSL_DISTANCE: usize = 96;
+
+/// The interpreters that call `isatty` as soon as they create a stream, which is before a script can ask.
+const ASK_FIRST: [&str; 2] = ["perl", "ruby"];
+
 impl Guest {
-    /// Whether the C library is choosing how to buffer a standard output that is a pipe, as in `program | tee log`. Its wrapper
-    /// of the call has no stack frame, so a return address in the same library shows that the program itself has not asked.
-    pub(crate) fn is_buffering_pipe(&self, descriptor: u64, handle: FileHandle) -> bool {
-        let Registers { rip, rsp, .. } = self.thread().registers;
-        int(descriptor) == libc::STDOUT_FILENO
-            && self.machine.metadata(handle).kind == FileKind::Pipe
-            && self.tracee.read_words(rsp).is_ok_and(|[caller]| {
-                let has_both =
-                    |it: &Mapping| it.addresses.contains(&rip) && it.addresses.contains(&caller);
-                caller >= FIRST_LIBRARY
-                    && self.tracee.mappings().is_ok_and(|all| all.iter().any(has_both))
-            })
+    /// Whether the current `fstat` must report a terminal. glibc needs no `isatty` to believe that.
+    pub(crate) fn is_terminal_for_stat(&self, descriptor: u64, handle: FileHandle) -> bool {
+        self.options.is_line_buffered
+            && (self.machine.is_console(handle)
+                || self.is_piped_output(descriptor, handle) && self.is_glibc_asking())
     }
 
-    /// Adds the option `-u` for a Python that writes to the log, but would not see `PYTHONUNBUFFERED`.
+    /// Whether the current `ioctl` must report a terminal.
+    pub(crate) fn is_terminal_for_ioctl(
+        &mut self,
+        descriptor: u64,
+        handle: FileHandle,
+        request: u64,
+    ) -> bool {
+        if !self.options.is_line_buffered || ![libc::TCGETS, libc::TIOCGWINSZ].contains(&request) {
+            return false;
+        }
+        let is_interpreter_asking =
+            ASK_FIRST.iter().any(|name| is_interpreter(&self.process.executable, name))
+                && self.process.terminal_queries.insert(descriptor as u32);
+        self.may_reach_log(descriptor, handle)
+            && (is_interpreter_asking || request == libc::TIOCGWINSZ && self.is_musl_asking())
+    }
+
+    /// Adds the option `-u` for a Python that may write to the log, but would not see `PYTHONUNBUFFERED`.
     pub(crate) fn unbuffer_python(&self, arguments: &mut Vec<String>, environment: &[String]) {
         let Some((program, options)) = arguments.split_first() else { return };
-        let version = program.rsplit('/').next().and_then(|name| name.strip_prefix("python"));
-        let is_python =
-            version.is_some_and(|it| it.chars().all(|c| c.is_ascii_digit() || c == '.'));
-        if !self.options.is_line_buffered || !is_python {
+        if !self.options.is_line_buffered || !is_interpreter(program, "python") {
             return;
         }
         let mut options = options.iter().take_while(|it| it.starts_with('-'));
         let sees_variable = environment.iter().any(|it| it.starts_with("PYTHONUNBUFFERED="))
             && !options.any(|it| it.contains(['E', 'I']));
         if !sees_variable
-            && self.process.descriptors.get(1).is_ok_and(|it| self.machine.is_console(it))
+            && self.process.descriptors.get(1).is_ok_and(|it| self.may_reach_log(1, it))
         {
             arguments.insert(1, "-u".into());
         }
     }
+
+    fn may_reach_log(&self, descriptor: u64, handle: FileHandle) -> bool {
+        self.machine.is_console(handle) || self.is_piped_output(descriptor, handle)
+    }
+
+    /// Whether this is a standard output that is a pipe, as in `program | tee log`.
+    fn is_piped_output(&self, descriptor: u64, handle: FileHandle) -> bool {
+        int(descriptor) == libc::STDOUT_FILENO
+            && self.machine.metadata(handle).kind == FileKind::Pipe
+    }
+
+    /// glibc's wrapper of `fstat` has no stack frame, so a return address in the same library shows that the program itself
+    /// has not asked. In a statically linked program, the instruction before that address shows it.
+    fn is_glibc_asking(&self) -> bool {
+        let Registers { rip, rsp, .. } = self.thread().registers;
+        let Ok([caller]) = self.tracee.read_words(rsp) else { return false };
+        if caller < FIRST_LIBRARY {
+            let call = self.tracee.read(caller.wrapping_sub(6), 6);
+            return call.is_ok_and(|it| it[0] == 0xff && it[2..] == GLIBC_STAT_METHOD);
+        }
+        let has_both = |it: &Mapping| it.addresses.contains(&rip) && it.addresses.contains(&caller);
+        self.tracee.mappings().is_ok_and(|all| all.iter().any(has_both))
+    }
+
+    /// musl's `__stdout_write` holds the stream in a register during its `ioctl`, and switches to full buffering if that fails.
+    fn is_musl_asking(&self) -> bool {
+        let Registers { rip, rdi, rbx, rbp, r8, r9, r10, r12, r13, r14, r15, .. } =
+            self.thread().registers;
+        let has = |stream: u64, offset: u64, value: u32| {
+            self.tracee.read_u32(stream.wrapping_add(offset)).is_ok_and(|it| it == value)
+        };
+        let is_stream = |it: u64| {
+            has(it, MUSL_DESCRIPTOR, rdi as u32) && has(it, MUSL_LINE_END.into(), b'\n'.into())
+        };
+        let code = self.tracee.read(rip, MUSL_DISTANCE);
+        code.is_ok_and(|it| memchr::memmem::find(&it, &MUSL_FULL_BUFFERING).is_some())
+            && [rbx, rbp, r8, r9, r10, r12, r13, r14, r15].into_iter().any(is_stream)
+    }
+}
+
+/// Whether the last part of `path` is `name`, with or without a version.
+fn is_interpreter(path: &str, name: &str) -> bool {
+    let version = path.rsplit('/').next().and_then(|file| file.strip_prefix(name));
+    version.is_some_and(|it| it.chars().all(|c| c.is_ascii_digit() || c == '.'))
 }

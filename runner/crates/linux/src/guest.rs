@@ -20,6 +20,7 @@ use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
 use crate::calls::semaphores::Semaphores;
 use crate::calls::time::GuestClock;
+use crate::children::ChildWait;
 use crate::container;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
@@ -64,7 +65,7 @@ pub struct GuestOptions {
     /// If set, the machine has `libvoidstar.so`. Each JSON record that a program passes to it, or writes to a device of
     /// this [channel](sim_os::Device::Channel), becomes one effect of the channel.
     pub sdk_channel: Option<u8>,
-    /// What `sdk_channel` becomes as soon as a program looks for the library. Other programs notice no difference.
+    /// What `sdk_channel` becomes as soon as a program looks for the library or for a path in [`SDK_VARIABLES`](crate::SDK_VARIABLES).
     pub sdk_channel_on_demand: Option<u8>,
     /// Whether the machine runs a server. If so, it gets a larger disk and lower-resolution timers.
     pub is_server: bool,
@@ -72,7 +73,7 @@ pub struct GuestOptions {
     pub disk_model: sim_os::CrashModel,
     /// Whether to log each system call through `tracing`.
     pub trace_calls: bool,
-    /// Whether glibc is made to flush each line of a program's output, as it does for a terminal.
+    /// Whether runtimes are made to flush each line of a program's output, as they do for a terminal.
     pub is_line_buffered: bool,
 }
 
@@ -126,7 +127,7 @@ pub struct JobExit {
     pub status: Termination,
     /// The same, or [`Termination::Unsupported`] if a declined call may have caused it.
     pub end: Termination,
-    /// Whether other processes of the job were still running.
+    /// Whether other processes of the job were still running; see also [`Guest::await_children`].
     pub had_other_processes: bool,
 }
 
@@ -162,6 +163,7 @@ pub struct Guest {
     /// The ID of the [init process](INIT).
     pub(crate) init: Tid,
     pub(crate) listening_jobs: BTreeSet<JobId>,
+    pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
     /// The file of [`Self::watch_file`], until a program reads it.
     pub(crate) unread_file: Option<InodeId>,
     pub(crate) start: Option<RepeatableStart>,
@@ -242,6 +244,7 @@ impl Guest {
             current: init,
             init,
             listening_jobs: BTreeSet::new(),
+            child_waits: BTreeMap::new(),
             unread_file: None,
             last_tid: FIRST_PID - 1,
             start: None,

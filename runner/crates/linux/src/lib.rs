@@ -20,6 +20,8 @@
 //! | `tracee` | the real process; the only module with `unsafe` code |
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
+//! | `children` | when a job ends whose main process has exited |
+//! | `buffering` | how runtimes are made to flush each line |
 //! | `start` | what a program sees while it loads, so that later runs can skip that |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `debug` | stack traces and core files |
@@ -38,6 +40,7 @@ mod abi;
 mod address_space;
 mod buffering;
 mod calls;
+mod children;
 mod code;
 mod container;
 mod cpu;
@@ -71,6 +74,6 @@ pub use self::executable::Executable;
 pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
 pub use self::image::{HostFileSystemView, HostLookups};
 pub use self::notices::Notice;
-pub use self::sdk::SDK_DIRECTORY;
+pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES};
 pub use self::start::StartKind;
 pub use self::termination::Termination;

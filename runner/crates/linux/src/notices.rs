@@ -28,7 +28,7 @@ pub enum Notice {
     },
     /// A call failed as on a real system that lacks an optional feature. The text names the call and the error.
     Declined(String),
-    /// A program looked for the library or the output file of Antithesis's SDKs, which this machine does not provide.
+    /// A program wrote an assertion of Antithesis's SDKs or looked for their files, but this machine does not receive them.
     MissingSdkLibrary,
 }
 

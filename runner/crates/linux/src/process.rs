@@ -1,7 +1,7 @@
 //! The life cycle of a guest's processes.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
 use std::rc::Rc;
 
@@ -13,6 +13,7 @@ use crate::calls::aio::AioContext;
 use crate::calls::credentials::Credentials;
 use crate::calls::signals::{ProcessSignals, signal_info};
 use crate::calls::timers::ProcessTimers;
+use crate::children::EndedProcess;
 use crate::guest::{Guest, JobExit, JobId, USER, USUAL_OWNER};
 use crate::notices::Notice;
 use crate::termination::Termination;
@@ -39,6 +40,8 @@ pub(crate) struct Process {
     /// `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: DescriptorTable,
+    /// The descriptors of which the current program has asked whether they are terminals; see `buffering`.
+    pub(crate) terminal_queries: BTreeSet<u32>,
     pub(crate) directory: InodeId,
     pub(crate) umask: u32,
     pub(crate) credentials: Credentials,
@@ -97,6 +100,7 @@ impl Process {
             memory: Rc::default(),
             borrows_memory: false,
             descriptors: DescriptorTable::default(),
+            terminal_queries: BTreeSet::new(),
             directory,
             umask: 0o022,
             credentials: Credentials::new(USUAL_OWNER, &[]),
@@ -122,6 +126,7 @@ impl Process {
             memory: self.memory.clone(),
             borrows_memory: true,
             descriptors: self.descriptors.fork(machine, pid),
+            terminal_queries: self.terminal_queries.clone(),
             signals: self.signals.fork(),
             orphan_signal: None,
             timers: ProcessTimers::default(),
@@ -184,7 +189,7 @@ impl Guest {
         Ok(())
     }
 
-    /// Terminates the current process. If it is the main process of a job, the rest of the job is terminated too.
+    /// Terminates the current process. If that ends its job, the rest of the job is terminated too.
     /// Returns `Err(end)` if `end` is fatal to the whole guest machine.
     pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
         self.last_stack = self.examine_end(&end);
@@ -193,27 +198,24 @@ impl Guest {
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
-        let Process { pid, job, .. } = self.process;
+        let Process { pid, parent, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
             let (executable, stack) = (self.process.executable.clone(), self.take_stack());
             self.notices.push(Notice::ChildCrashed { job, executable, end: end.clone(), stack });
         }
+        let ended = match self.find_process(parent) {
+            _ if job.0 == pid => EndedProcess::Main,
+            Some(parent) if parent.job == job => EndedProcess::Child,
+            _ => EndedProcess::Orphan,
+        };
         self.remove_process(pid, status);
-        Ok((job.0 == pid).then(|| {
-            let had_other_processes = self.members(job).next().is_some();
-            self.kill_job(job);
-            JobExit {
-                job,
-                end: self.notices.qualify(job, end.clone()),
-                status: end,
-                had_other_processes,
-            }
-        }))
+        Ok(self.exit_after(job, ended, end))
     }
 
     /// Kills all processes of a job. No [`JobExit`] is reported for it.
     pub fn kill_job(&mut self, job: JobId) {
         self.listening_jobs.remove(&job);
+        self.child_waits.remove(&job);
         let members: Vec<Tid> =
             self.processes().filter(|it| it.job == job).map(|it| it.pid).collect();
         members.into_iter().for_each(|pid| self.remove_process(pid, libc::SIGKILL));

@@ -205,7 +205,10 @@ impl Guest {
         {
             self.clock.now = next;
             self.fire_timers();
-            if let Some(tid) = self.choose_thread() {
+            exit = self.end_overdue_job();
+            if exit.is_none()
+                && let Some(tid) = self.choose_thread()
+            {
                 self.current = tid;
                 self.switch_to(self.thread().pid);
                 if let Err(end) = self.with_own_clocks(Self::step) {
@@ -266,8 +269,9 @@ impl Guest {
         let timers = self.processes().filter_map(|process| process.timers.next());
         let files = self.event_files.values().filter_map(SignalOrTimerFd::deadline);
         let network = self.sockets.network.timer().map(Time::as_nanos);
-        let next =
-            threads.chain(timers).chain(files).chain(network).chain(self.aio_deadline()).min()?;
+        let jobs = self.child_deadlines().map(|(_, at)| at);
+        let others = files.chain(network).chain(self.aio_deadline()).chain(jobs);
+        let next = threads.chain(timers).chain(others).min()?;
         Some(Time::from_nanos(next.max(self.clock.now)))
     }
 

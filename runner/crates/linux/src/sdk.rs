@@ -15,6 +15,12 @@ use crate::tracee::Registers;
 /// The directory in which programs without an SDK append their records to `sdk.jsonl`.
 pub const SDK_DIRECTORY: &str = "/dev/sim/output";
 
+/// The environment variables that tell programs where to write their records, with values that any guest recognises.
+pub const SDK_VARIABLES: [(&str, &str); 2] = [
+    ("ANTITHESIS_OUTPUT_DIR", SDK_DIRECTORY),
+    ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/sim/output/sdk.jsonl"),
+];
+
 /// The path at which every SDK looks for the library.
 const LIBRARY: &str = "usr/lib/libvoidstar.so";
 
@@ -43,20 +49,30 @@ pub(crate) fn install(fs: &mut FileSystem, options: &GuestOptions) -> sim_os::Re
 impl Guest {
     /// Handles a program that would not find the library or the output file, and so would lose its assertions.
     pub(crate) fn note_sdk_lookup(&mut self, path: &str) -> SyscallResult<()> {
-        if self.options.sdk_channel.is_some() || !self.options.revision.has(Rule::SdkLibrary) {
+        if !self.lacks_sdk_channel() {
             return Ok(());
         }
         // This is what a shell makes of `$ANTITHESIS_OUTPUT_DIR/sdk.jsonl` if the variable is not set.
         if path == "/sdk.jsonl" {
             self.notices.push(Notice::MissingSdkLibrary);
-        } else if path.strip_prefix('/') == Some(LIBRARY) {
-            self.options.sdk_channel = self.options.sdk_channel_on_demand;
-            match self.options.sdk_channel {
-                Some(_) => install(self.machine.fs(), &self.options)?,
-                None => self.notices.push(Notice::MissingSdkLibrary),
-            }
+        } else if path.strip_prefix('/') == Some(LIBRARY) || path.starts_with(SDK_DIRECTORY) {
+            self.demand_sdk_channel()?;
         }
         Ok(())
+    }
+
+    /// Opens the channel for records if the machine has one on demand, and otherwise reports that they would be lost.
+    fn demand_sdk_channel(&mut self) -> SyscallResult<()> {
+        self.options.sdk_channel = self.options.sdk_channel_on_demand;
+        match self.options.sdk_channel {
+            Some(_) => install(self.machine.fs(), &self.options)?,
+            None => self.notices.push(Notice::MissingSdkLibrary),
+        }
+        Ok(())
+    }
+
+    fn lacks_sdk_channel(&self) -> bool {
+        self.options.sdk_channel.is_none() && self.options.revision.has(Rule::SdkLibrary)
     }
 
     /// Handles a system call whose number Linux does not define.
@@ -85,6 +101,9 @@ impl Guest {
         handle: FileHandle,
         bytes: &[u8],
     ) -> SyscallResult<bool> {
+        if bytes.starts_with(ASSERTION_START) && self.lacks_sdk_channel() {
+            self.demand_sdk_channel()?;
+        }
         let Some(channel) = self.options.sdk_channel else { return Ok(false) };
         if self.machine.writable_channel(handle) != Some(channel) {
             // An assertion must not be lost because its program has misspelt the name of the file.

@@ -42,7 +42,7 @@ pub enum Rule {
     /// nothing if it reads an empty input. Before, such runs passed.
     Completion,
 
-    /// glibc flushes each line of output if the verdict depends on it, and standard output and error have separate lines.
+    /// Runtimes flush each line of output if the verdict depends on it, and standard output and error have separate lines.
     /// A forbidden line needs no newline. Before, it could stay in a buffer.
     LineBuffering,
 

@@ -36,12 +36,17 @@ pub enum State {
     Unfinished,
     /// It has logged its `done` line, but is still running and can therefore still fail.
     Lingering,
+    /// It has logged its `done` line, but all its threads then began to wait for a futex, as they would in a deadlock.
+    Blocked,
     /// It has no work left.
     Finished,
     /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".
     Ended(String),
     /// It failed at some point in the run, which no restart makes up for. The text is a similar phrase.
     Failed(String),
+    /// It did not shut down properly when an action asked it to, which no restart makes up for either. The text says what
+    /// happened, and what to do if that is intended.
+    FailedShutdown(String),
 }
 
 /// A program after the latest step of its machine.
@@ -91,7 +96,7 @@ impl Programs {
             silences: Silences::default(),
         });
         program.role = role;
-        if !matches!(program.state, State::Failed(_)) {
+        if !matches!(program.state, State::Failed(_) | State::FailedShutdown(_)) {
             program.state = state;
         }
         program.steps += 1;

@@ -5,8 +5,8 @@ use std::path::Path;
 use rand_chacha::ChaCha8Rng;
 use sim_core::Time;
 use sim_core::report::{Warning, warn};
-use sim_linux::{Command, Guest, JobId, Notice, StartKind};
-use sim_os::{Disk, Effect, SyncTicket};
+use sim_linux::{Command, Guest, JobId, Notice, SDK_VARIABLES, StartKind};
+use sim_os::{Disk, Effect, Rule, SyncTicket};
 use sim_probe::assertions::AssertionOutcome;
 
 use crate::config::ProgramOptions;
@@ -61,10 +61,14 @@ impl Executable {
         let image = self.0.image(&options.image).map_err(Termination::Unsupported)?;
         let mut guest = Guest::on_disk(image, machine, disk, random)?;
         options.pause_only.0.iter().for_each(|pauses| guest.pause_only(pauses));
+        let sdk_variables = SDK_VARIABLES.iter().filter(|(name, _)| {
+            options.kernel.has(Rule::SdkLibrary) && !options.env.contains_key(*name)
+        });
+        let sdk_variables = sdk_variables.map(|(name, value)| format!("{name}={value}"));
         let command = Command {
             executable: self.0.clone(),
             arguments: arguments.into(),
-            environment: options.environment().collect(),
+            environment: options.environment().chain(sdk_variables).collect(),
             is_server: false,
         };
         // A restart happens at another time in each run, and Python reads the clock early on.

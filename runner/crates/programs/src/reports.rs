@@ -60,11 +60,16 @@ impl SdkAssertion {
     /// Parses a record that one of Antithesis's SDKs wrote. Returns `None` if it is not about an assertion.
     pub(crate) fn parse(record: &str) -> serde_json::Result<Option<Self>> {
         let fields: BTreeMap<String, &RawValue> = serde_json::from_str(record)?;
-        match fields.get("antithesis_assert") {
-            Some(assertion) => serde_json::from_str(assertion.get()).map(Some),
-            // Other records hold versions, events and guidance, unless the key of an assertion was misspelt.
-            None => Ok(fields.values().find_map(|it| serde_json::from_str(it.get()).ok())),
-        }
+        // Other records hold versions, events and guidance, unless the key around an assertion is misspelt or missing.
+        let is_assertion = |text: &&str| {
+            serde_json::from_str::<BTreeMap<String, &RawValue>>(text)
+                .is_ok_and(|it| it.contains_key("assert_type"))
+        };
+        let assertion = match fields.get("antithesis_assert") {
+            Some(assertion) => Some(assertion.get()),
+            None => fields.values().map(|it| it.get()).chain([record]).find(is_assertion),
+        };
+        assertion.map(serde_json::from_str).transpose()
     }
 
     pub(crate) const fn kind(&self) -> AssertionKind {
@@ -144,5 +149,9 @@ mod tests {
             let assertion = SdkAssertion::parse(&record.replace(from, to)).unwrap().unwrap();
             assert_eq!(assertion.outcome(), AssertionOutcome::Violated, "{to}");
         }
+        let bare = record.replace(r#"{"antithesis_assert":"#, "").replace("}}", "}");
+        let assertion = SdkAssertion::parse(&bare).unwrap().unwrap();
+        assert_eq!(assertion.outcome(), AssertionOutcome::Violated);
+        assert!(SdkAssertion::parse(r#"{"assertion":{"assert_type":"always"}}"#).is_err());
     }
 }

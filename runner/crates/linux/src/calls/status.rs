@@ -55,10 +55,8 @@ impl Guest {
             None => self.target_of(self.handle(descriptor)?),
         };
         let is_line_buffered = match target {
-            FileTarget::Unnamed(handle) if self.options.is_line_buffered => {
-                self.machine.is_console(handle) || self.is_buffering_pipe(descriptor, handle)
-            }
-            _ => false,
+            FileTarget::Unnamed(handle) => self.is_terminal_for_stat(descriptor, handle),
+            FileTarget::Inode(_) => false,
         };
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),

@@ -193,17 +193,20 @@ fn an_assertion_in_the_wrong_file_counts() {
 #[test]
 #[ignore = "needs ptrace"]
 fn an_sdk_is_only_ignored_on_request() {
-    let (run, forbid) =
-        ("config.env.RUN=test -e /usr/lib/libvoidstar.so; echo fine", "config.forbid=[wrong]");
+    for usage in [
+        "test -e /usr/lib/libvoidstar.so",
+        r#"test -z "$ANTITHESIS_OUTPUT_DIR" || say always lost true false"#,
+        r#"test -z "$ANTITHESIS_SDK_LOCAL_OUTPUT" || echo >>$ANTITHESIS_SDK_LOCAL_OUTPUT"#,
+    ] {
+        let (run, done) = (format!("config.env.RUN={usage}; echo fine"), "config.done=fine");
+        expect(&[&run, done, "config.antithesis=~"], "inconclusive", &["unsupported"]);
+        expect(&[&run, done, "config.antithesis=false"], "passed", &["no_violation"]);
+    }
+    let own_file = "config.env.RUN=ANTITHESIS_OUTPUT_DIR=. say always lost true false; echo fine";
     expect(
-        &[run, forbid, "config.antithesis=~", "config.done=fine"],
+        &[own_file, "config.done=fine", "config.antithesis=~"],
         "inconclusive",
         &["unsupported"],
-    );
-    expect(
-        &[run, forbid, "config.antithesis=false", "config.done=fine"],
-        "passed",
-        &["no_violation"],
     );
 }
 
@@ -231,5 +234,24 @@ fn a_false_assertion_fails_a_program_for_maelstrom() {
         );
         let found = violation(&sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap());
         assert_eq!(found.contains("an assertion failed"), fails, "{found}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_program_for_maelstrom_finds_the_output_files() {
+    for file in ["$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", "$ANTITHESIS_SDK_LOCAL_OUTPUT", "own.jsonl"] {
+        for condition in [false, true] {
+            let record = json!({ "antithesis_assert": {
+                "assert_type": "always", "message": "m", "must_hit": true, "hit": true, "condition": condition,
+            } });
+            let script = json!(format!("echo '{record}' >>{file}; sleep 99"));
+            let text = format!(
+                "protocol: maelstrom\nnodes: [n0]\nconfig: {{ program: /bin/sh, args: [-c, {script}] }}\n\
+                 run: {{ for: 2s, seeds: 0..1 }}\nexpect: {{ always: [no_panic] }}"
+            );
+            let found = violation(&sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap());
+            assert_eq!(found.contains("an assertion failed"), !condition, "{file}: {found}");
+        }
     }
 }

@@ -28,6 +28,7 @@ expect: { always: [assertions] }
 "#;
 
 const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
+const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
 const POLL: &str = "until [ -e never ]; do sleep 1; done";
 const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
 
@@ -366,38 +367,57 @@ fn the_verdict_names_a_node_whose_check_never_ran() {
 }
 
 #[test]
-#[ignore = "needs ptrace and /usr/bin/python3"]
-fn python_flushes_its_lines_even_if_it_does_not_read_the_environment() {
-    for python in ["env -i /usr/bin/python3", "/usr/bin/python3 -I", "/usr/bin/python3 -sE"] {
-        let script =
-            format!("exec {python} -c 'import time; print(\"finished\"); time.sleep(9e6)'");
-        expect(PROGRAM, &script, &["config.done=finished"], "passed", "");
-    }
-}
-
-#[test]
 #[ignore = "needs ptrace"]
-fn the_verdict_mentions_a_failed_shutdown() {
-    let overrides = [
+fn a_failed_shutdown_prevents_a_pass() {
+    let restart = [
         "config.done=finished",
         "config.actions={ bounce: { restart: 100ms } }",
         "script=[{ at: 1s, through: n0, do: bounce }]",
+        "run.for=9s",
     ];
-    for (code, warnings) in [(0, 0), (143, 0), (1, 1)] {
+    let pause = "faults=[{ pause: n0, at: 1100ms, until: 5s }]";
+    for (handler, setting, verdict, text) in [
+        ("exit 0", "faults=[]", "passed", ""),
+        ("exit 143", "faults=[]", "passed", ""),
+        ("exit 1", "faults=[]", "inconclusive", "exited with code 1 when an action"),
+        ("kill -SEGV $$", "expect.always=[assertions]", "inconclusive", "SIGSEGV"),
+        (POLL, "faults=[]", "inconclusive", "had not shut down"),
+        ("sleep 3; exit 0", "faults=[]", "inconclusive", "raise the action's `grace`"),
+        ("sleep 3; exit 0", "config.actions.bounce.grace=4s", "passed", ""),
+        ("sleep 9 & exit 0", "config.actions.bounce.grace=500ms", "passed", ""),
+        ("sleep 1; exit 0", pause, "passed", ""),
+        (POLL, pause, "inconclusive", "had not shut down"),
+    ] {
         let script =
-            format!("trap 'exit {code}' TERM; echo finished; while true; do sleep 0.3; done");
-        let summary = sweep_source(&source(PROGRAM, &script, &overrides)).unwrap();
-        assert_eq!(summary.warnings().len(), warnings, "{:?}", summary.warnings());
+            format!("trap '{handler}' TERM; echo finished; while true; do sleep 0.3; done");
+        expect(PROGRAM, &script, &[&restart[..], &[setting]].concat(), verdict, text);
     }
 }
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_crash_test_must_wait_for_its_children() {
-    let check = "config.check=sh -c '(sleep 1; false) & true'";
-    expect(CRASH_TEST, "echo 1", &[check], "inconclusive", "before its children");
-    expect(CRASH_TEST, "echo 1; sleep 0.1 & true", &[], "inconclusive", "before its children");
-    expect(CRASH_TEST, "echo 1; sleep 0.1 & wait", &[], "passed", "");
+fn the_children_of_a_program_must_succeed_soon_after_its_exit() {
+    for (children, verdict, text) in [
+        ("sleep 0.1 &", "passed", ""),
+        ("sleep 5 & wait;", "passed", ""),
+        ("(sleep 0.1; sh -c false; true) &", "passed", ""),
+        ("(sleep 0.1; false) &", "inconclusive", "before its children"),
+        ("(sleep 0.1; false) & sleep 0.5 &", "inconclusive", "before its children"),
+        ("sleep 5 &", "inconclusive", "before its children"),
+        ("(sleep 0.1; echo wrong) &", "failed", "assertions"),
+    ] {
+        let (forbid, done) = ("config.forbid=[wrong]", "config.done=finished");
+        let check = format!("config.check=sh -c '{children} true'");
+        expect(CRASH_TEST, "echo 1", &[forbid, &check], verdict, text);
+        expect(
+            CRASH_TEST,
+            &format!("echo 1; {children} true"),
+            &[forbid, LATE_CRASH],
+            verdict,
+            text,
+        );
+        expect(PROGRAM, &format!("{children} echo finished"), &[done], verdict, text);
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Runs whole scenarios whose nodes are programs written in WebAssembly text.
 
 mod assertions;
+mod buffering;
 mod completion;
 mod durability;
 mod files;

@@ -38,7 +38,10 @@ static void wait_alone(const char *mode) {
     while (IS("spins")) sched_yield();
     while (IS("polls")) usleep(100000);
     if (IS("misses-a-signal")) signal(SIGUSR1, post), raise(SIGUSR1), pause();
+    if (IS("finishes-and-waits")) puts("finished"), fflush(stdout);
+    if (IS("finishes-and-parks")) puts("finished"), fflush(stdout), mode = "parks";
     if (IS("joins-until-signal")) signal(SIGTERM, post), puts("finished"), fflush(stdout), mode = "joins";
+    if (IS("ends-on-signal")) signal(SIGTERM, post), puts("finished"), fflush(stdout), wait_forever(NULL), exit(0);
     if (!IS("parks")) pthread_create(&thread, NULL, wait_forever, NULL);
     if (IS("joins")) pthread_join(thread, NULL);
     if (IS("sleeps")) pause();

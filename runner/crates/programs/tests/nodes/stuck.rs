@@ -94,7 +94,9 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
     for (mode, verdicts) in [
         ("finishes", ["passed", "passed", "passed"]),
         ("finishes-and-joins", ["failed", "failed", "failed"]),
-        ("joins-until-signal", ["passed", "inconclusive", "inconclusive"]),
+        ("finishes-and-waits", ["inconclusive", "inconclusive", "inconclusive"]),
+        ("finishes-and-parks", ["inconclusive", "inconclusive", "inconclusive"]),
+        ("joins-until-signal", ["inconclusive", "inconclusive", "inconclusive"]),
         ("joins", ["failed", "failed", "failed"]),
         ("waits", ["failed", "inconclusive", "inconclusive"]),
         ("sleeps", ["failed", "inconclusive", "inconclusive"]),
@@ -107,6 +109,36 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
         let found =
             kinds.map(|keys| verdict_alone(&format!("{keys}: \"'{}' {mode} alone\"", *PROGRAM)));
         assert_eq!(found, verdicts, "{mode}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_crash_does_not_hide_a_deadlock_after_the_done_line() {
+    for (first, verdict) in [("finishes", "passed"), ("joins-until-signal", "inconclusive")] {
+        let script = format!(
+            "[ -e again ] && exec $0 finishes alone; touch again; sync; exec $0 {first} alone"
+        );
+        let config =
+            format!("done: finished, command: \"sh -c '{script}' {0}\", image: ['{0}']", *PROGRAM);
+        assert_eq!(verdict_alone(&config), verdict, "{first}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_signal_from_an_action_may_end_a_wait_after_the_done_line() {
+    for (signal, verdict) in [("TERM", "passed"), ("0", "inconclusive")] {
+        let text = format!(
+            "protocol: linux\nnodes: [n0]\nconfig:\n  done: finished\n  image: ['{0}']\n  \
+             command: sh -c 'echo $$ >pid; exec $0 ends-on-signal alone' '{0}'\n  \
+             actions: {{ wake: {{ run: kill -{signal} $(cat pid) }} }}\n\
+             script: [{{ at: 1s, through: n0, do: wake }}]\n\
+             run: {{ for: 3s, seeds: 0..1 }}\nexpect: {{ always: [stays_up] }}",
+            *PROGRAM
+        );
+        let found = sweep_source(&ScenarioSource::new("test.yaml", text)).unwrap().conclusion();
+        assert_eq!(found.kind().name(), verdict, "{found:?}");
     }
 }
 

@@ -7,9 +7,12 @@ mod client;
 mod crash_test;
 mod damage;
 mod deadlocks;
+mod effects;
 mod exits;
+mod interface;
 mod logs;
 mod progress;
+mod readiness;
 mod service;
 mod stalls;
 mod test_commands;
@@ -19,35 +22,34 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::FileOperation;
-use sim_core::report::Evidence;
-use sim_core::subject::Readiness;
-use sim_core::{Duration, NodeId, RequestId, Time};
-use sim_linux::{Command, Guest, JobId, Notice, Termination};
+use sim_core::{Duration, NodeId, Time};
+use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::net::Packet;
-use sim_os::{BuiltinFsEntry, Device, Disk, Effect, Snapshot, SyncTicket};
+use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
 
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
 use self::crash_test::CrashTestPhase;
+pub(super) use self::interface::{HostInput, HostOutput};
 use self::logs::LogLine;
 use self::progress::Progress;
 use self::service::{ServiceHistory, ServiceState};
 use self::test_commands::MachineTests;
-use super::plan::{ACTION_LOG, SDK_CHANNEL, SDK_OUTPUT};
+use super::plan::{ACTION_LOG, SDK_CHANNEL};
 use super::test_run::TestRun;
-use super::test_schedule::Test;
 use super::{ConfigError, LaunchPlan};
 use crate::handshake::Handshake;
-use crate::linux::warn_of;
 use crate::log::LogExcerpt;
-use crate::node::Request;
 use crate::servers::READY;
 use crate::servers::config::StopSignal;
 use crate::stalls::StallWatch;
 
 /// How long to wait before restarting a server that has exited.
 const RESTART_DELAY: Duration = Duration::from_secs(1);
+
+/// A timer of a drifting clock can fire slightly late.
+const CLOCK_TOLERANCE: Duration = Duration::from_millis(1);
 
 /// How many lines of a server's log to include in an error message.
 const QUOTED_LINES: usize = 5;
@@ -61,46 +63,6 @@ const ACTION_CHANNEL: u8 = SDK_CHANNEL + 1;
 /// The output of the health check has the next number, and each running test command one of the remaining ones.
 const HEALTH_CHANNEL: u8 = ACTION_CHANNEL + 1;
 const TEST_CHANNELS: u8 = HEALTH_CHANNEL + 1;
-
-/// A command or external event for the host to handle.
-pub(super) enum HostInput {
-    /// Run the set-up script, and then start the server.
-    SetUp,
-    Start,
-    /// Kill the client, and ask the server to shut down.
-    Stop,
-    /// Make all files durable.
-    SyncAll,
-    Timer,
-    Packet(NodeId, Packet),
-    Request(RequestId, Request),
-    Action(ActionRun),
-    /// Start a test command.
-    Test(Test),
-    Synced {
-        ticket: SyncTicket,
-        is_durable: bool,
-    },
-}
-
-/// An output of the host, such as a packet, a disk write or a log line, which the caller passes on to the simulation.
-pub(super) enum HostOutput {
-    Send(NodeId, Packet),
-    Write(FileOperation),
-    Sync(SyncTicket),
-    Reply(RequestId, Request),
-    ServerLog(String),
-    ClientLog(String),
-    ActionLog(String),
-    TestLog(String),
-    AssertionFailed(Evidence),
-    Reached(&'static str),
-    Role(&'static str),
-    /// The server exited unexpectedly. Contains a description.
-    Exited(String),
-    /// One of the server's child processes crashed. Contains a description.
-    ChildCrashed(String),
-}
 
 /// The stage that the server has reached in its life cycle.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -260,6 +222,7 @@ impl Host {
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
         self.excuse_pause_of_check(now);
+        self.excuse_pause_of_shutdown(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
         let result = self.advance(now, input);
@@ -267,6 +230,11 @@ impl Host {
         // A program often exits right after a failed assertion, which must not turn the violation into an error.
         let has_failed = events.iter().any(|event| matches!(event, HostOutput::AssertionFailed(_)));
         if has_failed { Ok(events) } else { result.map(|()| events) }
+    }
+
+    /// Whether the step at `now` comes late, which only happens if a fault has paused the node.
+    fn was_paused(&self, now: Time) -> bool {
+        self.deadline().is_some_and(|due| due.max(self.now).saturating_add(CLOCK_TOLERANCE) < now)
     }
 
     fn advance(&mut self, now: Time, input: HostInput) -> Result<(), ConfigError> {
@@ -347,44 +315,6 @@ impl Host {
         .into_iter()
         .flatten()
         .min()
-    }
-
-    pub(super) const fn is_ready(&self) -> bool {
-        matches!(self.phase, ServerPhase::Ready(_)) || self.service.is_periodic
-    }
-
-    /// A script beside the server and a workload without a `done` line may run forever, so neither is waited for here.
-    pub(super) fn readiness(&self) -> Readiness {
-        let waiting = |text: &str| Readiness::Waiting(text.into());
-        match self.phase {
-            _ if self.is_stopped_by_action() => waiting("is still stopped by an action"),
-            ServerPhase::Preparing | ServerPhase::SyncingPreparation(_) => {
-                waiting("is still running its `prepare` script")
-            }
-            ServerPhase::Starting(_) if self.plan.ready.is_some() => {
-                waiting("has not logged its `ready` line")
-            }
-            _ if !self.is_ready() && self.plan.service.is_some() => {
-                waiting(&self.why_service_waits())
-            }
-            _ if !self.is_ready() => waiting("has a server that exited"),
-            ServerPhase::Ready(Some(_)) if self.plan.done.is_some() && !self.is_done => {
-                waiting(&format!(
-                    "has not logged and flushed its `done` line since it last started (if it only needs more time, \
-                     make the run longer or raise `run.ending.limit`){}",
-                    self.server_log
-                ))
-            }
-            _ if self.awaits_done_line_of_workload() => waiting(&format!(
-                "has a `workload` that has not logged and flushed its `done` line{}",
-                self.client_log
-            )),
-            _ if matches!(self.crash_test, CrashTestPhase::Checking { .. }) => {
-                waiting("is still running its `check`")
-            }
-            _ if self.plan.client.is_none() => Readiness::TakesNoRequests,
-            _ => Readiness::Ready,
-        }
     }
 
     pub(super) const fn is_stopped_by_action(&self) -> bool {
@@ -515,7 +445,12 @@ impl Host {
             || self.is_installing && self.plan.awaits_line() && !self.plan.cluster.has_client;
         let server = self.plan.server_after(upgrade).filter(|_| !is_skipped);
         let job = server.map(|it| self.guest.spawn_main(it)).transpose();
-        match job.map_err(|end| not_simulated(&self.plan, &end))? {
+        let job = job.map_err(|end| not_simulated(&self.plan, &end))?;
+        let is_on_its_own = !self.plan.cluster.is_driven() && self.plan.service.is_none();
+        if let Some(job) = job.filter(|_| is_on_its_own && !self.is_installing) {
+            self.await_children(job);
+        }
+        match job {
             Some(job) if self.plan.service.is_some() => {
                 self.phase = ServerPhase::Starting(job);
                 self.on_service_start(self.now);
@@ -549,61 +484,6 @@ impl Host {
             StopSignal::Int => self.guest.interrupt(server),
             StopSignal::Term => self.guest.terminate(server),
         }
-    }
-
-    fn on_effect(&mut self, effect: Effect) -> Result<(), ConfigError> {
-        match effect {
-            Effect::Disk(call) => {
-                self.events.push(HostOutput::Write(call));
-                self.on_crash_test_write();
-            }
-            Effect::Barrier(ticket) => {
-                self.pending_syncs += 1;
-                self.events.push(HostOutput::Sync(ticket));
-                self.reach_if_declared(SYNCING);
-            }
-            Effect::ServerLog(line) => self.on_server_log(&line),
-            Effect::Channel(SDK_CHANNEL, line) => self.on_sdk_line(&line)?,
-            Effect::Channel(ACTION_CHANNEL, line) => self.on_action_log(line),
-            Effect::Channel(HEALTH_CHANNEL, line) => self.service.check_log.add(&line),
-            Effect::Channel(channel, line) => self.on_test_output(channel, line),
-            Effect::Log(line) => self.on_client_log(line),
-            // Antithesis's SDK for Python announces its output file on standard output, and adds an empty line.
-            Effect::Output(line)
-                if self.plan.has_sdk
-                    && (line.is_empty() || line.contains(SDK_OUTPUT) && !line.starts_with('{')) => {
-            }
-            Effect::Output(line) if self.plan.crash_test.is_some() => {
-                self.on_crash_test_output(line)
-            }
-            Effect::Output(line) => {
-                self.on_client_output(&line).map_err(|what| self.client_error(&what))?
-            }
-        }
-        Ok(())
-    }
-
-    fn on_notice(&mut self, notice: &Notice) -> Result<(), ConfigError> {
-        if *notice == Notice::MissingSdkLibrary && !self.plan.ignores_sdk {
-            let what = format!("{notice}, because `config.antithesis` is not set");
-            let fix = "set it to `true`, or to `false` to ignore them";
-            return Err(self.plan.error("antithesis", what, fix));
-        }
-        warn_of(notice);
-        if let Notice::ChildCrashed { job, stack, .. } = notice
-            && self.client != Some(*job)
-            && !self.actions.has_script(*job)
-            && self.channel_of(*job).is_none()
-        {
-            let report = format!(
-                "in the server on {}, {notice}{}{stack}",
-                self.plan.host(),
-                self.server_log
-            );
-            self.events.push(HostOutput::ChildCrashed(report));
-            self.note_crashed_child(*job, notice.to_string());
-        }
-        Ok(())
     }
 
     fn reach_if_declared(&mut self, point: &'static str) {

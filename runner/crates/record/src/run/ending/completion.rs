@@ -237,6 +237,11 @@ impl Unfinished {
                 "the program on {node} failed: {how}; list `stays_up` under `expect.always` to \
                  make this a failure"
             ),
+            (State::FailedShutdown(how), _) => format!("the program on {node} {how}"),
+            (State::Blocked, _) => format!(
+                "the program on {node} may have deadlocked after its `done` line: {when}, all its threads wait forever \
+                 for a lock, a condition or another thread; if that is intended, let it exit or sleep instead"
+            ),
             (_, Role::Workload) => format!(
                 "the workload on {node} may have hung: {when}, it neither exits nor prints another line; let it exit, \
                  or make `config.done` match its last line"

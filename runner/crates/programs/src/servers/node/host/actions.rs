@@ -7,7 +7,7 @@ use serde_json::json;
 use sim_core::check::builtin::FILE_DAMAGED;
 use sim_core::report::{Warning, WarningKind, warn};
 use sim_core::rng::KeyedRng;
-use sim_core::{RequestId, Time};
+use sim_core::{Duration, RequestId, Time};
 use sim_linux::{JobId, Termination};
 
 use super::assertions::warn_unless_reached;
@@ -47,6 +47,7 @@ pub(super) struct RunningActions {
 
 struct Shutdown {
     server: JobId,
+    grace: Duration,
     kill_at: Time,
     run: ActionRun,
 }
@@ -110,8 +111,8 @@ impl Host {
                 self.actions.has_stopped_server = true;
                 self.ask_to_stop(server, config.signal.unwrap_or(plan.stop_signal));
                 self.phase = ServerPhase::Stopping;
-                self.actions.shutdown =
-                    Some(Shutdown { server, kill_at: now + config.grace(), run });
+                let grace = config.grace();
+                self.actions.shutdown = Some(Shutdown { server, grace, kill_at: now + grace, run });
             }
         }
         Ok(())
@@ -119,6 +120,17 @@ impl Host {
 
     fn has_finished_program(&self) -> bool {
         self.is_done && self.phase == ServerPhase::Ready(None) && self.plan.service.is_none()
+    }
+
+    /// A program that is the test must shut down in time, so its `grace` begins again after a pause of its node.
+    pub(super) fn excuse_pause_of_shutdown(&mut self, now: Time) {
+        if self.actions.shutdown.is_some()
+            && self.was_paused(now)
+            && self.is_command_the_test()
+            && let Some(shutdown) = &mut self.actions.shutdown
+        {
+            shutdown.kill_at = now + shutdown.grace;
+        }
     }
 
     pub(super) fn kill_if_overdue(&mut self, now: Time) -> Result<(), ConfigError> {
@@ -138,10 +150,17 @@ impl Host {
         let Some(shutdown) = self.actions.shutdown.as_ref().filter(|it| it.kill_at <= now) else {
             return Ok(());
         };
-        let (server, name) = (shutdown.server, shutdown.run.name);
-        let text = format!("`{name}` killed a server that had not shut down within its `grace`");
-        warn(Warning::new(format!("grace of {name}"), &text));
-        self.on_action_log(text);
+        let (server, name, grace) = (shutdown.server, shutdown.run.name, shutdown.grace);
+        if !self.guest.is_awaiting_children(server) {
+            let text =
+                format!("`{name}` killed a server that had not shut down within its `grace`");
+            warn(Warning::new(format!("grace of {name}"), &text));
+            self.on_action_log(text);
+            self.note_failed_shutdown(format!(
+                "may have hung: `{name}` killed it after {grace}, because it had not shut down; raise the action's \
+                 `grace`, or use a `kill` fault if the program ignores the signal"
+            ));
+        }
         self.guest.kill_job(server);
         self.on_server_stopped(now)
     }

@@ -4,8 +4,8 @@
 //! A crash can cut a step short after the workload has printed a line. The check still gets that line, which is sound:
 //! the step's dropped writes were unsynced, because a sync only completes at the start of a step.
 
-use sim_core::report::{FailureKind, ReasonKind};
-use sim_core::{Duration, Time};
+use sim_core::Time;
+use sim_core::report::FailureKind;
 use sim_linux::{JobId, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
 use sim_probe::work;
@@ -21,9 +21,6 @@ use crate::servers::{CHECKED, FINISHED, PRINTED, WROTE};
 
 /// Unlike [`PRINTED`], this point leaves out runs without a crash, in which even buffered output appears in the end.
 const CHECK_HAD_INPUT: &str = "check_had_input";
-
-/// A timer of a drifting clock can fire slightly late.
-const CLOCK_TOLERANCE: Duration = Duration::from_millis(1);
 
 const STUCK_CHECK: &str = "stuck check";
 
@@ -103,6 +100,9 @@ impl Host {
                 }
             }
         };
+        if let Some(job) = self.crash_test.job() {
+            self.await_children(job);
+        }
         Ok(())
     }
 
@@ -113,15 +113,12 @@ impl Host {
             .then(|| intern(&format!("{CHECKED}_on_{}", self.plan.host())))
     }
 
-    /// A step only comes late if a fault has paused the node. The check could not run meanwhile, so its time begins again.
+    /// The check cannot run while a fault pauses its node, so its time then begins again.
     pub(super) fn excuse_pause_of_check(&mut self, now: Time) {
-        if self.crash_test.deadline().is_none() || !self.plan.machine.revision.has(Rule::Completion)
-        {
-            return;
-        }
-        let due = self.deadline().map_or(now, |due| due.max(self.now));
-        if let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
-            && due.saturating_add(CLOCK_TOLERANCE) < now
+        if self.crash_test.deadline().is_some()
+            && self.plan.machine.revision.has(Rule::Completion)
+            && self.was_paused(now)
+            && let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
         {
             *deadline = Some(now + CHECK_LIMIT);
         }
@@ -187,13 +184,8 @@ impl Host {
         let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
         match end {
-            // The children are killed, so whatever they would have written or verified is missing.
             Termination::Exited(0) if had_other_processes && checks_completion => {
-                let what = format!(
-                    "the `{key}` on {} ended before its children; let it wait, or sleep until they have ended",
-                    self.plan.host()
-                );
-                return Err(self.plan.error(key, what, "").with_kind(ReasonKind::Undecided));
+                return Err(self.unfinished_children(key, &format!("`{key}`")));
             }
             Termination::Exited(0) if lacks_done_line && !self.has_bad_disk() => {
                 let hint = "it may only exit after it has logged a line that matches `done`";

@@ -49,8 +49,8 @@ impl Host {
     }
 
     /// A futex does not say whether it is a lock or the queue of an idle pool, so only a join shows a deadlock, and
-    /// only if no signal handler can end it. With several other waiters, the run is inconclusive, unless a `done` or
-    /// `progress` line decides.
+    /// only if no signal handler can end it. With several other waiters, the run is inconclusive. If the program has a
+    /// `done` or `progress` line, the ending decides instead, because an action may still send a signal.
     fn deadlock_without_request(
         &mut self,
         job: JobId,

@@ -1,14 +1,18 @@
 //! Decides what it means when one of a machine's programs ends.
 
-use sim_core::Time;
 use sim_core::report::{ReasonKind, Warning, warn};
-use sim_linux::{JobExit, Termination};
+use sim_core::{Duration, Time};
+use sim_linux::{JobExit, JobId, Termination};
+use sim_os::Rule;
 
 use super::progress::is_awaited;
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 
 /// `SIGINT` and `SIGTERM`, of which a server may die when it is asked to stop.
 const STOP_SIGNALS: [i32; 2] = [2, 15];
+
+/// How long the children of a program that is the test may continue after its exit.
+const CHILDREN_LIMIT: Duration = Duration::from_secs(1);
 
 impl Host {
     /// Handles an exit of the server that its config provides for. Returns `false` if it is a failure.
@@ -17,11 +21,7 @@ impl Host {
         let has_finished = self.is_done && exit.status == Termination::Exited(0);
         // The ending watches a program after its `done` line to see whether it fails, not whether it cleans up.
         if has_finished && exit.had_other_processes && !is_awaited() {
-            let what = format!(
-                "the program on {} ended before its children; let it wait or sleep",
-                self.plan.host()
-            );
-            return Err(self.plan.error("done", what, "").with_kind(ReasonKind::Undecided));
+            return Err(self.unfinished_children("done", "program"));
         }
         if has_finished || self.accept_awaited_exit(exit) {
             self.become_ready(None);
@@ -29,6 +29,23 @@ impl Host {
         }
         self.check_early_exit(exit)?;
         Ok(self.accept_service_exit(now, exit))
+    }
+
+    /// The children are killed, so whatever they would have written or verified is missing.
+    pub(super) fn unfinished_children(&self, key: &'static str, program: &str) -> ConfigError {
+        let what = format!(
+            "the {program} on {} ended before its children, one of which then failed or was still running after \
+             {CHILDREN_LIMIT}; let it wait for them, or stop them",
+            self.plan.host()
+        );
+        self.plan.error(key, what, "").with_kind(ReasonKind::Undecided)
+    }
+
+    /// Lets the helpers of a program that is the test, such as `tee`, finish after it has exited.
+    pub(super) fn await_children(&mut self, job: JobId) {
+        if self.plan.machine.revision.has(Rule::Completion) {
+            self.guest.await_children(job, CHILDREN_LIMIT);
+        }
     }
 
     pub(super) fn on_exit(
@@ -98,12 +115,17 @@ impl Host {
                         "the server on {host} crashed during its shutdown: {end}{log}{stack}"
                     );
                     self.events.push(HostOutput::Exited(report));
+                    self.note_failure(&end.to_string());
                 } else if let Termination::Exited(code @ 1..) = end
                     && !STOP_SIGNALS.iter().any(|signal| i32::from(code) == 128 + signal)
                 {
                     let text =
                         format!("a server exited with code {code} when an action asked it to stop");
                     warn(Warning::new("failed shutdown", text));
+                    self.note_failed_shutdown(format!(
+                        "exited with code {code} when an action asked it to stop; if that is no failure, let it exit \
+                         with 0"
+                    ));
                 }
                 self.on_server_stopped(now)?;
             }

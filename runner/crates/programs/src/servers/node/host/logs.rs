@@ -49,8 +49,13 @@ impl Host {
     }
 
     pub(super) fn fail_if_forbidden(&mut self, program: &str, line: &LogLine<'_>) {
+        let is_shown = if self.plan.machine.revision.has(Rule::LineBuffering) {
+            LogLine::shows
+        } else {
+            LogLine::matches
+        };
         if !self.is_exempt_from_forbid()
-            && let Some(pattern) = self.plan.forbidden.iter().find(|it| line.shows(it))
+            && let Some(pattern) = self.plan.forbidden.iter().find(|it| is_shown(line, it))
         {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",

@@ -63,11 +63,25 @@ impl Host {
 
     /// A program that is the test must not pass by succeeding after a restart, even if `stays_up` is not checked.
     pub(super) fn note_failure(&mut self, how: &str) {
-        let is_test =
-            matches!(self.role(), Some(Role::Driver | Role::LogsDone | Role::LogsProgress));
-        if is_test && !self.has_bad_disk() {
+        if self.is_test() && !self.has_bad_disk() {
             self.progress.outcome = Some(State::Failed(how.into()));
         }
+    }
+
+    /// Clients show whether a server has survived a failed shutdown. A program that is the test may have hung in its last
+    /// check, or failed it.
+    pub(super) fn note_failed_shutdown(&mut self, how: String) {
+        if self.is_command_the_test() && !self.has_bad_disk() {
+            self.progress.outcome = Some(State::FailedShutdown(how));
+        }
+    }
+
+    pub(super) fn is_command_the_test(&mut self) -> bool {
+        self.plan.crash_test.is_none() && self.is_test()
+    }
+
+    fn is_test(&mut self) -> bool {
+        matches!(self.role(), Some(Role::Driver | Role::LogsDone | Role::LogsProgress))
     }
 
     /// Like its own crash, that of a child keeps a crash test from passing, even if `stays_up` is not checked.
@@ -123,7 +137,7 @@ impl Host {
             silences.end(now);
         }
         match program.state {
-            State::Unfinished if is_running => {
+            State::Unfinished | State::Blocked if is_running => {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
                 silences.extend(now, program.steps, wakes);
             }
@@ -179,6 +193,9 @@ impl Host {
             (None, Role::LogsDone) if !is_done => State::Unfinished,
             (None, Role::LogsDone) if job.is_none() => State::Finished,
             _ if job.is_some_and(|job| self.is_parked(job)) => State::Finished,
+            (None, Role::LogsDone) if job.is_some_and(|job| self.guest.is_deadlocked(job)) => {
+                State::Blocked
+            }
             (None, Role::LogsDone) => State::Lingering,
             _ => State::Unfinished,
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use sim_linux::{Command, Executable, HostFileSystemView, SDK_DIRECTORY};
+use sim_linux::{Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES};
 use sim_os::Rule;
 
 use super::{ConfigError, CrashTest, LaunchPlanBuilder, PRINTED_FILE, SDK_OUTPUT};
@@ -228,6 +228,11 @@ impl LaunchPlanBuilder<'_> {
             written.insert("ANTITHESIS_SDK_LOCAL_OUTPUT".into(), SDK_OUTPUT.into());
             if self.config.kernel.has(Rule::SdkLibrary) {
                 written.insert("ANTITHESIS_OUTPUT_DIR".into(), SDK_DIRECTORY.into());
+            }
+        } else if self.config.antithesis.is_none() && self.config.kernel.has(Rule::SdkLibrary) {
+            // Without these variables, a program may drop its assertions, and nothing would show that it has any.
+            for (name, value) in SDK_VARIABLES {
+                written.entry(name.into()).or_insert_with(|| value.into());
             }
         }
         if self.config.needs_every_line() {

@@ -1,0 +1,72 @@
+//! Tests that a line does not stay in the buffer of a runtime, and that a program still finds no terminal.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use std::process::Command;
+
+use serde_json::json;
+use sim_runner_lib::scenario::ScenarioSource;
+
+use crate::sweep_source;
+
+/// Checks a command that prints its argument, and then sleeps forever.
+#[track_caller]
+fn expect_every_line(command: &str) {
+    for pipe in ["", "| cat"] {
+        for (word, verdict) in [("right", "passed"), ("wrong", "failed")] {
+            let config = json!({
+                "command": r#"sh -c 'eval "$RUN"'"#,
+                "env": { "RUN": format!("echo finished >&2; {command} {word} {pipe}") },
+                "image": [env!("CARGO_TARGET_TMPDIR")],
+                "done": if word == "right" { "right" } else { "finished" },
+                "forbid": ["wrong"],
+            });
+            let text = format!(
+                "protocol: linux\nnodes: [n0]\nconfig: {config}\nrun: {{ for: 3s, seeds: 0..1 }}\n\
+                 expect: {{ always: [assertions, stays_up] }}"
+            );
+            let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
+            let found = summary.unwrap_or_else(|errors| panic!("{errors}")).conclusion();
+            assert_eq!(found.kind().name(), verdict, "{command} {word} {pipe}: {found:?}");
+        }
+    }
+}
+
+fn compile(compiler: &str, option: &str) -> String {
+    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/buffering.c");
+    let program = format!("{}/buffering-{compiler}{option}", env!("CARGO_TARGET_TMPDIR"));
+    let status = Command::new(compiler).args([source, option, "-o", &program]).status();
+    assert!(status.expect("the compiler is installed").success());
+    program
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn glibc_flushes_each_line() {
+    expect_every_line(&compile("cc", "-O2"));
+    expect_every_line(&compile("cc", "-static"));
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn perl_flushes_each_line() {
+    expect_every_line(r#"perl -e '-t STDOUT and die; print "$ARGV[0]\n"; sleep'"#);
+}
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn python_flushes_each_line_even_if_it_does_not_read_the_environment() {
+    for python in ["env -i /usr/bin/python3", "/usr/bin/python3 -I", "/usr/bin/python3 -sE"] {
+        expect_every_line(&format!(
+            "{python} -c 'import sys, time; print(sys.argv[1]); time.sleep(9e6)'"
+        ));
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace, musl-gcc and ruby"]
+fn musl_and_ruby_flush_each_line() {
+    expect_every_line(&compile("musl-gcc", "-O2"));
+    expect_every_line(&compile("musl-gcc", "-static"));
+    expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep'");
+}
