@@ -599,3 +599,17 @@ expect: { always: [assertions, stays_up] }
     sandbox.sim(&["run", "small.yaml"]).assert_code(1);
     sandbox.sim(&["run", "small.yaml", "--set=config.env.HANG=0", FEW_VARIATIONS]).assert_code(0);
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_installed_command_sees_a_relative_image_entry_under_ptrace() {
+    let sandbox = &sandbox(
+        "protocol: linux\nnodes: [n0]\n\
+         config: { command: sh -c 'cat /app/*', done: listed, forbid: [hidden], image: [listed.txt] }\n\
+         run: { for: 1s, seeds: 0..1 }\nexpect: { always: [stays_up] }",
+    );
+    sandbox.write("listed.txt", "listed\n");
+    sandbox.write("hidden.txt", "hidden\n");
+    expect(sandbox, "run", &[], 0, &[]);
+    expect(sandbox, "run", &["config.image=[missing.txt]"], 2, &["cannot be read"]);
+}

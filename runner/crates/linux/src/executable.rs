@@ -208,20 +208,23 @@ impl Executable {
 
     /// Builds the image of host files that the guest can read. It contains the files that the program needs, plus
     /// `paths`. An absolute path appears at the same location in the guest, and a relative path is resolved from the
-    /// program's folder.
+    /// program's folder, or from the current folder for an installed program.
     ///
     /// # Errors
     ///
     /// Returns an error if a path is invalid. The message has the form `problem; suggested fix`.
     pub fn image(&self, paths: &[String]) -> Result<HostFileSystemView, String> {
         let mut image = HostFileSystemView { log: LookupLog::default(), ..self.image.clone() };
+        let is_installed = image.program.is_empty();
+        let start = if is_installed { "the current folder" } else { "the program's folder" };
+        if is_installed && paths.iter().any(|it| Path::new(it).is_relative()) {
+            image.folder = ".".into();
+        }
         for written in paths {
             let path = &Path::new(&image.program).with_file_name("").join(written);
-            let wrong = |why: &str| format!("`config.image` lists {written}, which {why}");
+            let wrong = |why: &str| format!("`{written}`, which `config.image` lists, {why}");
             let target = image.folder.join(path).canonicalize().map_err(|error| {
-                wrong(&format!(
-                    "cannot be read ({error}); a relative path starts in the program's folder"
-                ))
+                wrong(&format!("cannot be read ({error}); a relative path starts in {start}"))
             })?;
             if path.components().any(|component| component == Component::ParentDir) {
                 return Err(wrong("contains `..`; write an absolute path"));
@@ -233,7 +236,7 @@ impl Executable {
             for root in [guest_path(path), guest_path(&target)] {
                 let top = root.split('/').next().unwrap_or_default();
                 if ["", "dev", "proc", "sys", APP, HOME].contains(&top) || root == "tmp" {
-                    return Err(wrong("the simulation provides itself; list other paths"));
+                    return Err(wrong("is provided by the simulation; list other paths"));
                 }
                 image.system.push(root);
             }

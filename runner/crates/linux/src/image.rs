@@ -35,8 +35,8 @@ pub struct HostFileSystemView {
     /// Files and directories that appear at the same path as on the host.
     pub(crate) system: Vec<String>,
     /// The host path of the program's folder or package. `program` is relative to this path. A relative path is not
-    /// made absolute, so that a saved failure can be replayed in another checkout. Both fields are empty if the program
-    /// is installed on the system.
+    /// made absolute, so that a saved failure can be replayed in another checkout. If the program is installed on the system,
+    /// `program` is empty, and so is `folder` unless files are `included`.
     pub(crate) folder: PathBuf,
     pub(crate) program: String,
     /// Further programs in `folder`. Like `program`, they need no permission to execute on the host.
@@ -87,7 +87,7 @@ impl HostFileSystemView {
     /// Whether `/app` shows a folder.
     #[must_use]
     pub const fn has_program(&self) -> bool {
-        !self.program.is_empty()
+        !self.program.is_empty() || !self.included.is_empty()
     }
 
     /// Makes the machine a container, in which the programs of this view can still run.
@@ -139,8 +139,7 @@ impl HostFileSystemView {
     /// Looks up an entry in the program's folder, following symbolic links. Timestamps are fixed, because they differ
     /// between checkouts.
     fn app_entry(&self, path: &str) -> Option<ImageEntry> {
-        let metadata =
-            fs::metadata(self.folder.join(path)).ok().filter(|_| !self.program.is_empty())?;
+        let metadata = fs::metadata(self.folder.join(path)).ok().filter(|_| self.has_program())?;
         if metadata.is_dir() {
             return Some(ImageEntry::Directory { is_writable: false });
         }
