@@ -613,3 +613,15 @@ fn an_installed_command_sees_a_relative_image_entry_under_ptrace() {
     expect(sandbox, "run", &[], 0, &[]);
     expect(sandbox, "run", &["config.image=[missing.txt]"], 2, &["cannot be read"]);
 }
+
+#[test]
+#[ignore = "needs ptrace and python3"]
+fn a_script_runs_however_its_path_is_written_under_ptrace() {
+    let sandbox = &sandbox(
+        "protocol: linux\nnodes: [n0]\nconfig: { command: test.py, done: finished }\n\
+         run: { for: 1s, seeds: 0..1 }\nexpect: { always: [stays_up] }",
+    );
+    sandbox.write("test.py", "print('finished')\n");
+    expect(sandbox, "run", &["config.command=./test.py"], 0, &[]);
+    expect(sandbox, "run", &["config.command=python3 test.py"], 2, &["start the command with"]);
+}

@@ -3,9 +3,8 @@
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
 //! buffering therefore reports one.
 
-use sim_os::{FileHandle, FileKind};
+use sim_os::{FileHandle, FileKind, Metadata};
 
-use crate::abi::int;
 use crate::address_space::PROGRAM_BASE;
 use crate::guest::Guest;
 use crate::tracee::{Mapping, Registers};
@@ -24,15 +23,15 @@ const MUSL_LINE_END: u8 = 0x90;
 const MUSL_FULL_BUFFERING: [u8; 5] = [MUSL_LINE_END, 0, 0, 0, 0xff];
 const MUSL_DISTANCE: usize = 96;
 
-/// The interpreters that call `isatty` as soon as they create a stream, which is before a script can ask.
+/// The interpreters that call `isatty` from one place whenever they create a stream, and do so before a script can ask.
 const ASK_FIRST: [&str; 2] = ["perl", "ruby"];
 
 impl Guest {
     /// Whether the current `fstat` must report a terminal. glibc needs no `isatty` to believe that.
-    pub(crate) fn is_terminal_for_stat(&self, descriptor: u64, handle: FileHandle) -> bool {
+    pub(crate) fn is_terminal_for_stat(&self, handle: FileHandle) -> bool {
         self.options.is_line_buffered
             && (self.machine.is_console(handle)
-                || self.is_piped_output(descriptor, handle) && self.is_glibc_asking())
+                || self.is_piped_output(handle) && self.is_glibc_asking())
     }
 
     /// Whether the current `ioctl` must report a terminal.
@@ -45,11 +44,25 @@ impl Guest {
         if !self.options.is_line_buffered || ![libc::TCGETS, libc::TIOCGWINSZ].contains(&request) {
             return false;
         }
-        let is_interpreter_asking =
-            ASK_FIRST.iter().any(|name| is_interpreter(&self.process.executable, name))
-                && self.process.terminal_queries.insert(descriptor as u32);
-        self.may_reach_log(descriptor, handle)
-            && (is_interpreter_asking || request == libc::TIOCGWINSZ && self.is_musl_asking())
+        let runs = |name: &&str| is_interpreter(&self.process.executable, name);
+        let (asks_first, is_python) = (ASK_FIRST.iter().any(runs), runs(&"python"));
+        let is_first = asks_first && self.process.first_terminal_query.is_none();
+        if is_first {
+            self.process.first_terminal_query = Some(self.caller_of_library().unwrap_or_default());
+        }
+        self.may_reach_log(handle)
+            && (is_first
+                || asks_first && self.caller_of_library() == self.process.first_terminal_query
+                || is_python && self.has_just_examined(descriptor)
+                || request == libc::TIOCGWINSZ && self.is_musl_asking())
+    }
+
+    /// Python's `open` calls `fstat` and then `isatty`, whereas a script calls only the latter.
+    fn has_just_examined(&self, descriptor: u64) -> bool {
+        self.thread().previous_call.is_some_and(|(number, argument)| {
+            [libc::SYS_fstat, libc::SYS_newfstatat].contains(&number.cast_signed())
+                && argument as u32 == descriptor as u32
+        })
     }
 
     /// Adds the option `-u` for a Python that may write to the log, but would not see `PYTHONUNBUFFERED`.
@@ -61,21 +74,24 @@ impl Guest {
         let mut options = options.iter().take_while(|it| it.starts_with('-'));
         let sees_variable = environment.iter().any(|it| it.starts_with("PYTHONUNBUFFERED="))
             && !options.any(|it| it.contains(['E', 'I']));
-        if !sees_variable
-            && self.process.descriptors.get(1).is_ok_and(|it| self.may_reach_log(1, it))
+        if !sees_variable && self.process.descriptors.get(1).is_ok_and(|it| self.may_reach_log(it))
         {
             arguments.insert(1, "-u".into());
         }
     }
 
-    fn may_reach_log(&self, descriptor: u64, handle: FileHandle) -> bool {
-        self.machine.is_console(handle) || self.is_piped_output(descriptor, handle)
+    fn may_reach_log(&self, handle: FileHandle) -> bool {
+        self.machine.is_console(handle) || self.is_piped_output(handle)
     }
 
-    /// Whether this is a standard output that is a pipe, as in `program | tee log`.
-    fn is_piped_output(&self, descriptor: u64, handle: FileHandle) -> bool {
-        int(descriptor) == libc::STDOUT_FILENO
-            && self.machine.metadata(handle).kind == FileKind::Pipe
+    /// Whether this is a pipe that is also the standard output, as in `program | tee log`.
+    fn is_piped_output(&self, handle: FileHandle) -> bool {
+        let pipe_of = |handle| {
+            let Metadata { kind, number, .. } = self.machine.metadata(handle);
+            (kind == FileKind::Pipe).then_some(number)
+        };
+        let output = self.process.descriptors.get(1).ok().and_then(pipe_of);
+        output.is_some() && output == pipe_of(handle)
     }
 
     /// glibc's wrapper of `fstat` has no stack frame, so a return address in the same library shows that the program itself

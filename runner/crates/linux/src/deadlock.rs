@@ -17,6 +17,23 @@ impl Guest {
         self.find_process(job.0).is_some() && self.members(job).all(|it| self.is_stuck(it))
     }
 
+    /// Returns whether a job can never run again, although none of its threads has chosen to sleep or to wait for a signal.
+    /// Unlike [`is_deadlocked`](Self::is_deadlocked), this covers locks and pipes that processes share, but only if nothing at
+    /// all can happen on the machine.
+    #[must_use]
+    pub fn is_blocked(&self, job: JobId) -> bool {
+        let is_idle = |thread: &Thread| {
+            matches!(thread.call.wait, Some(WaitCondition::Time | WaitCondition::Signals(_)))
+        };
+        let awaits_disk =
+            |thread: &Thread| matches!(thread.call.wait, Some(WaitCondition::Disk(_)));
+        self.find_process(job.0).is_some()
+            && self.deadline().is_none()
+            && !self.sockets.has_internet_socket()
+            && !self.threads.values().any(awaits_disk)
+            && !self.threads_of(job).any(is_idle)
+    }
+
     /// Returns whether data or a connection is waiting for a job, on standard input or on a socket.
     #[must_use]
     pub fn has_unread_input(&self, job: JobId) -> bool {
@@ -113,19 +130,21 @@ impl Guest {
             })
     }
 
-    /// Whether a thread is reading an unnamed pipe that only other processes of its job can write to, as `tee` does.
+    /// Whether a thread is reading from an earlier stage of its pipeline, as `tee` does.
     fn reads_from_own_job(&self, process: &Process, thread: &Thread) -> bool {
         let Registers { orig_rax, rdi, .. } = thread.registers;
-        if !self.options.revision.has(Rule::DeadlocksWithoutRequests)
-            || orig_rax != libc::SYS_read as u64
-        {
-            return false;
-        }
+        self.options.revision.has(Rule::DeadlocksWithoutRequests)
+            && orig_rax == libc::SYS_read as u64
+            && self.is_fed_by_own_job(process, rdi as u32)
+    }
+
+    /// Whether a descriptor is an unnamed pipe that other processes of the job can write to, and no others.
+    pub(crate) fn is_fed_by_own_job(&self, process: &Process, descriptor: u32) -> bool {
         let pipe_of = |handle: FileHandle| {
             let Metadata { kind, number, .. } = self.machine.metadata(handle);
             (kind == FileKind::Pipe && self.machine.named_inode(handle).is_none()).then_some(number)
         };
-        let Some(pipe) = process.descriptors.get(rdi as u32).ok().and_then(pipe_of) else {
+        let Some(pipe) = process.descriptors.get(descriptor).ok().and_then(pipe_of) else {
             return false;
         };
         let can_write = |other: &&Process| {

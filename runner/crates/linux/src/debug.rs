@@ -139,13 +139,21 @@ impl Guest {
 
     /// Kills a job that [is deadlocked](Self::is_deadlocked), and returns its stacks as lines to append to a message.
     pub fn kill_deadlocked(&mut self, job: JobId) -> String {
-        let mut stacks = Vec::new();
-        for process in self.members(job).map(|it| self.stopped(it)) {
-            process.report_failure("it deadlocked");
-            stacks.extend(process.frames(usize::MAX));
-        }
+        self.members(job).for_each(|it| self.stopped(it).report_failure("it deadlocked"));
+        let stacks = self.stacks(job);
         self.kill_job(job);
-        summarise(stacks)
+        stacks
+    }
+
+    /// Returns the stacks of a job as lines to append to a message.
+    #[must_use]
+    pub fn stacks(&self, job: JobId) -> String {
+        summarise(self.members(job).flat_map(|it| self.stopped(it).frames(usize::MAX)).collect())
+    }
+
+    /// Returns the address of the code that has called the library function in which the current thread is.
+    pub(crate) fn caller_of_library(&self) -> Option<u64> {
+        unwind::caller_of_library(&self.tracee, self.thread())
     }
 }
 

@@ -20,7 +20,7 @@ use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
 use crate::calls::semaphores::Semaphores;
 use crate::calls::time::GuestClock;
-use crate::children::ChildWait;
+use crate::children::{ChildWait, Leftover};
 use crate::container;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
@@ -127,8 +127,8 @@ pub struct JobExit {
     pub status: Termination,
     /// The same, or [`Termination::Unsupported`] if a declined call may have caused it.
     pub end: Termination,
-    /// Whether other processes of the job were still running; see also [`Guest::await_children`].
-    pub had_other_processes: bool,
+    /// Another process of the job that was still running or, after [`Guest::await_children`], has failed.
+    pub leftover: Option<Leftover>,
 }
 
 /// A simulated Linux machine and the processes running on it. Dropping it kills the processes.
@@ -316,12 +316,12 @@ impl Guest {
 
     /// Sends `SIGTERM` to a job's main process if it is still running.
     pub fn terminate(&mut self, job: JobId) {
-        self.signal_from_kernel(job.0, libc::SIGTERM);
+        self.ask_to_stop(job, libc::SIGTERM);
     }
 
     /// Sends `SIGINT` to a job's main process if it is still running.
     pub fn interrupt(&mut self, job: JobId) {
-        self.signal_from_kernel(job.0, libc::SIGINT);
+        self.ask_to_stop(job, libc::SIGINT);
     }
 
     /// Freezes the processes of a job. The kernel still accepts their connections and data.

@@ -186,7 +186,7 @@ impl Guest {
         self.process.arguments = texts[0].into();
         self.process.memory = Rc::default();
         self.shared_memory.may_be_unmapped = true;
-        self.process.terminal_queries.clear();
+        self.process.first_terminal_query = None;
         self.process.signals.exec();
         self.process.timers.exec();
         self.update_credentials_for(program.ino);

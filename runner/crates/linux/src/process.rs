@@ -1,7 +1,7 @@
 //! The life cycle of a guest's processes.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::iter::once;
 use std::rc::Rc;
 
@@ -40,8 +40,8 @@ pub(crate) struct Process {
     /// `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: DescriptorTable,
-    /// The descriptors of which the current program has asked whether they are terminals; see `buffering`.
-    pub(crate) terminal_queries: BTreeSet<u32>,
+    /// The code from which the current program first called `isatty`, if it is an interpreter; see `buffering`.
+    pub(crate) first_terminal_query: Option<u64>,
     pub(crate) directory: InodeId,
     pub(crate) umask: u32,
     pub(crate) credentials: Credentials,
@@ -100,7 +100,7 @@ impl Process {
             memory: Rc::default(),
             borrows_memory: false,
             descriptors: DescriptorTable::default(),
-            terminal_queries: BTreeSet::new(),
+            first_terminal_query: None,
             directory,
             umask: 0o022,
             credentials: Credentials::new(USUAL_OWNER, &[]),
@@ -126,7 +126,6 @@ impl Process {
             memory: self.memory.clone(),
             borrows_memory: true,
             descriptors: self.descriptors.fork(machine, pid),
-            terminal_queries: self.terminal_queries.clone(),
             signals: self.signals.fork(),
             orphan_signal: None,
             timers: ProcessTimers::default(),
@@ -198,18 +197,15 @@ impl Guest {
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
-        let Process { pid, parent, job, .. } = self.process;
+        let Process { pid, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
             let (executable, stack) = (self.process.executable.clone(), self.take_stack());
             self.notices.push(Notice::ChildCrashed { job, executable, end: end.clone(), stack });
         }
-        let ended = match self.find_process(parent) {
-            _ if job.0 == pid => EndedProcess::Main,
-            Some(parent) if parent.job == job => EndedProcess::Child,
-            _ => EndedProcess::Orphan,
-        };
+        let (was_orphan, executable) =
+            (self.is_orphan(&self.process), self.process.executable.clone());
         self.remove_process(pid, status);
-        Ok(self.exit_after(job, ended, end))
+        Ok(self.exit_after(EndedProcess { pid, job, was_orphan, executable, end }))
     }
 
     /// Kills all processes of a job. No [`JobExit`] is reported for it.

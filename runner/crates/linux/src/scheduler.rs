@@ -269,8 +269,7 @@ impl Guest {
         let timers = self.processes().filter_map(|process| process.timers.next());
         let files = self.event_files.values().filter_map(SignalOrTimerFd::deadline);
         let network = self.sockets.network.timer().map(Time::as_nanos);
-        let jobs = self.child_deadlines().map(|(_, at)| at);
-        let others = files.chain(network).chain(self.aio_deadline()).chain(jobs);
+        let others = files.chain(network).chain(self.aio_deadline()).chain(self.child_deadline());
         let next = threads.chain(timers).chain(others).min()?;
         Some(Time::from_nanos(next.max(self.clock.now)))
     }
@@ -350,6 +349,7 @@ impl Guest {
         self.report_call(&reply);
         self.note_reply(&reply);
         let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
+        thread.previous_call = Some((thread.registers.orig_rax, thread.registers.rdi));
         thread.registers.rax = match reply {
             Ok(value) => value,
             Err(SyscallError::Errno(errno) | SyscallError::Declined(errno, _)) => {

@@ -22,6 +22,8 @@ pub(crate) struct Thread {
     pub(crate) extended: Vec<u8>,
     /// The state of the system call in progress.
     pub(crate) call: SyscallState,
+    /// The number and the first argument of the call before it.
+    pub(crate) previous_call: Option<(u64, u64)>,
     /// Whether the latest attempt of that call has joined any wait queues.
     pub(crate) is_in_wait_queues: bool,
     /// The thread does not run before this time, as if the host had descheduled it.
@@ -48,6 +50,7 @@ impl Thread {
             registers,
             extended: Vec::new(),
             call: SyscallState::default(),
+            previous_call: None,
             is_in_wait_queues: false,
             not_before: 0,
             paused_until: 0,

@@ -36,8 +36,9 @@ pub enum State {
     Unfinished,
     /// It has logged its `done` line, but is still running and can therefore still fail.
     Lingering,
-    /// It has logged its `done` line, but all its threads then began to wait for a futex, as they would in a deadlock.
-    Blocked,
+    /// It has logged its `done` line, but all its threads then began to wait forever, as they would in a deadlock. The text has
+    /// their stacks, to be appended to a message.
+    Blocked(String),
     /// It has no work left.
     Finished,
     /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".

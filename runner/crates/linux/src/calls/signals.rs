@@ -108,6 +108,8 @@ pub(crate) struct ProcessSignals {
     was_sent: Rc<Cell<bool>>,
     /// Whether this is process 1 of a container, which only receives the signals that it handles; see pid_namespaces(7).
     pub(crate) is_init: bool,
+    /// Whether it has been sent one of the signals that ask a process to terminate.
+    pub(crate) was_asked_to_stop: bool,
 }
 
 impl ProcessSignals {
@@ -152,6 +154,7 @@ impl ProcessSignals {
     /// Marks a signal as pending for the process. Does nothing if the signal is already pending, because standard
     /// signals are not queued.
     pub(crate) fn send(&mut self, signal: i32, info: CStructBuilder) {
+        self.was_asked_to_stop |= bit(signal) & REQUESTS_TO_TERMINATE != 0;
         if self.pending & bit(signal) == 0 {
             self.pending |= bit(signal);
             self.infos.insert(signal, info);

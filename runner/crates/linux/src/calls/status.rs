@@ -47,7 +47,8 @@ impl Guest {
         flags: i32,
     ) -> SyscallResult {
         let is_empty = |path: u64| path == 0 || self.tracee.read(path, 1).is_ok_and(|it| it == [0]);
-        let target = match path.filter(|path| flags & AT_EMPTY_PATH == 0 || !is_empty(*path)) {
+        let name = path.filter(|path| flags & AT_EMPTY_PATH == 0 || !is_empty(*path));
+        let target = match name {
             Some(address) => self.lookup_target(descriptor, address, flags & !AT_NO_AUTOMOUNT)?,
             None if path.is_some() && int(descriptor) == libc::AT_FDCWD => {
                 FileTarget::Inode(self.process.directory)
@@ -55,8 +56,16 @@ impl Guest {
             None => self.target_of(self.handle(descriptor)?),
         };
         let is_line_buffered = match target {
-            FileTarget::Unnamed(handle) => self.is_terminal_for_stat(descriptor, handle),
-            FileTarget::Inode(_) => false,
+            FileTarget::Unnamed(handle) => self.is_terminal_for_stat(handle),
+            // The open file may be a named pipe.
+            FileTarget::Inode(_) => {
+                name.is_none()
+                    && self
+                        .process
+                        .descriptors
+                        .get(descriptor as u32)
+                        .is_ok_and(|it| self.is_terminal_for_stat(it))
+            }
         };
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),

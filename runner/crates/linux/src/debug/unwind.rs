@@ -22,7 +22,35 @@ pub(super) const MAX_FRAMES: usize = 200;
 
 /// Returns the frames of each thread, innermost first, or nothing if the process no longer exists.
 pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {
-    let Ok(mut code) = tracee.mappings() else { return Vec::new() };
+    let stacks = with_code(tracee, |code, modules, unwinder| {
+        let frames_at =
+            |address| match modules.iter().find(|it| it.mapping.addresses.contains(&address)) {
+                Some(module) => module.frames_at(address.wrapping_sub(module.bias)),
+                None => vec![Frame { module: None, address, function: None, source: None }],
+            };
+        let stack = |thread| walk(unwinder, tracee, thread, code).into_iter().flat_map(frames_at);
+        threads.iter().map(|thread| stack(thread).collect()).collect()
+    });
+    stacks.unwrap_or_default()
+}
+
+/// Returns an address within the innermost frame that is outside the current module. A statically linked program has no such
+/// frame, so its third is taken: that of the caller of a function with one helper, such as `isatty`.
+pub(super) fn caller_of_library(tracee: &Tracee, thread: &Thread) -> Option<u64> {
+    with_code(tracee, |code, _, unwinder| {
+        let library = code.iter().find(|it| it.addresses.contains(&thread.registers.rip))?;
+        let addresses = walk(unwinder, tracee, thread, code);
+        let outside = addresses.iter().find(|it| !library.addresses.contains(it));
+        outside.or_else(|| addresses.get(2)).copied()
+    })?
+}
+
+/// Passes the executable mappings of a process, their modules and an unwinder for them to `examine`.
+fn with_code<T>(
+    tracee: &Tracee,
+    examine: impl FnOnce(&[Mapping], &[Module<'_>], &UnwinderX86_64<&[u8]>) -> T,
+) -> Option<T> {
+    let mut code = tracee.mappings().ok()?;
     code.retain(|mapping| mapping.is_executable);
     let open = |it: &Mapping| File::open(it.file.as_ref()?).ok().map(ReadCache::new);
     let files: Vec<_> = code.iter().map(open).collect();
@@ -30,13 +58,7 @@ pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {
         code.iter().zip(&files).filter_map(|(it, file)| Module::new(it, file.as_ref()?)).collect();
     let mut unwinder = UnwinderX86_64::new();
     modules.iter().for_each(|module| unwinder.add_module(module.unwind_tables()));
-    let frames_at =
-        |address| match modules.iter().find(|it| it.mapping.addresses.contains(&address)) {
-            Some(module) => module.frames_at(address.wrapping_sub(module.bias)),
-            None => vec![Frame { module: None, address, function: None, source: None }],
-        };
-    let stack = |thread| walk(&unwinder, tracee, thread, &code).into_iter().flat_map(frames_at);
-    threads.iter().map(|thread| stack(thread).collect()).collect()
+    Some(examine(&code, &modules, &unwinder))
 }
 
 /// Returns an address within the current instruction of each frame.

@@ -59,6 +59,10 @@ impl SocketTable {
         })
     }
 
+    pub(crate) fn has_internet_socket(&self) -> bool {
+        self.open.values().any(|it| it.protocol.family() == libc::AF_INET)
+    }
+
     /// Returns whether there are listeners at a socket's address, and `SO_REUSEPORT` lets it join them.
     fn joins_listeners(&self, socket: &Socket) -> bool {
         let shares = |it: &Socket| it.options.is_on(libc::SO_REUSEPORT);

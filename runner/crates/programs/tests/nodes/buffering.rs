@@ -12,11 +12,11 @@ use crate::sweep_source;
 /// Checks a command that prints its argument, and then sleeps forever.
 #[track_caller]
 fn expect_every_line(command: &str) {
-    for pipe in ["", "| cat"] {
+    for pipe in ["", "| cat", ">pipe & cat pipe"] {
         for (word, verdict) in [("right", "passed"), ("wrong", "failed")] {
             let config = json!({
                 "command": r#"sh -c 'eval "$RUN"'"#,
-                "env": { "RUN": format!("echo finished >&2; {command} {word} {pipe}") },
+                "env": { "RUN": format!("echo finished; mkfifo pipe; {command} {word} {pipe}") },
                 "image": [env!("CARGO_TARGET_TMPDIR")],
                 "done": if word == "right" { "right" } else { "finished" },
                 "forbid": ["wrong"],
@@ -50,7 +50,11 @@ fn glibc_flushes_each_line() {
 #[test]
 #[ignore = "needs ptrace and perl"]
 fn perl_flushes_each_line() {
-    expect_every_line(r#"perl -e '-t STDOUT and die; print "$ARGV[0]\n"; sleep'"#);
+    for set_up in ["", "binmode STDOUT, q(:perlio);", "open my $copy, q(>&STDOUT); select $copy;"] {
+        expect_every_line(&format!(
+            r#"perl -e '{set_up} -t STDOUT and die; print "$ARGV[0]\n"; sleep'"#
+        ));
+    }
 }
 
 #[test]
@@ -64,9 +68,20 @@ fn python_flushes_each_line_even_if_it_does_not_read_the_environment() {
 }
 
 #[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn python_flushes_each_line_of_an_output_that_it_opens_itself() {
+    for file in ["1", "os.dup(1)", "\"/dev/stdout\""] {
+        expect_every_line(&format!(
+            "/usr/bin/python3 -c 'import os, sys, time; out = open({file}, \"w\"); \
+             assert not sys.stdout.isatty(); print(sys.argv[1], file=out); time.sleep(9e6)'"
+        ));
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace, musl-gcc and ruby"]
 fn musl_and_ruby_flush_each_line() {
     expect_every_line(&compile("musl-gcc", "-O2"));
     expect_every_line(&compile("musl-gcc", "-static"));
-    expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep'");
+    expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep 9e6'");
 }

@@ -396,14 +396,45 @@ fn a_failed_shutdown_prevents_a_pass() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_wrapper_does_not_hide_the_shutdown_of_its_program() {
+    let restart = [
+        "config.done=finished",
+        "config.actions={ bounce: { restart: 100ms } }",
+        "script=[{ at: 1s, through: n0, do: bounce }]",
+        "run.for=5s",
+    ];
+    for wrapper in [
+        "program; true",
+        "program | cat",
+        "sleep 1000 | program | cat",
+        "program & trap 'kill $!; exit 0' TERM; wait",
+    ] {
+        for (handler, verdict, text) in [
+            // A second signal would end this shutdown early, and with an error.
+            ("trap exit\\ 1 TERM; sleep 0.5; exit 0", "passed", ""),
+            ("exit 1", "inconclusive", "exited with code 1"),
+            (POLL, "inconclusive", "had not shut down"),
+            ("sleep 0.5; echo wrong; exit 0", "failed", "assertions"),
+        ] {
+            let script = format!(
+                "program() (trap '{handler}' TERM; echo finished; while true; do sleep 0.3; done); {wrapper}"
+            );
+            expect(PROGRAM, &script, &restart, verdict, text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn the_children_of_a_program_must_succeed_soon_after_its_exit() {
     for (children, verdict, text) in [
         ("sleep 0.1 &", "passed", ""),
         ("sleep 5 & wait;", "passed", ""),
         ("(sleep 0.1; sh -c false; true) &", "passed", ""),
-        ("(sleep 0.1; false) &", "inconclusive", "before its children"),
+        ("sleep 5 & kill $!;", "passed", ""),
+        ("(sleep 0.1; false) &", "inconclusive", "failed: it exited with code 1"),
         ("(sleep 0.1; false) & sleep 0.5 &", "inconclusive", "before its children"),
-        ("sleep 5 &", "inconclusive", "before its children"),
+        ("sleep 5 &", "inconclusive", "sleep was still running"),
         ("(sleep 0.1; echo wrong) &", "failed", "assertions"),
     ] {
         let (forbid, done) = ("config.forbid=[wrong]", "config.done=finished");
@@ -418,6 +449,8 @@ fn the_children_of_a_program_must_succeed_soon_after_its_exit() {
         );
         expect(PROGRAM, &format!("{children} echo finished"), &[done], verdict, text);
     }
+    let late = "(sleep 1.5; echo finished) &";
+    expect(PROGRAM, late, &["config.done=finished"], "inconclusive", "was still running");
 }
 
 #[test]
@@ -519,6 +552,10 @@ fn a_program_can_still_fail_after_its_done_line() {
         ("sleep 1", "passed", ""),
         (POLL, "passed", ""),
         (&format!("({POLL}) & sleep 5"), "passed", ""),
+        ("(sleep 1.1; false) & sleep 1", "inconclusive", "before its children"),
+        ("flock lock flock lock true", "inconclusive", "may have deadlocked"),
+        ("mkfifo pipe; cat pipe", "inconclusive", "may have deadlocked"),
+        ("sleep infinity | cat", "passed", ""),
         ("sleep 1; exit 1", "failed", "stays_up"),
         ("sleep 600; echo wrong", "failed", "assertions"),
     ] {

@@ -238,9 +238,9 @@ impl Unfinished {
                  make this a failure"
             ),
             (State::FailedShutdown(how), _) => format!("the program on {node} {how}"),
-            (State::Blocked, _) => format!(
+            (State::Blocked(stacks), _) => format!(
                 "the program on {node} may have deadlocked after its `done` line: {when}, all its threads wait forever \
-                 for a lock, a condition or another thread; if that is intended, let it exit or sleep instead"
+                 for a lock, a pipe or one another; if that is intended, let it exit, or sleep for a fixed time{stacks}"
             ),
             (_, Role::Workload) => format!(
                 "the workload on {node} may have hung: {when}, it neither exits nor prints another line; let it exit, \

@@ -151,14 +151,14 @@ impl Host {
             return Ok(());
         };
         let (server, name, grace) = (shutdown.server, shutdown.run.name, shutdown.grace);
-        if !self.guest.is_awaiting_children(server) {
-            let text =
-                format!("`{name}` killed a server that had not shut down within its `grace`");
-            warn(Warning::new(format!("grace of {name}"), &text));
-            self.on_action_log(text);
+        let text = format!("`{name}` killed a server that had not shut down within its `grace`");
+        warn(Warning::new(format!("grace of {name}"), &text));
+        self.on_action_log(text);
+        if self.is_command_the_test() {
             self.note_failed_shutdown(format!(
                 "may have hung: `{name}` killed it after {grace}, because it had not shut down; raise the action's \
-                 `grace`, or use a `kill` fault if the program ignores the signal"
+                 `grace`, or use a `kill` fault if the program ignores the signal{}",
+                self.guest.stacks(server)
             ));
         }
         self.guest.kill_job(server);

@@ -6,7 +6,7 @@
 
 use sim_core::Time;
 use sim_core::report::FailureKind;
-use sim_linux::{JobId, Termination};
+use sim_linux::{JobId, Leftover, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
 use sim_probe::work;
 use sim_text::intern::intern;
@@ -172,7 +172,7 @@ impl Host {
     pub(super) fn on_crash_test_exit(
         &mut self,
         end: &Termination,
-        had_other_processes: bool,
+        leftover: Option<Leftover>,
         stack: &str,
     ) -> Result<(), ConfigError> {
         let checks_completion = self.plan.machine.revision.has(Rule::Completion);
@@ -183,10 +183,12 @@ impl Host {
         let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
         let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
+        if let Some(leftover) =
+            leftover.filter(|_| checks_completion && *end == Termination::Exited(0))
+        {
+            return Err(self.unfinished_child(key, &format!("`{key}`"), &leftover));
+        }
         match end {
-            Termination::Exited(0) if had_other_processes && checks_completion => {
-                return Err(self.unfinished_children(key, &format!("`{key}`")));
-            }
             Termination::Exited(0) if lacks_done_line && !self.has_bad_disk() => {
                 let hint = "it may only exit after it has logged a line that matches `done`";
                 self.fail("failed workload", format!("{failure}\n{hint}"));

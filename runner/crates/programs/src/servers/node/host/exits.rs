@@ -2,7 +2,7 @@
 
 use sim_core::report::{ReasonKind, Warning, warn};
 use sim_core::{Duration, Time};
-use sim_linux::{JobExit, JobId, Termination};
+use sim_linux::{JobExit, JobId, Leftover, Termination};
 use sim_os::Rule;
 
 use super::progress::is_awaited;
@@ -19,9 +19,15 @@ impl Host {
     fn accept_exit(&mut self, now: Time, exit: &JobExit) -> Result<bool, ConfigError> {
         self.guest.reset_container();
         let has_finished = self.is_done && exit.status == Termination::Exited(0);
-        // The ending watches a program after its `done` line to see whether it fails, not whether it cleans up.
-        if has_finished && exit.had_other_processes && !is_awaited() {
-            return Err(self.unfinished_children("done", "program"));
+        // The ending watches a program after its `done` line to see whether it fails, not whether it cleans up. Before
+        // that line, a child may still have been about to log it.
+        if let Some(leftover) = &exit.leftover
+            && exit.status == Termination::Exited(0)
+            && self.plan.done.is_some()
+            && (self.is_done || self.is_command_the_test())
+            && !(self.is_done && is_awaited() && leftover.failure.is_none())
+        {
+            return Err(self.unfinished_child("done", "program", leftover));
         }
         if has_finished || self.accept_awaited_exit(exit) {
             self.become_ready(None);
@@ -31,11 +37,19 @@ impl Host {
         Ok(self.accept_service_exit(now, exit))
     }
 
-    /// The children are killed, so whatever they would have written or verified is missing.
-    pub(super) fn unfinished_children(&self, key: &'static str, program: &str) -> ConfigError {
+    /// Whatever the child would have written or verified is missing.
+    pub(super) fn unfinished_child(
+        &self,
+        key: &'static str,
+        program: &str,
+        leftover: &Leftover,
+    ) -> ConfigError {
+        let advice = match leftover.failure {
+            Some(_) => "; wait for that child, or let it exit with 0".into(),
+            None => format!(" after {CHILDREN_LIMIT}; wait for that child, or stop it"),
+        };
         let what = format!(
-            "the {program} on {} ended before its children, one of which then failed or was still running after \
-             {CHILDREN_LIMIT}; let it wait for them, or stop them",
+            "the {program} on {} ended before its children, and {leftover}{advice}",
             self.plan.host()
         );
         self.plan.error(key, what, "").with_kind(ReasonKind::Undecided)
@@ -64,7 +78,7 @@ impl Host {
             }
             None => {}
         }
-        let JobExit { job, end, had_other_processes, .. } = exit;
+        let JobExit { job, end, leftover, .. } = exit;
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
             _ if self.client == Some(job) => {
@@ -72,11 +86,11 @@ impl Host {
             }
             _ if self.actions.has_script(job) => self.on_script_exit(now, job, &end)?,
             _ if self.crash_test.job() == Some(job) => {
-                self.on_crash_test_exit(&end, had_other_processes, stack)?
+                self.on_crash_test_exit(&end, leftover, stack)?
             }
             ServerPhase::SettingUp if end == Termination::Exited(0) => self.start_server()?,
             // The server would be blamed for the unfinished work of a killed process.
-            ServerPhase::Preparing if end == Termination::Exited(0) && had_other_processes => {
+            ServerPhase::Preparing if end == Termination::Exited(0) && leftover.is_some() => {
                 let what = format!(
                     "the `prepare` script on {host} left a background process; wait for it, or start it from `command`"
                 );
@@ -125,6 +139,11 @@ impl Host {
                     self.note_failed_shutdown(format!(
                         "exited with code {code} when an action asked it to stop; if that is no failure, let it exit \
                          with 0"
+                    ));
+                } else if let Some(leftover) = leftover.filter(|it| it.failure.is_some()) {
+                    self.note_failed_shutdown(format!(
+                        "was asked to stop by an action, and its child {leftover}; if that is no failure, let the \
+                         child exit with 0"
                     ));
                 }
                 self.on_server_stopped(now)?;

@@ -51,12 +51,12 @@ impl Host {
         {
             return false;
         }
-        self.progress.outcome = Some(match &exit.end {
-            Termination::Exited(0) if exit.had_other_processes => {
-                State::Ended("it exited before its children".into())
+        self.progress.outcome = Some(match (&exit.end, &exit.leftover) {
+            (Termination::Exited(0), Some(leftover)) => {
+                State::Ended(format!("it exited before its children, and {leftover}"))
             }
-            Termination::Exited(0) => State::Finished,
-            end => State::Ended(end.to_string()),
+            (Termination::Exited(0), None) => State::Finished,
+            (end, _) => State::Ended(end.to_string()),
         });
         true
     }
@@ -98,6 +98,10 @@ impl Host {
             && self.phase.job().is_some_and(|job| self.is_parked(job))
     }
 
+    pub(super) fn waits_forever(&self, job: JobId) -> bool {
+        self.guest.is_deadlocked(job) || self.pending_syncs == 0 && self.guest.is_blocked(job)
+    }
+
     pub(super) fn is_parked(&self, job: JobId) -> bool {
         self.guest.is_parked(job, self.now + LONGEST_SLEEP)
     }
@@ -137,7 +141,7 @@ impl Host {
             silences.end(now);
         }
         match program.state {
-            State::Unfinished | State::Blocked if is_running => {
+            State::Unfinished | State::Blocked(_) if is_running => {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
                 silences.extend(now, program.steps, wakes);
             }
@@ -193,10 +197,10 @@ impl Host {
             (None, Role::LogsDone) if !is_done => State::Unfinished,
             (None, Role::LogsDone) if job.is_none() => State::Finished,
             _ if job.is_some_and(|job| self.is_parked(job)) => State::Finished,
-            (None, Role::LogsDone) if job.is_some_and(|job| self.guest.is_deadlocked(job)) => {
-                State::Blocked
-            }
-            (None, Role::LogsDone) => State::Lingering,
+            (None, Role::LogsDone) => match job.filter(|job| self.waits_forever(*job)) {
+                Some(job) => State::Blocked(self.guest.stacks(job)),
+                None => State::Lingering,
+            },
             _ => State::Unfinished,
         }
     }

@@ -23,7 +23,15 @@ impl Host {
             _ if !self.is_ready() && self.plan.service.is_some() => {
                 waiting(&self.why_service_waits())
             }
-            _ if !self.is_ready() => waiting("has a server that exited"),
+            _ if !self.is_ready() => waiting("has a server that exited or deadlocked"),
+            ServerPhase::Ready(Some(job))
+                if self.plan.done.is_some() && !self.is_done && self.waits_forever(job) =>
+            {
+                waiting(&format!(
+                    "has not logged and flushed its `done` line, and all its threads wait forever{}",
+                    self.server_log
+                ))
+            }
             ServerPhase::Ready(Some(_)) if self.plan.done.is_some() && !self.is_done => {
                 waiting(&format!(
                     "has not logged and flushed its `done` line since it last started (if it only needs more time, \

@@ -1,6 +1,7 @@
 //! Locates the programs that a config names.
 
 use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use sim_linux::{Command, Executable, HostFileSystemView, SDK_DIRECTORY, SDK_VARIABLES};
@@ -17,8 +18,16 @@ impl LaunchPlanBuilder<'_> {
         path: &[String],
     ) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words(key, template)?;
+        let may_create_files = self.config.setup.is_some() || self.config.prepare.is_some();
+        if !may_create_files
+            && !is_own(&name)
+            && (self.config.done.is_some() || self.config.progress.is_some())
+        {
+            self.refuse_script_as_argument(key, &name, &arguments)?;
+        }
         let executable = match self.installed(key, &name, path) {
             Err(_) if Path::new(&name).is_file() => self.own(key, &name),
+            Ok(_) if name.contains('/') && needs_interpreter(&name) => self.own(key, &name),
             installed => installed,
         };
         self.command(executable?, arguments, true)
@@ -79,10 +88,20 @@ impl LaunchPlanBuilder<'_> {
     /// Resolves the command line of a test. A file in the current folder takes precedence over an installed program.
     pub(super) fn tool(&self, key: &'static str, template: &str) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words_without_shell(key, template)?;
-        let is_own = |name: &str| Path::new(name).is_relative() && Path::new(name).is_file();
         if is_own(&name) {
             return self.command(self.own(key, &name)?, arguments, false);
         }
+        self.refuse_script_as_argument(key, &name, &arguments)?;
+        self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
+    }
+
+    /// Refuses `python3 test.py`, because an installed interpreter does not see the current folder.
+    fn refuse_script_as_argument(
+        &self,
+        key: &'static str,
+        name: &str,
+        arguments: &[String],
+    ) -> Result<(), ConfigError> {
         if let Some(script) =
             arguments.first().filter(|it| is_own(it) && !self.config.files.contains_key(*it))
             && (Executable::recognises(Path::new(script), &[]) || script.ends_with(".sh"))
@@ -94,7 +113,7 @@ impl LaunchPlanBuilder<'_> {
                 format!("start the command with {script}; a shell script needs a `#!` line"),
             ));
         }
-        self.command(self.installed(key, &name, &self.config.path)?, arguments, false)
+        Ok(())
     }
 
     /// Returns the host files that all these commands need. There must be at least one command.
@@ -240,4 +259,16 @@ impl LaunchPlanBuilder<'_> {
         }
         Ok(written.iter().map(|(name, value)| format!("{name}={value}")).collect())
     }
+}
+
+/// Whether `name` is a file in or below the current folder.
+fn is_own(name: &str) -> bool {
+    Path::new(name).is_relative() && Path::new(name).is_file()
+}
+
+/// Whether a file is source code of a known language that the kernel could not execute by itself.
+fn needs_interpreter(name: &str) -> bool {
+    let is_executable = std::fs::metadata(name).is_ok_and(|it| it.mode() & 0o111 != 0);
+    Executable::recognises(Path::new(name), &[])
+        && !(is_executable && std::fs::read(name).is_ok_and(|it| it.starts_with(b"#!")))
 }
