@@ -8,6 +8,7 @@ use sim_os::{Access, FileKind, InodeId};
 
 use crate::abi::{CStructBuilder, PAGE, field};
 use crate::address_space::{PROGRAM_BASE, STACK, VDSO};
+use crate::buffering::TerminalQueries;
 use crate::calls::credentials::Credentials;
 use crate::calls::memory::READ_WRITE;
 use crate::calls::time::TICKS_PER_SECOND;
@@ -78,7 +79,6 @@ impl Guest {
         environment: &[String],
     ) -> SyscallResult<()> {
         let program = self.find_program(path, &mut arguments)?;
-        self.unbuffer_python(&mut arguments, environment);
         let interpreter = match &program.interpreter {
             Some(path) => Some(self.open_executable(path).and_then(|ino| self.read_elf(ino))?),
             None => None,
@@ -186,7 +186,7 @@ impl Guest {
         self.process.arguments = texts[0].into();
         self.process.memory = Rc::default();
         self.shared_memory.may_be_unmapped = true;
-        self.process.first_terminal_query = None;
+        self.process.terminal_queries = TerminalQueries::default();
         self.process.signals.exec();
         self.process.timers.exec();
         self.update_credentials_for(program.ino);

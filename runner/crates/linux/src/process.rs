@@ -9,6 +9,7 @@ use sim_os::{DescriptorTable, InodeId, Machine};
 
 use crate::abi::CStructBuilder;
 use crate::address_space::AddressSpace;
+use crate::buffering::TerminalQueries;
 use crate::calls::aio::AioContext;
 use crate::calls::credentials::Credentials;
 use crate::calls::signals::{ProcessSignals, signal_info};
@@ -40,8 +41,7 @@ pub(crate) struct Process {
     /// `vfork`.
     pub(crate) borrows_memory: bool,
     pub(crate) descriptors: DescriptorTable,
-    /// The code from which the current program first called `isatty`, if it is an interpreter; see `buffering`.
-    pub(crate) first_terminal_query: Option<u64>,
+    pub(crate) terminal_queries: TerminalQueries,
     pub(crate) directory: InodeId,
     pub(crate) umask: u32,
     pub(crate) credentials: Credentials,
@@ -100,7 +100,7 @@ impl Process {
             memory: Rc::default(),
             borrows_memory: false,
             descriptors: DescriptorTable::default(),
-            first_terminal_query: None,
+            terminal_queries: TerminalQueries::default(),
             directory,
             umask: 0o022,
             credentials: Credentials::new(USUAL_OWNER, &[]),

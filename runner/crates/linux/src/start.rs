@@ -78,7 +78,14 @@ impl Guest {
         self.create_job(pid, command)?;
         self.start = Some(RepeatableStart { pid, entropy, longest_seed, date });
         let Command { executable, arguments, environment, .. } = command;
-        self.tracee.begin_start(content(&(entry, executable.command(), arguments, environment)));
+        let buffering = self.options.is_line_buffered;
+        self.tracee.begin_start(content(&(
+            entry,
+            executable.command(),
+            arguments,
+            environment,
+            buffering,
+        )));
         self.load_job(command)
     }
 

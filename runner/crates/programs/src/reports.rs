@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -45,9 +46,17 @@ enum AssertType {
     Reachability,
 }
 
-/// Python's SDK passes a condition on as it is, and an expression such as `row and row.is_valid` can be `None`.
+/// Python's SDK passes a condition on as it is, such as `None` from `row and row.is_valid`, a count or a list. Text is refused,
+/// because a script that writes `"false"` does not mean true.
 fn truth<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
-    Ok(Option::deserialize(deserializer)?.unwrap_or(false))
+    Ok(match Value::deserialize(deserializer)? {
+        Value::Null => false,
+        Value::Bool(condition) => condition,
+        Value::Number(number) => number.as_f64() != Some(0.0),
+        Value::Array(items) => !items.is_empty(),
+        Value::Object(entries) => !entries.is_empty(),
+        Value::String(_) => return Err(D::Error::custom("its condition is text, not a boolean")),
+    })
 }
 
 /// Whether a record of an SDK is the signal `setup_complete`.
@@ -143,12 +152,19 @@ mod tests {
     #[test]
     fn an_untidy_record_is_still_a_violation() {
         let record = r#"{"antithesis_assert":{"assert_type":"always","message":"m","must_hit":true,"hit":true,"condition":false}}"#;
-        for (from, to) in
-            [("_assert", "_assertion"), ("false", "null"), ("}}", r#","details":["\udcff"]}}"#)]
-        {
+        for (from, to) in [
+            ("_assert", "_assertion"),
+            ("false", "null"),
+            ("false", "0"),
+            ("false", "[]"),
+            ("}}", r#","details":["\udcff"]}}"#),
+        ] {
             let assertion = SdkAssertion::parse(&record.replace(from, to)).unwrap().unwrap();
             assert_eq!(assertion.outcome(), AssertionOutcome::Violated, "{to}");
         }
+        let count = SdkAssertion::parse(&record.replace("false", "2")).unwrap().unwrap();
+        assert_eq!(count.outcome(), AssertionOutcome::Held);
+        assert!(SdkAssertion::parse(&record.replace("false", r#""false""#)).is_err());
         let bare = record.replace(r#"{"antithesis_assert":"#, "").replace("}}", "}");
         let assertion = SdkAssertion::parse(&bare).unwrap().unwrap();
         assert_eq!(assertion.outcome(), AssertionOutcome::Violated);

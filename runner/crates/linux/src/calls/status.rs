@@ -55,18 +55,10 @@ impl Guest {
             }
             None => self.target_of(self.handle(descriptor)?),
         };
-        let is_line_buffered = match target {
-            FileTarget::Unnamed(handle) => self.is_terminal_for_stat(handle),
-            // The open file may be a named pipe.
-            FileTarget::Inode(_) => {
-                name.is_none()
-                    && self
-                        .process
-                        .descriptors
-                        .get(descriptor as u32)
-                        .is_ok_and(|it| self.is_terminal_for_stat(it))
-            }
-        };
+        let opened =
+            self.process.descriptors.get(descriptor as u32).ok().filter(|_| name.is_none());
+        let is_line_buffered =
+            opened.is_some_and(|it| self.is_terminal_for_stat(descriptor as u32, it));
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),
             FileTarget::Unnamed(handle) => {

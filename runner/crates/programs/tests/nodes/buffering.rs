@@ -9,27 +9,40 @@ use sim_runner_lib::scenario::ScenarioSource;
 
 use crate::sweep_source;
 
+/// Asserts the verdict for a shell script that must log a line with `done`, and none with "wrong".
+#[track_caller]
+fn expect(script: &str, done: &str, verdict: &str) {
+    let config = json!({
+        "command": r#"sh -c 'eval "$RUN"'"#,
+        "env": { "RUN": script },
+        "image": [env!("CARGO_TARGET_TMPDIR")],
+        "done": done,
+        "forbid": ["wrong"],
+    });
+    let text = format!(
+        "protocol: linux\nnodes: [n0]\nconfig: {config}\nrun: {{ for: 3s, seeds: 0..1 }}\n\
+         expect: {{ always: [assertions, stays_up] }}"
+    );
+    let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
+    let found = summary.unwrap_or_else(|errors| panic!("{errors}")).conclusion();
+    assert_eq!(found.kind().name(), verdict, "{script}: {found:?}");
+}
+
 /// Checks a command that prints its argument, and then sleeps forever.
 #[track_caller]
 fn expect_every_line(command: &str) {
     for pipe in ["", "| cat", ">pipe & cat pipe"] {
-        for (word, verdict) in [("right", "passed"), ("wrong", "failed")] {
-            let config = json!({
-                "command": r#"sh -c 'eval "$RUN"'"#,
-                "env": { "RUN": format!("echo finished; mkfifo pipe; {command} {word} {pipe}") },
-                "image": [env!("CARGO_TARGET_TMPDIR")],
-                "done": if word == "right" { "right" } else { "finished" },
-                "forbid": ["wrong"],
-            });
-            let text = format!(
-                "protocol: linux\nnodes: [n0]\nconfig: {config}\nrun: {{ for: 3s, seeds: 0..1 }}\n\
-                 expect: {{ always: [assertions, stays_up] }}"
-            );
-            let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
-            let found = summary.unwrap_or_else(|errors| panic!("{errors}")).conclusion();
-            assert_eq!(found.kind().name(), verdict, "{command} {word} {pipe}: {found:?}");
-        }
+        expect(&format!("mkfifo pipe; {command} right {pipe}"), "right", "passed");
+        expect(&format!("mkfifo pipe; echo up; {command} wrong {pipe}"), "up", "failed");
     }
+}
+
+/// Checks each way in which the C program can print.
+#[track_caller]
+fn expect_every_stream(program: &str) {
+    expect_every_line(&format!("{program} stdout"));
+    expect_every_line(&format!("{program} copy"));
+    expect(&format!("{program} pipe right"), "right", "failed");
 }
 
 fn compile(compiler: &str, option: &str) -> String {
@@ -43,8 +56,8 @@ fn compile(compiler: &str, option: &str) -> String {
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn glibc_flushes_each_line() {
-    expect_every_line(&compile("cc", "-O2"));
-    expect_every_line(&compile("cc", "-static"));
+    expect_every_stream(&compile("cc", "-O2"));
+    expect_every_stream(&compile("cc", "-static"));
 }
 
 #[test]
@@ -59,8 +72,8 @@ fn perl_flushes_each_line() {
 
 #[test]
 #[ignore = "needs ptrace and /usr/bin/python3"]
-fn python_flushes_each_line_even_if_it_does_not_read_the_environment() {
-    for python in ["env -i /usr/bin/python3", "/usr/bin/python3 -I", "/usr/bin/python3 -sE"] {
+fn python_flushes_each_line() {
+    for python in ["/usr/bin/python3", "env -i /usr/bin/python3 -I"] {
         expect_every_line(&format!(
             "{python} -c 'import sys, time; print(sys.argv[1]); time.sleep(9e6)'"
         ));
@@ -81,7 +94,17 @@ fn python_flushes_each_line_of_an_output_that_it_opens_itself() {
 #[test]
 #[ignore = "needs ptrace, musl-gcc and ruby"]
 fn musl_and_ruby_flush_each_line() {
-    expect_every_line(&compile("musl-gcc", "-O2"));
-    expect_every_line(&compile("musl-gcc", "-static"));
+    expect_every_stream(&compile("musl-gcc", "-O2"));
+    expect_every_stream(&compile("musl-gcc", "-static"));
     expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep 9e6'");
+}
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn python_keeps_the_buffer_of_a_file_and_of_an_incomplete_line() {
+    let python = |code: &str| format!("/usr/bin/python3 -c 'import os; {code}'");
+    let unflushed = python("print(\"wrong\"); os._exit(0)");
+    expect(&format!("{unflushed} >file; cat file; echo right"), "right", "passed");
+    let line = python("print(\"wr\", end=\"\"); os.system(\"echo ong\"); print(\"ite\")");
+    expect(&line, "^write$", "passed");
 }

@@ -157,7 +157,7 @@ impl Host {
         if self.is_command_the_test() {
             self.note_failed_shutdown(format!(
                 "may have hung: `{name}` killed it after {grace}, because it had not shut down; raise the action's \
-                 `grace`, or use a `kill` fault if the program ignores the signal{}",
+                 `grace`, let a wrapper `exec` the program, or use a `kill` fault if it ignores the signal{}",
                 self.guest.stacks(server)
             ));
         }

@@ -143,7 +143,7 @@ impl Host {
                 } else if let Some(leftover) = leftover.filter(|it| it.failure.is_some()) {
                     self.note_failed_shutdown(format!(
                         "was asked to stop by an action, and its child {leftover}; if that is no failure, let the \
-                         child exit with 0"
+                         program handle the signal and stop its children before it exits"
                     ));
                 }
                 self.on_server_stopped(now)?;

@@ -18,6 +18,7 @@ impl LaunchPlanBuilder<'_> {
         path: &[String],
     ) -> Result<Command, ConfigError> {
         let (name, arguments) = self.words(key, template)?;
+        // A server's script may be generated, so only that of a program which is the test is known to be missing.
         let may_create_files = self.config.setup.is_some() || self.config.prepare.is_some();
         if !may_create_files
             && !is_own(&name)
@@ -254,7 +255,8 @@ impl LaunchPlanBuilder<'_> {
                 written.entry(name.into()).or_insert_with(|| value.into());
             }
         }
-        if self.config.needs_every_line() {
+        // Later kernels make Python flush whole lines. Without a buffer, it splits each line into several writes.
+        if self.config.needs_every_line() && !self.config.kernel.has(Rule::LineBuffering) {
             written.entry("PYTHONUNBUFFERED".into()).or_insert_with(|| "1".into());
         }
         Ok(written.iter().map(|(name, value)| format!("{name}={value}")).collect())
