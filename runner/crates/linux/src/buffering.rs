@@ -1,13 +1,16 @@
 //! Makes runtimes flush each line that goes to the log, as they do for a terminal, so that no line stays in a buffer.
 //!
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
-//! buffering therefore reports one. Files and the program's own pipes keep their buffers, because a missing flush is a bug there.
+//! buffering therefore reports one. Other output keeps its buffer, because a missing flush is a bug there.
+
+mod pipelines;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
-use sim_os::{FileHandle, FileKind, Metadata};
+use sim_os::{FileHandle, FileKind};
 
 use crate::guest::Guest;
 use crate::process::Process;
+use crate::termination::SyscallResult;
 use crate::tracee::Registers;
 
 /// The upper half of `_flags` in glibc's `FILE`, and the offsets of `_IO_buf_base` and `_fileno`.
@@ -27,25 +30,32 @@ const MUSL_DISTANCE: usize = 96;
 /// The interpreters that call `isatty` from one place whenever they create a stream, and do so before a script can ask.
 const ASK_FIRST: [&str; 2] = ["perl", "ruby"];
 
-/// The programs that may relay a pipe which is not their standard input. A shell holds it while it starts the next stage.
-const RELAYS: [&str; 8] = ["sh", "ash", "bash", "busybox", "dash", "zsh", "cat", "tee"];
-
-/// What the current program of a process has asked about terminals, if it is an interpreter.
+/// What the current program of a process has asked about terminals.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct TerminalQueries {
     /// The code from which it first called `isatty`.
     first_caller: Option<u64>,
     /// Whether Python has created its three standard streams.
     has_standard_streams: bool,
+    /// How often it has waited for the rest of its pipeline.
+    waits: u32,
 }
 
 impl Guest {
-    /// Whether the current `fstat` must report a terminal. glibc needs no `isatty` to believe that, and the `open` of
-    /// Python 3.14 only calls `isatty` for a character device.
-    pub(crate) fn is_terminal_for_stat(&self, descriptor: u32, handle: FileHandle) -> bool {
-        self.options.is_line_buffered
-            && self.may_reach_log(handle)
-            && (runs(&self.process, "python") || self.is_glibc_asking(descriptor))
+    /// Whether the current `fstat` must report a terminal. glibc needs no `isatty` to believe that, and since Python 3.14,
+    /// `open` only calls `isatty` for a character device.
+    pub(crate) fn is_terminal_for_stat(
+        &mut self,
+        descriptor: u32,
+        handle: FileHandle,
+    ) -> SyscallResult<bool> {
+        let minor = version(&self.process, "python").and_then(|it| it.strip_prefix("3."));
+        let is_new_python =
+            minor.is_some_and(|it| it.trim_end_matches('t').parse().is_ok_and(|it: u32| it >= 14));
+        Ok(self.options.is_line_buffered
+            && self.machine.metadata(handle).kind == FileKind::Pipe
+            && (is_new_python || self.is_glibc_asking(descriptor))
+            && self.reaches_log(handle)?)
     }
 
     /// Whether the current `ioctl` must report a terminal.
@@ -54,26 +64,29 @@ impl Guest {
         descriptor: u32,
         handle: FileHandle,
         request: u64,
-    ) -> bool {
+    ) -> SyscallResult<bool> {
         if !self.options.is_line_buffered || ![TCGETS, TIOCGWINSZ].contains(&request) {
-            return false;
+            return Ok(false);
         }
         if ASK_FIRST.iter().any(|name| runs(&self.process, name)) {
-            return self.is_first_caller_asking(handle);
+            let reaches_log = self.reaches_log(handle)?;
+            return Ok(self.is_first_caller_asking(reaches_log));
         }
         if runs(&self.process, "python") {
-            return self.is_python_asking(descriptor) && self.may_reach_log(handle);
+            let reaches_log = self.reaches_log(handle)?;
+            return Ok(self.is_python_asking(descriptor) && reaches_log);
         }
-        request == TIOCGWINSZ && self.may_reach_log(handle) && self.is_musl_asking(descriptor)
+        Ok(request == TIOCGWINSZ && self.is_musl_asking(descriptor) && self.reaches_log(handle)?)
     }
 
-    fn is_first_caller_asking(&mut self, handle: FileHandle) -> bool {
+    /// Unwinding is slow, and Perl asks about every file, so it is skipped where the answer does not matter.
+    fn is_first_caller_asking(&mut self, reaches_log: bool) -> bool {
         let Some(first) = self.process.terminal_queries.first_caller else {
             let caller = self.caller_of_library().unwrap_or_default();
             self.process.terminal_queries.first_caller = Some(caller);
-            return self.may_reach_log(handle);
+            return reaches_log;
         };
-        self.may_reach_log(handle) && self.caller_of_library() == Some(first)
+        reaches_log && self.caller_of_library() == Some(first)
     }
 
     /// Python's `open` calls `isatty` right after `fstat`. For a standard stream, it is asked again after `lseek`, and standard
@@ -125,34 +138,15 @@ impl Guest {
     fn field(&self, stream: u64, offset: u64) -> Option<u32> {
         self.tracee.read_u32(stream.wrapping_add(offset)).ok()
     }
-
-    fn may_reach_log(&self, handle: FileHandle) -> bool {
-        self.machine.is_console(handle) || self.is_relayed_output(handle)
-    }
-
-    /// Whether this is a standard output that goes to the next stage of a pipeline, as in `program | tee log`.
-    fn is_relayed_output(&self, handle: FileHandle) -> bool {
-        let pipe_of = |handle| {
-            let Metadata { kind, number, .. } = self.machine.metadata(handle);
-            (kind == FileKind::Pipe).then_some(number)
-        };
-        let Some(pipe) = pipe_of(handle) else { return false };
-        let only_relays = |process: &Process| {
-            let reads = |descriptor: u32| {
-                let handle = process.descriptors.get(descriptor);
-                handle.is_ok_and(|it| self.machine.flags(it).read && pipe_of(it) == Some(pipe))
-            };
-            reads(0)
-                || !process.descriptors.open().any(reads)
-                || RELAYS.iter().any(|name| runs(process, name))
-        };
-        self.process.descriptors.get(1).ok().and_then(pipe_of) == Some(pipe)
-            && self.processes().all(only_relays)
-    }
 }
 
 /// Whether the executable of a process is called `name`, with or without a version.
 fn runs(process: &Process, name: &str) -> bool {
-    let version = process.executable.rsplit('/').next().and_then(|file| file.strip_prefix(name));
-    version.is_some_and(|it| it.is_empty() || it.starts_with(|c: char| c.is_ascii_digit()))
+    version(process, name).is_some()
+}
+
+/// Returns what follows `name` in the name of the executable, if that is a version or nothing.
+fn version<'a>(process: &'a Process, name: &str) -> Option<&'a str> {
+    let rest = process.executable.rsplit('/').next()?.strip_prefix(name)?;
+    (rest.is_empty() || rest.starts_with(|c: char| c.is_ascii_digit())).then_some(rest)
 }

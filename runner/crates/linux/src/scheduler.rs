@@ -349,7 +349,9 @@ impl Guest {
         self.report_call(&reply);
         self.note_reply(&reply);
         let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
-        thread.previous_call = Some((thread.registers.orig_rax, thread.registers.rdi));
+        if !matches!(reply, Err(SyscallError::Wait(_))) {
+            thread.previous_call = Some((thread.registers.orig_rax, thread.registers.rdi));
+        }
         thread.registers.rax = match reply {
             Ok(value) => value,
             Err(SyscallError::Errno(errno) | SyscallError::Declined(errno, _)) => {

@@ -196,7 +196,7 @@ impl Guest {
     pub(super) fn ioctl(&mut self, descriptor: u64, request: u64, argument: u64) -> SyscallResult {
         let handle = self.handle(descriptor)?;
         let (request, is_socket) = (u64::from(request as u32), self.sockets.contains(handle));
-        if self.is_terminal_for_ioctl(descriptor as u32, handle, request) {
+        if self.is_terminal_for_ioctl(descriptor as u32, handle, request)? {
             // The caller only tests for success. A `winsize` fits into either structure.
             return self.tracee.put(argument, CStructBuilder::default().u64(0));
         }

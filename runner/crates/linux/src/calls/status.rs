@@ -57,8 +57,10 @@ impl Guest {
         };
         let opened =
             self.process.descriptors.get(descriptor as u32).ok().filter(|_| name.is_none());
-        let is_line_buffered =
-            opened.is_some_and(|it| self.is_terminal_for_stat(descriptor as u32, it));
+        let is_line_buffered = match opened {
+            Some(handle) => self.is_terminal_for_stat(descriptor as u32, handle)?,
+            None => false,
+        };
         let (ino, Metadata { kind, number, permissions, links, length, modified }) = match target {
             FileTarget::Inode(ino) => (Some(ino), self.machine.fs().metadata(ino)),
             FileTarget::Unnamed(handle) => {

@@ -20,7 +20,7 @@ fn expect(script: &str, done: &str, verdict: &str) {
         "forbid": ["wrong"],
     });
     let text = format!(
-        "protocol: linux\nnodes: [n0]\nconfig: {config}\nrun: {{ for: 3s, seeds: 0..1 }}\n\
+        "protocol: linux\nnodes: [n0]\nconfig: {config}\nrun: {{ for: 3s, seeds: 0..2 }}\n\
          expect: {{ always: [assertions, stays_up] }}"
     );
     let summary = sweep_source(&ScenarioSource::new("test.yaml", text));
@@ -58,6 +58,22 @@ fn compile(compiler: &str, option: &str) -> String {
 fn glibc_flushes_each_line() {
     expect_every_stream(&compile("cc", "-O2"));
     expect_every_stream(&compile("cc", "-static"));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn only_a_pipeline_that_ends_in_the_log_is_flushed() {
+    let program = compile("cc", "-O1");
+    for (rest, verdict) in [
+        ("| tee log | grep -v one | sed s/two/2/ | cat", "passed"),
+        ("| while read line; do echo $line; done", "passed"),
+        ("| cat >file & sleep 2; cat file", "failed"),
+        ("| head -n 3", "failed"),
+        ("| grep -m 1 right", "failed"),
+        ("| sed 3q", "failed"),
+    ] {
+        expect(&format!("{program} stdout right {rest}; sleep 1000d"), "right", verdict);
+    }
 }
 
 #[test]
