@@ -11,7 +11,7 @@ use sim_os::{FileHandle, FileKind};
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;
-use crate::tracee::Registers;
+use crate::tracee::{Mapping, Registers};
 
 /// The upper half of `_flags` in glibc's `FILE`, and the offsets of `_IO_buf_base` and `_fileno`.
 const GLIBC_MAGIC: u32 = 0xfbad;
@@ -72,7 +72,7 @@ impl Guest {
             let reaches_log = self.reaches_log(handle)?;
             return Ok(self.is_first_caller_asking(reaches_log));
         }
-        if runs(&self.process, "python") {
+        if request == TCGETS && self.follows_inspection(descriptor) && self.runs_cpython() {
             let reaches_log = self.reaches_log(handle)?;
             return Ok(self.is_python_asking(descriptor) && reaches_log);
         }
@@ -89,17 +89,49 @@ impl Guest {
         reaches_log && self.caller_of_library() == Some(first)
     }
 
+    /// Adds the option `-u` for a PyPy that writes to the log. Its questions cannot be told from those of a script.
+    pub(crate) fn unbuffer_pypy(&self, arguments: &mut Vec<String>) {
+        let name = arguments.first().and_then(|it| it.rsplit('/').next());
+        if self.options.is_line_buffered
+            && name.is_some_and(|it| it.starts_with("pypy"))
+            && self
+                .process
+                .descriptors
+                .get(1)
+                .is_ok_and(|it| self.machine.metadata(it).kind == FileKind::Pipe)
+        {
+            arguments.insert(1, "-u".into());
+        }
+    }
+
+    /// Servers such as uWSGI embed the interpreter.
+    fn runs_cpython(&self) -> bool {
+        let is_library = |it: &Mapping| {
+            let name = it.file.as_ref().and_then(|path| path.file_name());
+            name.is_some_and(|name| name.as_encoded_bytes().starts_with(b"libpython"))
+        };
+        runs(&self.process, "python")
+            || self.tracee.mappings().is_ok_and(|all| all.iter().any(is_library))
+    }
+
+    fn follows_inspection(&self, descriptor: u32) -> bool {
+        [SYS_fstat, SYS_newfstatat, SYS_lseek]
+            .into_iter()
+            .any(|call| self.follows(call, descriptor))
+    }
+
+    fn follows(&self, call: i64, descriptor: u32) -> bool {
+        let previous = self.thread().previous_call;
+        previous.is_some_and(|(number, first)| {
+            number.cast_signed() == call && first as u32 == descriptor
+        })
+    }
+
     /// Python's `open` calls `isatty` right after `fstat`. For a standard stream, it is asked again after `lseek`, and standard
     /// error comes last. A script's own call follows neither.
     fn is_python_asking(&mut self, descriptor: u32) -> bool {
-        let follows = |call: i64| {
-            let previous = self.thread().previous_call;
-            previous.is_some_and(|(number, first)| {
-                number.cast_signed() == call && first as u32 == descriptor
-            })
-        };
-        let is_opening = follows(SYS_fstat) || follows(SYS_newfstatat);
-        let is_starting = follows(SYS_lseek) && !self.process.terminal_queries.has_standard_streams;
+        let is_opening = !self.follows(SYS_lseek, descriptor);
+        let is_starting = !is_opening && !self.process.terminal_queries.has_standard_streams;
         self.process.terminal_queries.has_standard_streams |= is_starting && descriptor == 2;
         is_opening || is_starting
     }

@@ -79,6 +79,7 @@ impl Guest {
         environment: &[String],
     ) -> SyscallResult<()> {
         let program = self.find_program(path, &mut arguments)?;
+        self.unbuffer_pypy(&mut arguments);
         let interpreter = match &program.interpreter {
             Some(path) => Some(self.open_executable(path).and_then(|ino| self.read_elf(ino))?),
             None => None,
