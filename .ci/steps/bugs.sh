@@ -35,7 +35,7 @@ check_sdk() { # the program
     done
 }
 
-# The step `servers` runs this. Compiling the SDK for Rust takes half a minute, so that is left to the night.
+# The step `servers` runs this. Compiling the SDK for Rust takes half a minute, so that needs a change to what receives it.
 check_sdks() {
     "$clients/bin/pip" install --quiet antithesis || { skip "Antithesis's SDKs: they cannot be installed"; return; }
     local folder=$scratch/sdk PATH=$clients/bin:$PATH
@@ -44,7 +44,7 @@ check_sdks() {
     cp .ci/bugs/sdk.rs "$folder/src/main.rs"
     pushd "$folder" >/dev/null || exit
     check_sdk sdk.py
-    if is_nightly; then
+    if is_due "the SDK for Rust" '^runner/crates/(linux/src/sdk|programs/src/reports)'; then
         cargo add --quiet antithesis_sdk
         show cargo build --quiet --target-dir target
         check_sdk target/debug/sdk
