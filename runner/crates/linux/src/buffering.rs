@@ -6,7 +6,7 @@
 mod pipelines;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
-use sim_os::{FileHandle, FileKind};
+use sim_os::FileHandle;
 
 use crate::guest::Guest;
 use crate::process::Process;
@@ -49,12 +49,13 @@ impl Guest {
         descriptor: u32,
         handle: FileHandle,
     ) -> SyscallResult<bool> {
-        let minor = version(&self.process, "python").and_then(|it| it.strip_prefix("3."));
-        let is_new_python =
-            minor.is_some_and(|it| it.trim_end_matches('t').parse().is_ok_and(|it: u32| it >= 14));
+        let is_new_python = || {
+            let minor = version(&self.process, "python").and_then(|it| it.strip_prefix("3."));
+            minor.is_some_and(|it| it.trim_end_matches('t').parse().is_ok_and(|it: u32| it >= 14))
+        };
         Ok(self.options.is_line_buffered
-            && self.machine.metadata(handle).kind == FileKind::Pipe
-            && (is_new_python || self.is_glibc_asking(descriptor))
+            && self.pipe_of(handle).is_some()
+            && (is_new_python() || self.is_glibc_asking(descriptor))
             && self.reaches_log(handle)?)
     }
 
@@ -89,16 +90,13 @@ impl Guest {
         reaches_log && self.caller_of_library() == Some(first)
     }
 
-    /// Adds the option `-u` for a PyPy that writes to the log. Its questions cannot be told from those of a script.
+    /// Adds the option `-u` if PyPy's standard output is the log or a pipe. The `isatty` calls with which PyPy chooses its
+    /// buffering look the same as those of a script.
     pub(crate) fn unbuffer_pypy(&self, arguments: &mut Vec<String>) {
         let name = arguments.first().and_then(|it| it.rsplit('/').next());
         if self.options.is_line_buffered
             && name.is_some_and(|it| it.starts_with("pypy"))
-            && self
-                .process
-                .descriptors
-                .get(1)
-                .is_ok_and(|it| self.machine.metadata(it).kind == FileKind::Pipe)
+            && self.process.descriptors.get(1).is_ok_and(|it| self.pipe_of(it).is_some())
         {
             arguments.insert(1, "-u".into());
         }

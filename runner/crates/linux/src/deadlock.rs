@@ -1,7 +1,7 @@
 //! Detects jobs that can never run again.
 
 use sim_core::Time;
-use sim_os::{FileHandle, FileKind, Metadata, Readiness, Rule};
+use sim_os::{FileHandle, FileKind, Readiness, Rule};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, JobId};
@@ -141,8 +141,7 @@ impl Guest {
     /// Whether a descriptor is an unnamed pipe that other processes of the job can write to, and no others.
     pub(crate) fn is_fed_by_own_job(&self, process: &Process, descriptor: u32) -> bool {
         let pipe_of = |handle: FileHandle| {
-            let Metadata { kind, number, .. } = self.machine.metadata(handle);
-            (kind == FileKind::Pipe && self.machine.named_inode(handle).is_none()).then_some(number)
+            self.pipe_of(handle).filter(|_| self.machine.named_inode(handle).is_none())
         };
         let Some(pipe) = process.descriptors.get(descriptor).ok().and_then(pipe_of) else {
             return false;

@@ -22,7 +22,7 @@ pub(crate) struct Thread {
     pub(crate) extended: Vec<u8>,
     /// The state of the system call in progress.
     pub(crate) call: SyscallState,
-    /// The number and the first argument of the call before it.
+    /// The number and the first argument of the thread's previous system call.
     pub(crate) previous_call: Option<(u64, u64)>,
     /// Whether the latest attempt of that call has joined any wait queues.
     pub(crate) is_in_wait_queues: bool,

@@ -36,8 +36,8 @@ pub enum State {
     Unfinished,
     /// It has logged its `done` line, but is still running and can therefore still fail.
     Lingering,
-    /// It has logged its `done` line, but all its threads then began to wait forever, as they would in a deadlock. The text has
-    /// their stacks, to be appended to a message.
+    /// It has logged its `done` line, but all its threads then began to wait forever, as they would in a deadlock. The string
+    /// contains their stack traces, as lines to append to a message.
     Blocked(String),
     /// It has no work left.
     Finished,
@@ -45,8 +45,8 @@ pub enum State {
     Ended(String),
     /// It failed at some point in the run, which no restart makes up for. The text is a similar phrase.
     Failed(String),
-    /// It did not shut down properly when an action asked it to, which no restart makes up for either. The text says what
-    /// happened, and what to do if that is intended.
+    /// It did not shut down properly when an action asked it to stop. A restart does not clear this state. The string
+    /// describes the problem, and suggests a fix.
     FailedShutdown(String),
 }
 

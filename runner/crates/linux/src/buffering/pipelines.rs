@@ -34,7 +34,8 @@ enum Destination {
 }
 
 impl Guest {
-    /// Whether what the current process writes to `handle` ends up in the log. Blocks the call while that is unknown.
+    /// Whether output that is written to `handle` ends up in the log. If a shell is still starting the pipeline, the current
+    /// system call waits and is then repeated.
     pub(super) fn reaches_log(&mut self, handle: FileHandle) -> SyscallResult<bool> {
         let output = self.process.descriptors.get(1).ok().and_then(|it| self.pipe_of(it));
         if !self.machine.is_console(handle) && (output.is_none() || output != self.pipe_of(handle))
@@ -77,7 +78,8 @@ impl Guest {
         readers.map(through).max().unwrap_or(Destination::Elsewhere)
     }
 
-    fn pipe_of(&self, handle: FileHandle) -> Option<u64> {
+    /// Returns the number that both ends of a pipe share, or `None` for another kind of file.
+    pub(crate) fn pipe_of(&self, handle: FileHandle) -> Option<u64> {
         let Metadata { kind, number, .. } = self.machine.metadata(handle);
         (kind == FileKind::Pipe).then_some(number)
     }
