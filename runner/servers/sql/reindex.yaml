@@ -35,8 +35,9 @@ config:
       pgbench --no-vacuum --time 2 --client 2 --protocol prepared --file /etc/update.sql &
       pgbench --no-vacuum --time 2 --file /etc/reindex.sql
       wait $!
-      echo the test has finished
+      kill -INT "$(head -n 1 pg/postmaster.pid)"
       wait
+      echo the test has finished
   forbid: [lacks matching index tuple, invariant violated]
   done: the test has finished
   pauses: atomics

@@ -165,7 +165,7 @@ class Workload:
 
 
 def main() -> None:
-    """Create the store, or run the workload and then wait for the end of the run."""
+    """Create the store, or run the workload."""
     sys.excepthook = lambda _kind, error, _trace: fail(error)
     threading.excepthook = lambda details: fail(details.exc_value)
     open_store = importlib.import_module(f"{sys.argv[1]}_store").Adapter
@@ -174,7 +174,6 @@ def main() -> None:
         return
     log("ready")
     Workload(open_store, sys.argv[2]).run()
-    time.sleep(3600)
 
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ use std::ops::Range;
 
 use sim_os::InodeId;
 
+use crate::buffering::ReadFiles;
 use crate::rewriting::TrapTable;
 use crate::thread::Tid;
 use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
@@ -71,6 +72,8 @@ pub(crate) struct AddressSpace {
     pub(crate) heap: Range<u64>,
     /// The keys and values that the program got at its start. A debugger needs them to find its code.
     pub(crate) auxiliary_vector: Vec<u64>,
+    /// The files whose text may be in this memory.
+    pub(crate) read_files: ReadFiles,
 }
 
 impl AddressSpace {

@@ -2,12 +2,20 @@
 //!
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
 //! buffering therefore reports one. Other output keeps its buffer, because a missing flush is a bug there.
+//!
+//! This only makes lines appear in time. A pass does not depend on it, because `unflushed` examines every buffer after the run.
 
+mod memory;
 mod pipelines;
+mod sources;
+mod unflushed;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
 use sim_os::FileHandle;
 
+pub(crate) use self::sources::ReadFiles;
+pub(crate) use self::unflushed::InterruptedProcesses;
+pub use self::unflushed::UnflushedText;
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;

@@ -1,12 +1,14 @@
 //! Detects jobs that can never run again.
 
+use std::collections::BTreeSet;
+
 use sim_core::Time;
 use sim_os::{FileHandle, FileKind, Readiness, Rule};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
-use crate::thread::{Thread, WaitCondition};
+use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::Registers;
 
 impl Guest {
@@ -68,13 +70,52 @@ impl Guest {
     /// no process has a handler for a signal that could give it more work.
     #[must_use]
     pub fn is_parked(&self, job: JobId, horizon: Time) -> bool {
+        self.find_process(job.0).is_some()
+            && self.members(job).all(|process| self.has_parked(process, horizon))
+    }
+
+    /// Like [`is_parked`](Self::is_parked), but also accepts wrappers, such as a shell and the `tee` behind its child. They
+    /// may only wait for processes that are parked or are such wrappers themselves, which rules out a cycle.
+    #[must_use]
+    pub fn is_parked_with_wrappers(&self, job: JobId, horizon: Time) -> bool {
+        let mut parked = BTreeSet::new();
+        while let Some(next) = self.members(job).find(|it| {
+            !parked.contains(&it.pid)
+                && (self.has_parked(it, horizon) || self.only_awaits(it, &parked))
+        }) {
+            parked.insert(next.pid);
+        }
+        !parked.is_empty() && parked.len() == self.members(job).count()
+    }
+
+    fn has_parked(&self, process: &Process, horizon: Time) -> bool {
         let is_asleep = |thread: &Thread| {
             thread.call.wait == Some(WaitCondition::Time)
                 && thread.call.deadline.is_none_or(|at| at > horizon.as_nanos())
         };
-        self.find_process(job.0).is_some()
-            && self.threads_of(job).all(is_asleep)
-            && self.members(job).all(|process| !process.signals.awaits_notification())
+        !process.signals.awaits_notification()
+            && self.threads.values().filter(|it| it.pid == process.pid).all(is_asleep)
+    }
+
+    /// Whether each thread of a process waits for the exit or the output of processes that are all among `others`.
+    fn only_awaits(&self, process: &Process, others: &BTreeSet<Tid>) -> bool {
+        let are_others = |awaited: Vec<&Process>| {
+            !awaited.is_empty() && awaited.iter().all(|it| others.contains(&it.pid))
+        };
+        let mut threads = self.threads.iter().filter(|(_, thread)| thread.pid == process.pid);
+        process.timers.next().is_none()
+            && threads.all(|(tid, thread)| {
+                let awaited = match thread.call.wait {
+                    Some(WaitCondition::Child) => {
+                        self.processes().filter(|it| it.parent == process.pid).collect()
+                    }
+                    Some(WaitCondition::Files) if self.reads_from_own_job(process, thread) => {
+                        self.writers_of(process, thread.registers.rdi as u32)
+                    }
+                    _ => Vec::new(),
+                };
+                are_others(awaited) && self.ready_at(*tid, thread).is_none()
+            })
     }
 
     /// Returns whether a running job has listened for TCP connections.
@@ -140,19 +181,25 @@ impl Guest {
 
     /// Whether a descriptor is an unnamed pipe that other processes of the job can write to, and no others.
     pub(crate) fn is_fed_by_own_job(&self, process: &Process, descriptor: u32) -> bool {
+        let writers = self.writers_of(process, descriptor);
+        !writers.is_empty()
+            && writers.iter().all(|it| it.job == process.job && it.pid != process.pid)
+    }
+
+    /// If a descriptor is an unnamed pipe, returns the processes that can write to it.
+    fn writers_of(&self, process: &Process, descriptor: u32) -> Vec<&Process> {
         let pipe_of = |handle: FileHandle| {
             self.pipe_of(handle).filter(|_| self.machine.named_inode(handle).is_none())
         };
         let Some(pipe) = process.descriptors.get(descriptor).ok().and_then(pipe_of) else {
-            return false;
+            return Vec::new();
         };
         let can_write = |other: &&Process| {
             let mut handles =
                 other.descriptors.open().filter_map(|it| other.descriptors.get(it).ok());
             handles.any(|handle| self.machine.flags(handle).write && pipe_of(handle) == Some(pipe))
         };
-        let mut writers = self.processes().filter(can_write).peekable();
-        writers.peek().is_some() && writers.all(|it| it.job == process.job && it.pid != process.pid)
+        self.processes().filter(can_write).collect()
     }
 
     fn has_input(&self, process: &Process) -> bool {

@@ -137,6 +137,17 @@ impl Guest {
         Some(line)
     }
 
+    /// Shows the probe the final state of the processes. It sees nothing that happens afterwards.
+    pub(crate) fn release_probe(&mut self) {
+        self.take_last_line();
+        let Some(probe) = self.probe.take() else { return };
+        for process in
+            self.processes().filter(|it| !it.executable.is_empty() && it.tracee.is_alive())
+        {
+            probe.report(Observation::DroppedProcess(&self.stopped(process)));
+        }
+    }
+
     /// Kills a job that [is deadlocked](Self::is_deadlocked), and returns its stacks as lines to append to a message.
     pub fn kill_deadlocked(&mut self, job: JobId) -> String {
         self.members(job).for_each(|it| self.stopped(it).report_failure("it deadlocked"));
@@ -181,12 +192,6 @@ fn summarise(stacks: Vec<(String, Vec<Frame>)>) -> String {
 
 impl Drop for Guest {
     fn drop(&mut self) {
-        self.take_last_line();
-        let Some(probe) = &self.probe else { return };
-        for process in
-            self.processes().filter(|it| !it.executable.is_empty() && it.tracee.is_alive())
-        {
-            probe.report(Observation::DroppedProcess(&self.stopped(process)));
-        }
+        self.release_probe();
     }
 }

@@ -16,6 +16,7 @@ use sim_os::{
 };
 use sim_probe::Probe;
 
+use crate::buffering::InterruptedProcesses;
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
 use crate::calls::semaphores::Semaphores;
@@ -164,6 +165,8 @@ pub struct Guest {
     pub(crate) init: Tid,
     pub(crate) listening_jobs: BTreeSet<JobId>,
     pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
+    /// Set during [`Self::find_unflushed_text`].
+    pub(crate) interrupted: Option<InterruptedProcesses>,
     /// The file of [`Self::watch_file`], until a program reads it.
     pub(crate) unread_file: Option<InodeId>,
     pub(crate) start: Option<RepeatableStart>,
@@ -245,6 +248,7 @@ impl Guest {
             init,
             listening_jobs: BTreeSet::new(),
             child_waits: BTreeMap::new(),
+            interrupted: None,
             unread_file: None,
             last_tid: FIRST_PID - 1,
             start: None,

@@ -21,7 +21,7 @@
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `children` | when a job ends whose main process has exited |
-//! | `buffering` | how runtimes are made to flush each line |
+//! | `buffering` | how runtimes are made to flush each line, and what their buffers hold after a run |
 //! | `start` | what a program sees while it loads, so that later runs can skip that |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `debug` | stack traces and core files |
@@ -68,6 +68,7 @@ mod thread;
 mod tracee;
 mod vdso;
 
+pub use self::buffering::UnflushedText;
 pub use self::children::Leftover;
 pub use self::container::{ContainerRoot, ContainerUser};
 pub use self::cpu_time::host_cpu_time;

@@ -192,6 +192,7 @@ impl Guest {
     /// Returns `Err(end)` if `end` is fatal to the whole guest machine.
     pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
         self.last_stack = self.examine_end(&end);
+        self.note_interrupted_end(&end);
         let status = match end {
             Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
@@ -205,6 +206,10 @@ impl Guest {
         let (was_orphan, executable) =
             (self.is_orphan(&self.process), self.process.executable.clone());
         self.remove_process(pid, status);
+        // The end of a job would kill its other processes before they have flushed their output.
+        if self.interrupted.is_some() {
+            return Ok(None);
+        }
         Ok(self.exit_after(EndedProcess { pid, job, was_orphan, executable, end }))
     }
 

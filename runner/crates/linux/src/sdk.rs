@@ -7,7 +7,7 @@ mod shared_object;
 use sim_os::{BuiltinFsEntry, Device, FileHandle, FileSystem, PauseMode, ResourceLimit, Rule};
 
 pub(crate) use self::records::RecordAssembler;
-use crate::guest::{Guest, GuestOptions};
+use crate::guest::{Guest, GuestOptions, JobId};
 use crate::notices::Notice;
 use crate::termination::{SyscallError, SyscallResult, Termination, unsupported};
 use crate::tracee::Registers;
@@ -71,6 +71,20 @@ impl Guest {
         Ok(())
     }
 
+    /// Returns whether a job has an output file of the SDKs open, and so may have records in a buffer.
+    #[must_use]
+    pub fn has_open_sdk_file(&self, job: JobId) -> bool {
+        self.members(job).any(|process| {
+            let table = &process.descriptors;
+            table.open().any(|it| table.get(it).is_ok_and(|handle| self.is_sdk_file(handle)))
+        })
+    }
+
+    pub(crate) fn is_sdk_file(&self, handle: FileHandle) -> bool {
+        let channel = self.machine.writable_channel(handle);
+        channel.is_some() && channel == self.options.sdk_channel
+    }
+
     fn lacks_sdk_channel(&self) -> bool {
         self.options.sdk_channel.is_none() && self.options.revision.has(Rule::SdkLibrary)
     }
@@ -105,7 +119,7 @@ impl Guest {
             self.demand_sdk_channel()?;
         }
         let Some(channel) = self.options.sdk_channel else { return Ok(false) };
-        if self.machine.writable_channel(handle) != Some(channel) {
+        if !self.is_sdk_file(handle) {
             // An assertion must not be lost because its program has misspelt the name of the file.
             let is_record =
                 |it: &[u8]| it.starts_with(ASSERTION_START) || it.starts_with(SETUP_START);

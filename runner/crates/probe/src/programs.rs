@@ -3,6 +3,7 @@
 mod silences;
 
 use std::collections::BTreeMap;
+use std::rc::{Rc, Weak};
 
 use sim_core::{Duration, NodeId, Time};
 
@@ -34,11 +35,8 @@ pub enum Role {
 pub enum State {
     /// It is running, or waiting for its next start.
     Unfinished,
-    /// It has logged its `done` line, but is still running and can therefore still fail.
+    /// It has logged its `done` line, but is still running, so it can still fail or hang.
     Lingering,
-    /// It has logged its `done` line, but all its threads then began to wait forever, as they would in a deadlock. The string
-    /// contains their stack traces, as lines to append to a message.
-    Blocked(String),
     /// It has no work left.
     Finished,
     /// It ended without success while the ending was waiting for it. The text is a phrase such as "it exited with code 1".
@@ -48,6 +46,24 @@ pub enum State {
     /// It did not shut down properly when an action asked it to stop. A restart does not clear this state. The string
     /// describes the problem, and suggests a fix.
     FailedShutdown(String),
+}
+
+impl State {
+    /// Whether the program may still finish or make progress.
+    #[must_use]
+    pub const fn is_running(&self) -> bool {
+        matches!(self, Self::Unfinished | Self::Lingering)
+    }
+}
+
+/// Answers the questions about a machine that are too expensive to answer after each step.
+pub trait RunningMachine {
+    /// Returns the stack traces of the program, as lines to append to a message.
+    fn stacks(&self) -> String;
+
+    /// If a forbidden line or a false assertion may still be in the buffer of a program, returns a message that says so. This ends the programs, so
+    /// call it only after the run.
+    fn find_unflushed_line(&self) -> Option<String>;
 }
 
 /// A program after the latest step of its machine.
@@ -62,6 +78,8 @@ pub struct Program {
     pub has_timer: bool,
     /// Whether the machine has sent anything to another node.
     pub has_sent: bool,
+    /// Whether it has listened on a port since it last started.
+    pub has_port: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,
     /// When it last started.
@@ -74,22 +92,38 @@ pub struct Program {
     pub silences: Silences,
 }
 
+impl Program {
+    /// Whether it may only be running because it is waiting for others.
+    #[must_use]
+    pub fn is_serving(&self) -> bool {
+        self.role == Role::Server || self.state == State::Lingering && self.has_port
+    }
+}
+
 /// The programs of a run, at most one for each node.
 #[derive(Default, Debug)]
 pub struct Programs {
     by_node: BTreeMap<NodeId, Program>,
+    machines: BTreeMap<NodeId, Weak<dyn RunningMachine>>,
     /// Whether the ending is waiting for the programs to finish. Only the runner changes this.
     pub are_awaited: bool,
 }
 
 impl Programs {
     /// Counts a step of a node's machine, and returns its program for the caller to update.
-    pub fn step(&mut self, node: NodeId, role: Role, state: State) -> &mut Program {
+    pub fn step(
+        &mut self,
+        node: NodeId,
+        role: Role,
+        state: State,
+        has_progressed: bool,
+    ) -> &mut Program {
         let program = self.by_node.entry(node).or_insert_with(|| Program {
             role,
             state: State::Unfinished,
             has_timer: false,
             has_sent: false,
+            has_port: false,
             log: String::new(),
             started: Time::ZERO,
             steps: 0,
@@ -97,11 +131,34 @@ impl Programs {
             silences: Silences::default(),
         });
         program.role = role;
+        program.steps += 1;
+        if state == State::Lingering && program.state != State::Lingering {
+            // Earlier progress does not show that the program has not hung since its `done` line.
+            program.last_progress = 0;
+        } else if has_progressed {
+            program.last_progress = program.steps;
+        }
         if !matches!(program.state, State::Failed(_) | State::FailedShutdown(_)) {
             program.state = state;
         }
-        program.steps += 1;
         program
+    }
+
+    /// Records that the machine of a node has booted.
+    pub fn add_machine(&mut self, node: NodeId, machine: Weak<dyn RunningMachine>) {
+        self.machines.insert(node, machine);
+    }
+
+    /// Returns the machine of a node, unless it is down.
+    #[must_use]
+    pub fn machine(&self, node: NodeId) -> Option<Rc<dyn RunningMachine>> {
+        self.machines.get(&node)?.upgrade()
+    }
+
+    /// Returns the machines that are up, in the order of their nodes.
+    #[must_use]
+    pub fn machines(&self) -> Vec<Rc<dyn RunningMachine>> {
+        self.machines.values().filter_map(Weak::upgrade).collect()
     }
 
     /// Returns the program of a node, if it has one that has taken a step.

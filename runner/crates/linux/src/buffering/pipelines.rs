@@ -64,7 +64,7 @@ impl Guest {
             handle.is_ok_and(|it| self.machine.flags(it).read && self.pipe_of(it) == Some(pipe))
         };
         let through = |reader: &Process| {
-            let is_shell = is_one_of(reader, &SHELLS);
+            let is_shell = is_shell(reader);
             match reader.descriptors.get(1) {
                 _ if is_shell && self.is_busy(reader) => Destination::Unknown,
                 // A shell reads its standard input in a loop such as `while read line`, and other pipes for `$(...)`.
@@ -92,6 +92,10 @@ impl Guest {
                 matches!(it.call.wait, None | Some(WaitCondition::Woken | WaitCondition::Vfork(_)))
             })
     }
+}
+
+pub(super) fn is_shell(process: &Process) -> bool {
+    is_one_of(process, &SHELLS)
 }
 
 /// `grep`, `sed` and `awk` only count without the options and commands with which they stop reading.

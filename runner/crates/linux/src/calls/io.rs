@@ -157,6 +157,7 @@ impl Guest {
         room: usize,
         options: TransferOptions,
     ) -> SyscallResult<Vec<u8>> {
+        self.note_read(handle);
         self.unread_file.take_if(|file| self.machine.ino(handle) == Some(*file));
         match options.offset {
             Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),
@@ -225,8 +226,10 @@ impl Guest {
         from: IoBuffers,
         options: TransferOptions,
     ) -> SyscallResult<()> {
+        let buffers = skip(&self.buffers(from)?, self.thread().call.written as usize);
+        self.note_write(handle, &buffers);
         let mut bytes = Vec::new();
-        for (address, length) in skip(&self.buffers(from)?, self.thread().call.written as usize) {
+        for (address, length) in buffers {
             bytes.extend(self.tracee.read(address, length)?);
         }
         match self.try_write(handle, &bytes, options) {

@@ -131,7 +131,7 @@ impl Tracee {
         Ok(self.host_pid.get())
     }
 
-    pub(super) fn is_starting(&self) -> bool {
+    pub(crate) fn is_starting(&self) -> bool {
         self.start.borrow().is_some()
     }
 

@@ -11,7 +11,7 @@ mod test_run;
 mod test_schedule;
 mod usage;
 
-use std::cell::{Ref, RefCell};
+use std::cell::Ref;
 use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -26,10 +26,11 @@ use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SyncTicket};
+use sim_probe::work;
 use sim_text::intern::intern;
 
 pub(crate) use self::completion::complete;
-use self::host::{ActionRun, Host, HostInput, HostOutput};
+use self::host::{ActionRun, Host, HostInput, HostOutput, SharedHost};
 use self::installation::{ClusterInstallation, TIME_LIMIT};
 use self::plan::LaunchPlan;
 use self::test_schedule::TestSchedule;
@@ -128,8 +129,7 @@ pub(crate) struct Server {
     installation: Arc<ClusterInstallation>,
     /// The files that were found after a restart. The first start uses the installed disk instead.
     recovered: Option<Vec<FileOperation>>,
-    /// The start-up, which another node may run, needs the host too.
-    host: Option<Rc<RefCell<Host>>>,
+    host: Option<Rc<SharedHost>>,
     test_schedule: Option<Vec<ScheduledTest>>,
     pause_only: PauseList,
     role: &'static str,
@@ -187,7 +187,9 @@ impl Protocol for Server {
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
-        let host = self.host.insert(Rc::new(RefCell::new(host)));
+        let host = self.host.insert(Rc::new(host.into()));
+        let machine = Rc::downgrade(host);
+        work::access(|run| run.programs.add_machine(cx.me(), machine));
         if !host.borrow().is_starting_up {
             return self.step(cx, HostInput::Start);
         }
@@ -259,7 +261,7 @@ impl Protocol for Server {
 
 impl Server {
     fn host(&self) -> Option<Ref<'_, Host>> {
-        self.host.as_deref().map(RefCell::borrow)
+        self.host.as_ref().map(|host| host.borrow())
     }
 
     /// Returns a description of how the server exited. Returns `None` if it has not exited, or if it exited after a

@@ -17,5 +17,5 @@ int main(int count, char **arguments) {
     FILE *stream = strcmp(arguments[1], "copy") == 0 ? fdopen(dup(1), "w") : stdout;
     fputs("one\n", stream), fputs("two\n", stream), sleep(1);
     if (isatty(fileno(stream))) return 1;
-    fprintf(stream, "%s\n", arguments[2]), pause();
+    fprintf(stream, "%s\n", arguments[2]), sleep(1000);
 }

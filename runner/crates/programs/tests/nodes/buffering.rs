@@ -28,7 +28,7 @@ fn expect(script: &str, done: &str, verdict: &str) {
     assert_eq!(found.kind().name(), verdict, "{script}: {found:?}");
 }
 
-/// Checks a command that prints its argument, and then sleeps forever.
+/// Checks a command that prints its argument, and then sleeps for longer than a `done` line may take.
 #[track_caller]
 fn expect_every_line(command: &str) {
     for pipe in ["", "| cat", ">pipe & cat pipe"] {
@@ -81,7 +81,7 @@ fn only_a_pipeline_that_ends_in_the_log_is_flushed() {
 fn perl_flushes_each_line() {
     for set_up in ["", "binmode STDOUT, q(:perlio);", "open my $copy, q(>&STDOUT); select $copy;"] {
         expect_every_line(&format!(
-            r#"perl -e '{set_up} -t STDOUT and die; print "$ARGV[0]\n"; sleep'"#
+            r#"perl -e '{set_up} -t STDOUT and die; print "$ARGV[0]\n"; sleep 1000'"#
         ));
     }
 }
@@ -91,7 +91,7 @@ fn perl_flushes_each_line() {
 fn python_flushes_each_line() {
     for python in ["/usr/bin/python3", "env -i /usr/bin/python3 -I"] {
         expect_every_line(&format!(
-            "{python} -c 'import sys, time; print(sys.argv[1]); time.sleep(9e6)'"
+            "{python} -c 'import sys, time; print(sys.argv[1]); time.sleep(1000)'"
         ));
     }
 }
@@ -102,7 +102,7 @@ fn python_flushes_each_line_of_an_output_that_it_opens_itself() {
     for file in ["1", "os.dup(1)", "\"/dev/stdout\""] {
         expect_every_line(&format!(
             "/usr/bin/python3 -c 'import os, sys, time; out = open({file}, \"w\"); \
-             assert not sys.stdout.isatty(); print(sys.argv[1], file=out); time.sleep(9e6)'"
+             assert not sys.stdout.isatty(); print(sys.argv[1], file=out); time.sleep(1000)'"
         ));
     }
 }
@@ -112,7 +112,7 @@ fn python_flushes_each_line_of_an_output_that_it_opens_itself() {
 fn musl_and_ruby_flush_each_line() {
     expect_every_stream(&compile("musl-gcc", "-O2"));
     expect_every_stream(&compile("musl-gcc", "-static"));
-    expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep 9e6'");
+    expect_every_line("ruby --disable-gems -e 'abort if $stdout.tty?; puts ARGV[0]; sleep 1000'");
 }
 
 #[test]

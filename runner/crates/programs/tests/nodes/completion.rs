@@ -136,6 +136,13 @@ fn a_server_needs_another_program_to_show_that_it_works() {
         let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
         expect(PROGRAM, &script, &TWO_NODES, verdict, text);
     }
+    // A port alone does not excuse a program after its `done` line.
+    let done = [TWO_NODES[0], TWO_NODES[1], "config.done=up"];
+    for (driver, verdict) in [(&*format!("sleep 1; {connect}"), "passed"), (listen, "inconclusive")]
+    {
+        let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
+        expect(PROGRAM, &script, &done, verdict, "");
+    }
 }
 
 #[test]
@@ -194,7 +201,9 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
             expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
         }
     }
-    expect(CRASH_TEST, &format!("echo 1; {POLL}"), &["config.done=1"], "passed", "");
+    let done = &["config.done=1"];
+    expect(CRASH_TEST, &format!("echo 1; {POLL}"), done, "inconclusive", "after its `done` line");
+    expect(CRASH_TEST, "echo 1; while sleep 1; do echo 2; done", done, "passed", "");
 }
 
 #[test]
@@ -208,7 +217,7 @@ fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
 #[ignore = "needs ptrace"]
 fn a_workload_must_reach_its_done_line_even_if_every_crash_comes_earlier() {
     let (work, done) = ("for n in 1 2 3 4; do echo $n; sleep 0.6; done", &["config.done=finished"]);
-    expect(CRASH_TEST, &format!("{work}; echo finished; {POLL}"), done, "passed", "");
+    expect(CRASH_TEST, &format!("{work}; echo finished; sleep 1000"), done, "passed", "");
     expect(CRASH_TEST, &format!("{work}; {POLL}"), done, "inconclusive", "matches `done`");
     expect(CRASH_TEST, work, done, "inconclusive", "it may only exit after");
     expect(CRASH_TEST, "echo 1", done, "failed", "assertions");
@@ -371,6 +380,7 @@ fn the_verdict_names_a_node_whose_check_never_ran() {
 fn a_failed_shutdown_prevents_a_pass() {
     let restart = [
         "config.done=finished",
+        "config.progress=round",
         "config.actions={ bounce: { restart: 100ms } }",
         "script=[{ at: 1s, through: n0, do: bounce }]",
         "run.for=9s",
@@ -388,8 +398,9 @@ fn a_failed_shutdown_prevents_a_pass() {
         ("sleep 1; exit 0", pause, "passed", ""),
         (POLL, pause, "inconclusive", "had not shut down"),
     ] {
-        let script =
-            format!("trap '{handler}' TERM; echo finished; while true; do sleep 0.3; done");
+        let script = format!(
+            "trap '{handler}' TERM; echo finished; while true; do sleep 0.3; echo round; done"
+        );
         expect(PROGRAM, &script, &[&restart[..], &[setting]].concat(), verdict, text);
     }
 }
@@ -399,6 +410,7 @@ fn a_failed_shutdown_prevents_a_pass() {
 fn a_wrapper_does_not_hide_the_shutdown_of_its_program() {
     let restart = [
         "config.done=finished",
+        "config.progress=round",
         "config.actions={ bounce: { restart: 100ms } }",
         "script=[{ at: 1s, through: n0, do: bounce }]",
         "run.for=5s",
@@ -417,7 +429,7 @@ fn a_wrapper_does_not_hide_the_shutdown_of_its_program() {
             ("sleep 0.5; echo wrong; exit 0", "failed", "assertions"),
         ] {
             let script = format!(
-                "program() (trap '{handler}' TERM; echo finished; while true; do sleep 0.3; done); {wrapper}"
+                "program() (trap '{handler}' TERM; echo finished; while true; do sleep 0.3; echo round; done); {wrapper}"
             );
             expect(PROGRAM, &script, &restart, verdict, text);
         }
@@ -550,17 +562,41 @@ fn a_control_run_keeps_the_fault_that_caused_a_hang() {
 fn a_program_can_still_fail_after_its_done_line() {
     for (rest, verdict, text) in [
         ("sleep 1", "passed", ""),
-        (POLL, "passed", ""),
-        (&format!("({POLL}) & sleep 5"), "passed", ""),
+        (POLL, "inconclusive", "after its `done` line"),
+        (&format!("({POLL}) & sleep 5"), "inconclusive", "before its children"),
         ("(sleep 1.1; false) & sleep 1", "inconclusive", "before its children"),
-        ("flock lock flock lock true", "inconclusive", "may have deadlocked"),
-        ("mkfifo pipe; cat pipe", "inconclusive", "may have deadlocked"),
-        ("sleep infinity | cat", "passed", ""),
+        ("flock lock flock lock true", "inconclusive", "after its `done` line"),
+        ("sleep infinity & flock lock flock lock true", "inconclusive", "after its `done` line"),
+        ("mkfifo pipe; cat pipe", "inconclusive", "after its `done` line"),
+        ("sleep infinity; true", "passed", ""),
+        ("sleep infinity | cat | cat", "passed", ""),
         ("sleep 1; exit 1", "failed", "stays_up"),
         ("sleep 600; echo wrong", "failed", "assertions"),
     ] {
         let script = format!("sleep 3; echo finished; {rest}");
         expect(PROGRAM, &script, &["config.done=finished"], verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn only_later_progress_excuses_a_program_that_continues_after_its_done_line() {
+    let keys = ["config.done=finished", "config.progress=round"];
+    for (rest, verdict) in
+        [("while sleep 1; do echo round; done", "passed"), (POLL, "inconclusive")]
+    {
+        let script = format!("sleep 3; echo round; echo finished; {rest}");
+        expect(PROGRAM, &script, &keys, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_does_not_hide_a_hang_after_the_done_line() {
+    let overrides = ["config.done=finished", "faults=[{ crash: n0, at: 1s, until: 1500ms }]"];
+    for (first, verdict) in [("sleep 1000", "passed"), (POLL, "inconclusive")] {
+        let script = format!("echo finished; [ -e again ] || {{ touch again; sync; {first}; }}");
+        expect(PROGRAM, &script, &overrides, verdict, "");
     }
 }
 

@@ -14,6 +14,7 @@ mod servers;
 mod stalls;
 mod starts;
 mod stuck;
+mod unflushed;
 mod workloads;
 mod writeback;
 

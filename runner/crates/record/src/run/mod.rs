@@ -43,6 +43,7 @@ mod stalls;
 mod statistics;
 pub mod std_clocks;
 pub mod stopwatch;
+mod unflushed;
 pub mod usage;
 pub mod variation;
 pub mod watch;

@@ -219,6 +219,9 @@ impl<'a> SeedRunner<'a> {
             let run = simulation.continuation();
             let findings =
                 run.and_then(|run| results.conclude(self.runs, self.ending.as_deref(), run));
+            if self.runs.facts.runs_programs && simulation.violation().is_none() {
+                super::unflushed::check(&mut checked, self.runs);
+            }
             finished = Some((report, checked, findings));
         };
         // Only programs report these, and collecting them would slow down every short run.

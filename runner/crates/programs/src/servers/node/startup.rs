@@ -15,7 +15,7 @@ use sim_linux::host_cpu_time;
 use sim_probe::work;
 use sim_text::inputs;
 
-use super::host::{Host, HostInput, HostOutput};
+use super::host::{Host, HostInput, HostOutput, SharedHost};
 use super::ideal_network::IdealNetwork;
 use super::installation::cpu_limit;
 use super::test_run::TestRun;
@@ -35,14 +35,14 @@ thread_local! {
 
 struct BootedMachine {
     node: NodeId,
-    host: Weak<RefCell<Host>>,
+    host: Weak<SharedHost>,
     /// Its wall clock at the engine's time 0.
     wall: Time,
 }
 
 /// Registers a machine that has booted. If it is the last one, this runs the start-up of them all.
 pub(super) fn join(
-    host: &Rc<RefCell<Host>>,
+    host: &Rc<SharedHost>,
     wall: Time,
     plans: &[Arc<LaunchPlan>],
     schedule: impl FnOnce() -> Result<TestSchedule, ConfigError>,

@@ -30,8 +30,9 @@ const WAKE_UP_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// A program that has neither finished nor shown progress.
 pub(super) struct Unfinished {
     node: NodeId,
-    pub(super) role: Role,
+    role: Role,
     state: State,
+    is_serving: bool,
 }
 
 /// Identifies the programs to wait for, each with the number of the step after which its progress counts.
@@ -67,20 +68,21 @@ impl Awaited {
                 })
             };
             let shows_that_system_works = |(_, it, has_progressed): (_, &Program, bool)| {
-                let has_finished = matches!(it.state, State::Lingering | State::Finished);
-                it.has_sent && (has_progressed || has_finished && it.role != Role::Server)
+                let has_finished = it.state == State::Finished && it.role != Role::Server;
+                it.has_sent && (has_progressed || has_finished)
             };
             let are_servers_excused = all().any(shows_that_system_works);
             let pending = all().filter(|(_, it, has_progressed)| match it.state {
-                State::Lingering | State::Finished => false,
-                State::Unfinished if it.role == Role::Server && are_servers_excused => false,
-                State::Unfinished => !has_progressed,
+                State::Finished => false,
+                State::Unfinished | State::Lingering => {
+                    !(*has_progressed || it.is_serving() && are_servers_excused)
+                }
                 _ => true,
             });
-            let (node, Program { role, state, .. }, _) = pending.min_by_key(|(_, it, _)| {
-                (it.state == State::Unfinished, it.role == Role::Server)
-            })?;
-            Some(Unfinished { node, role: *role, state: state.clone() })
+            let (node, program, _) =
+                pending.min_by_key(|(_, it, _)| (it.state.is_running(), it.is_serving()))?;
+            let (role, state) = (program.role, program.state.clone());
+            Some(Unfinished { node, role, state, is_serving: program.is_serving() })
         })
     }
 
@@ -99,7 +101,7 @@ impl Awaited {
     /// Whether waiting any longer can change the result.
     fn is_undecided(&self) -> bool {
         match self.unfinished() {
-            Some(program) => program.state == State::Unfinished,
+            Some(program) => program.state.is_running(),
             None => with_programs(|programs| {
                 let mut awaited = self.0.keys().filter_map(|node| programs.get(*node));
                 awaited.any(|it| it.state == State::Lingering)
@@ -225,6 +227,14 @@ impl Ending<'_> {
 }
 
 impl Unfinished {
+    /// Whether the program is a server, for which the progress of others can count.
+    pub(super) fn may_be_waiting_for_others(&self) -> bool {
+        let has_peer = |programs: &mut Programs| {
+            programs.iter().any(|(node, it)| node != self.node && it.has_sent)
+        };
+        self.role == Role::Server || self.is_serving && with_programs(has_peer)
+    }
+
     /// Describes the program, and how to let it pass if it is correct. `when` is a phrase such as "in the ending".
     pub(super) fn describe(&self, names: &NodeNames, when: &str) -> String {
         let node = names.node(self.node);
@@ -238,10 +248,14 @@ impl Unfinished {
                  make this a failure"
             ),
             (State::FailedShutdown(how), _) => format!("the program on {node} {how}"),
-            (State::Blocked(stacks), _) => format!(
-                "the program on {node} may have deadlocked after its `done` line: {when}, all its threads wait forever \
-                 for a lock, a pipe or one another; if that is intended, let it exit, or sleep for a fixed time{stacks}"
-            ),
+            (State::Lingering, _) => {
+                let machine = with_programs(|programs| programs.machine(self.node));
+                format!(
+                    "the program on {node} may have hung after its `done` line: it did not finish {when}; let it exit \
+                     or, if it must keep running, set `config.progress` to a line that it repeats{}",
+                    machine.map(|it| it.stacks()).unwrap_or_default()
+                )
+            }
             (_, Role::Workload) => format!(
                 "the workload on {node} may have hung: {when}, it neither exits nor prints another line; let it exit, \
                  or make `config.done` match its last line"

@@ -64,8 +64,8 @@ impl RunningActions {
         self.scripts.remove(index.expect("the job is a script")).1
     }
 
-    pub(super) fn is_stopping(&self, job: JobId) -> bool {
-        self.shutdown.as_ref().is_some_and(|it| it.server == job)
+    pub(super) fn stopping_server(&self) -> Option<JobId> {
+        self.shutdown.as_ref().map(|it| it.server)
     }
 
     pub(super) fn has_script(&self, job: JobId) -> bool {

@@ -5,7 +5,6 @@ use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Leftover, Termination};
 use sim_os::Rule;
 
-use super::progress::is_awaited;
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 
 /// `SIGINT` and `SIGTERM`, of which a server may die when it is asked to stop.
@@ -19,13 +18,11 @@ impl Host {
     fn accept_exit(&mut self, now: Time, exit: &JobExit) -> Result<bool, ConfigError> {
         self.guest.reset_container();
         let has_finished = self.is_done && exit.status == Termination::Exited(0);
-        // The ending watches a program after its `done` line to see whether it fails, not whether it cleans up. Before
-        // that line, a child may still have been about to log it.
+        // The child may have hung, or may have been about to log a line.
         if let Some(leftover) = &exit.leftover
             && exit.status == Termination::Exited(0)
             && self.plan.done.is_some()
             && (self.is_done || self.is_command_the_test())
-            && !(self.is_done && is_awaited() && leftover.failure.is_none())
         {
             return Err(self.unfinished_child("done", "program", leftover));
         }

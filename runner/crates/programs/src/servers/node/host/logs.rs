@@ -88,7 +88,7 @@ impl Host {
     /// Whether the server has died of the signal that was to stop it, possibly in the middle of a line.
     pub(super) fn is_cut_short(&self, exit: &JobExit) -> bool {
         self.plan.machine.revision.has(Rule::LineBuffering)
-            && self.actions.is_stopping(exit.job)
+            && self.actions.stopping_server() == Some(exit.job)
             && matches!(exit.end, Termination::Killed(_))
     }
 
@@ -142,7 +142,7 @@ impl<'a> LogLine<'a> {
     }
 
     /// Like [`matches`](Self::matches), but also tries each text with which a carriage return overwrites the line.
-    fn shows(&self, pattern: &Regex) -> bool {
+    pub(super) fn shows(&self, pattern: &Regex) -> bool {
         self.matches(pattern)
             || self.written.contains('\r')
                 && self.written.split('\r').any(|it| LogLine::new(it).matches(pattern))

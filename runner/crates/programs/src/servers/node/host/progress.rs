@@ -112,17 +112,17 @@ impl Host {
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
-        // For a program with a `done` line, only a line that matches `progress` counts as progress.
-        let has_progressed =
-            has_progressed && (role != Role::LogsDone || self.plan.progress.is_some());
+        // With a `done` line, only `progress` counts. A workload cannot have that key, so its further output counts instead.
+        let counts_progress = role != Role::LogsDone
+            || self.plan.progress.is_some()
+            || self.plan.crash_test.is_some() && state == State::Lingering;
+        let has_progressed = has_progressed && counts_progress;
         work::access(|run| {
-            let program = run.programs.step(self.plan.node(), role, state);
+            let program = run.programs.step(self.plan.node(), role, state, has_progressed);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
+            program.has_port = self.progress.has_had_port;
             if role == Role::LogsProgress {
                 program.log = self.server_log.to_string();
-            }
-            if has_progressed {
-                program.last_progress = program.steps;
             }
             self.record_silence(program, has_progressed);
         });
@@ -141,7 +141,7 @@ impl Host {
             silences.end(now);
         }
         match program.state {
-            State::Unfinished | State::Blocked(_) if is_running => {
+            State::Unfinished | State::Lingering if is_running => {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
                 silences.extend(now, program.steps, wakes);
             }
@@ -190,17 +190,17 @@ impl Host {
             ),
             None => (self.phase.job(), self.is_done, self.has_completed()),
         };
+        // Without a `done` line, a wrapper may still have work to do after its child.
+        let is_idle = |job| self.guest.is_parked_with_wrappers(job, self.now + LONGEST_SLEEP);
         match (&self.progress.outcome, role) {
             (Some(outcome), _) => outcome.clone(),
             (None, Role::LogsProgress) => State::Unfinished,
             _ if has_ended => State::Finished,
             (None, Role::LogsDone) if !is_done => State::Unfinished,
             (None, Role::LogsDone) if job.is_none() => State::Finished,
+            (None, Role::LogsDone) if job.is_some_and(is_idle) => State::Finished,
+            (None, Role::LogsDone) => State::Lingering,
             _ if job.is_some_and(|job| self.is_parked(job)) => State::Finished,
-            (None, Role::LogsDone) => match job.filter(|job| self.waits_forever(*job)) {
-                Some(job) => State::Blocked(self.guest.stacks(job)),
-                None => State::Lingering,
-            },
             _ => State::Unfinished,
         }
     }
@@ -235,6 +235,6 @@ impl Host {
 }
 
 /// Whether the ending is waiting for the programs to finish.
-pub(super) fn is_awaited() -> bool {
+fn is_awaited() -> bool {
     work::access(|run| run.programs.are_awaited) == Some(true)
 }

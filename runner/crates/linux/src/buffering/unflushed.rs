@@ -1,0 +1,259 @@
+//! Finds out whether the programs that are still running at the end of a run have output in their buffers.
+//!
+//! No list of runtimes can be complete, so this is an experiment. Each process is interrupted, as by Ctrl-C. One that then
+//! ends by itself has written all that it ever will. The memory of any other is searched instead. That cannot be the only
+//! method, because an interpreter's memory also holds every message in the program's source.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use libc::{SIGINT, SIGTERM, STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO, SYS_kill, SYS_tgkill};
+use sim_core::Time;
+use sim_os::{Effect, FileHandle, FileSystem};
+
+use super::memory::MemoryCopy;
+use super::pipelines::is_shell;
+use super::sources::Sources;
+use crate::abi::{MILLISECOND, SECOND};
+use crate::guest::{Guest, JobId};
+use crate::process::Process;
+use crate::termination::Termination;
+use crate::thread::Tid;
+
+/// The signals, each with the time that the processes then get. Python needs a second one if it has other threads, and a shell
+/// makes its background processes ignore `SIGINT`.
+const ROUNDS: [(i32, u64); 3] = [(SIGINT, SECOND), (SIGINT, SECOND), (SIGTERM, 3 * SECOND)];
+
+/// A parent handles its signal this much later than its children, which it might otherwise kill before they have flushed.
+const PARENT_DELAY: u64 = 100 * MILLISECOND;
+
+/// Text that a process had not written when its run ended.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct UnflushedText {
+    /// The path of the program that the process was running.
+    pub executable: String,
+    /// The text, without a newline.
+    pub text: String,
+    /// Whether the process wrote the text when it was interrupted. Otherwise, the text was only found in its memory.
+    pub was_written: bool,
+}
+
+/// The processes of the experiment.
+#[derive(Default)]
+pub(crate) struct InterruptedProcesses(BTreeMap<Tid, Interrupted>);
+
+struct Interrupted {
+    executable: String,
+    /// The memory before the first signal.
+    memory: MemoryCopy,
+    sources: Sources,
+    writes: Vec<Write>,
+    has_ended_by_itself: bool,
+}
+
+/// Output that a process has written during the experiment.
+struct Write {
+    descriptor: i32,
+    /// The address and the contents of each buffer.
+    buffers: Vec<(u64, Vec<u8>)>,
+}
+
+impl Guest {
+    /// Ends `jobs`, and returns a line that `is_wanted` accepts, if one may have been in their buffers. `is_wanted` also gets
+    /// the line's newline, if it has one.
+    ///
+    /// Call this only after the run. It has no effect on the disk or on other machines, but the guest must not run again.
+    pub fn find_unflushed_text(
+        &mut self,
+        jobs: &[JobId],
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> io::Result<Option<UnflushedText>> {
+        let mut processes = InterruptedProcesses::default();
+        for process in self.processes().filter(|it| jobs.contains(&it.job) && may_buffer(it)) {
+            processes.0.insert(process.pid, Interrupted::new(process)?);
+        }
+        if processes.0.is_empty() {
+            return Ok(None);
+        }
+        self.isolate(jobs);
+        self.interrupted = Some(processes);
+        for (round, (signal, time)) in ROUNDS.into_iter().enumerate() {
+            self.interrupt_all(signal, round == 0);
+            // The processes that remain after an error have not ended by themselves, so their memory is searched.
+            if self.run_alone(self.clock.now + time).is_err() {
+                break;
+            }
+        }
+        let processes = self.interrupted.take().unwrap_or_default().0;
+        processes
+            .values()
+            .find_map(|it| it.find(is_wanted, self.machine.fs()).transpose())
+            .transpose()
+    }
+
+    /// Separates the jobs from everything that the run has left behind.
+    fn isolate(&mut self, jobs: &[JobId]) {
+        self.release_probe();
+        self.machine.fs().disk().ignore_requests();
+        self.pause_only(&[]);
+        let others = self.processes().filter(|it| it.pid != self.init && !jobs.contains(&it.job));
+        for job in others.map(|it| it.job).collect::<Vec<_>>() {
+            self.kill_job(job);
+        }
+        self.child_waits.clear();
+        let syncs: Vec<_> = self.threads.values().filter_map(|it| it.call.ticket).collect();
+        syncs.into_iter().for_each(|ticket| self.machine.complete_sync(ticket, true));
+    }
+
+    /// With `spares_filters`, the later stages of a pipeline get no signal, so that they can end with their input.
+    fn interrupt_all(&mut self, signal: i32, spares_filters: bool) {
+        let processes = self.processes().filter(|it| it.pid != self.init);
+        let is_spared =
+            |it: &Process| spares_filters && self.is_fed_by_own_job(it, STDIN_FILENO as u32);
+        let targets: Vec<_> =
+            processes.map(|it| (it.pid, is_spared(it), self.generations_below(it.pid))).collect();
+        for (pid, is_spared, generations) in targets {
+            if !is_spared {
+                self.signal_from_kernel(pid, signal);
+            }
+            let until = self.clock.now + generations * PARENT_DELAY;
+            self.threads.select_mut(|_, it| it.pid == pid).for_each(|it| it.paused_until = until);
+        }
+    }
+
+    fn generations_below(&self, pid: Tid) -> u64 {
+        let children = self.processes().filter(|it| it.parent == pid);
+        children.map(|it| 1 + self.generations_below(it.pid)).max().unwrap_or(0)
+    }
+
+    /// Runs the guest until `end`, without a network, and with a disk on which every sync succeeds at once.
+    fn run_alone(&mut self, end: u64) -> Result<(), Termination> {
+        while !self.threads.is_empty()
+            && let Some(next) = self.deadline().filter(|it| it.as_nanos() < end)
+        {
+            self.set_clocks(next, self.clock.wall_at(next));
+            self.run()?;
+            self.take_packets();
+            for effect in self.machine.take_effects() {
+                if let Effect::Barrier(ticket) = effect {
+                    self.machine.complete_sync(ticket, true);
+                }
+            }
+        }
+        let end = Time::from_nanos(end);
+        self.set_clocks(end, self.clock.wall_at(end));
+        Ok(())
+    }
+
+    /// During the experiment, records what the current process is about to write, unless that goes to a socket or a data file.
+    pub(crate) fn note_write(&mut self, handle: FileHandle, buffers: &[(u64, usize)]) {
+        if self.interrupted.is_none() {
+            return;
+        }
+        let Some((descriptor, _)) = self.thread().call.files.first() else { return };
+        let descriptor = descriptor.cast_signed();
+        let is_output = [STDOUT_FILENO, STDERR_FILENO].contains(&descriptor)
+            || self.machine.is_console(handle)
+            || self.pipe_of(handle).is_some()
+            || self.is_sdk_file(handle);
+        if !is_output {
+            return;
+        }
+        let read = |&(address, length): &(u64, usize)| {
+            Some((address, self.tracee.read(address, length).ok()?))
+        };
+        let buffers = buffers.iter().filter_map(read).collect();
+        if let Some(process) = self.current_interrupted() {
+            process.writes.push(Write { descriptor, buffers });
+        }
+    }
+
+    /// During the experiment, records how the current process ends.
+    pub(crate) fn note_interrupted_end(&mut self, end: &Termination) {
+        // After they have flushed, Python and Ruby send themselves the signal again. Go and Node.js do that in their handlers,
+        // without flushing anything.
+        let has_raised_signal = self.threads.get(&self.current).is_some_and(|thread| {
+            !thread.signals.is_in_handler()
+                && thread.previous_call.is_some_and(|(number, target)| {
+                    [SYS_kill, SYS_tgkill].contains(&number.cast_signed())
+                        && target == u64::from(thread.pid)
+                })
+        });
+        if let Some(process) = self.current_interrupted() {
+            process.has_ended_by_itself = match end {
+                Termination::Exited(_) => true,
+                Termination::Killed(SIGINT | SIGTERM) => has_raised_signal,
+                _ => false,
+            };
+        }
+    }
+
+    fn current_interrupted(&mut self) -> Option<&mut Interrupted> {
+        self.interrupted.as_mut()?.0.get_mut(&self.process.pid)
+    }
+}
+
+/// A shell writes the output of each command at once. The other exceptions have not run any of their own code yet.
+fn may_buffer(process: &Process) -> bool {
+    !is_shell(process) && !process.borrows_memory && !process.tracee.is_starting()
+}
+
+impl Interrupted {
+    fn new(process: &Process) -> io::Result<Self> {
+        Ok(Self {
+            executable: process.executable.clone(),
+            memory: MemoryCopy::of(process).map_err(|end| io::Error::other(end.to_string()))?,
+            sources: Sources::of(process),
+            writes: Vec::new(),
+            has_ended_by_itself: false,
+        })
+    }
+
+    /// The signal itself can cause a wanted line, such as Python's "Traceback". A line therefore only counts if the memory
+    /// already had it, or if it is in the first write to a stream, as the contents of a buffer would be. The latter does not
+    /// apply to standard error, where runtimes report the signal.
+    fn find(
+        &self,
+        is_wanted: &dyn Fn(&str) -> bool,
+        fs: &mut FileSystem,
+    ) -> io::Result<Option<UnflushedText>> {
+        let found = |text: &str, was_written| UnflushedText {
+            executable: self.executable.clone(),
+            text: text.trim_end().into(),
+            was_written,
+        };
+        let (mut streams, mut has_other_line) = (BTreeSet::from([STDERR_FILENO]), false);
+        for write in &self.writes {
+            let is_first = streams.insert(write.descriptor);
+            for (address, line) in write.lines() {
+                let text = String::from_utf8_lossy(line);
+                if !is_wanted(&text) {
+                    continue;
+                }
+                if is_first || self.memory.had_stored(address, line)? {
+                    return Ok(Some(found(&text, true)));
+                }
+                has_other_line |= write.descriptor != STDERR_FILENO;
+            }
+        }
+        if self.has_ended_by_itself && !has_other_line {
+            return Ok(None);
+        }
+        let mentions = LazyCell::new(|| self.sources.search(fs, is_wanted));
+        let is_output = |text: &str| is_wanted(text) && !mentions.explain(text);
+        Ok(self.memory.find(&is_output)?.map(|text| found(&text, false)))
+    }
+}
+
+impl Write {
+    /// Returns each line with the address from which it was written.
+    fn lines(&self) -> impl Iterator<Item = (u64, &[u8])> {
+        self.buffers.iter().flat_map(|(start, bytes)| {
+            bytes.split_inclusive(|byte| *byte == b'\n').scan(*start, |address, line| {
+                Some((std::mem::replace(address, *address + line.len() as u64), line))
+            })
+        })
+    }
+}
