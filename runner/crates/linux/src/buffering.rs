@@ -5,17 +5,20 @@
 //!
 //! This only makes lines appear in time. A pass does not depend on it, because `unflushed` examines every buffer after the run.
 
+mod interrupted;
 mod memory;
 mod pipelines;
 mod sources;
+mod texts;
 mod unflushed;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
 use sim_os::FileHandle;
 
+pub(crate) use self::pipelines::is_shell;
 pub(crate) use self::sources::ReadFiles;
 pub(crate) use self::unflushed::InterruptedProcesses;
-pub use self::unflushed::UnflushedText;
+pub use self::unflushed::{UnflushedSearch, UnflushedText};
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;

@@ -6,6 +6,7 @@ use sim_core::Time;
 use sim_os::{FileHandle, FileKind, Readiness, Rule};
 
 use crate::address_space::{MemoryBacking, MemoryLocation};
+use crate::buffering::is_shell;
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
 use crate::thread::{Thread, Tid, WaitCondition};
@@ -97,7 +98,7 @@ impl Guest {
             && self.threads.values().filter(|it| it.pid == process.pid).all(is_asleep)
     }
 
-    /// Whether each thread of a process waits for the exit or the output of processes that are all among `others`.
+    /// Whether a process is a shell that waits for its children, or waits for its standard input, and depends only on `others`.
     fn only_awaits(&self, process: &Process, others: &BTreeSet<Tid>) -> bool {
         let are_others = |awaited: Vec<&Process>| {
             !awaited.is_empty() && awaited.iter().all(|it| others.contains(&it.pid))
@@ -106,11 +107,14 @@ impl Guest {
         process.timers.next().is_none()
             && threads.all(|(tid, thread)| {
                 let awaited = match thread.call.wait {
-                    Some(WaitCondition::Child) => {
+                    Some(WaitCondition::Child) if is_shell(process) => {
                         self.processes().filter(|it| it.parent == process.pid).collect()
                     }
-                    Some(WaitCondition::Files) if self.reads_from_own_job(process, thread) => {
-                        self.writers_of(process, thread.registers.rdi as u32)
+                    Some(WaitCondition::Files)
+                        if thread.registers.rdi == 0
+                            && self.reads_from_own_job(process, thread) =>
+                    {
+                        self.writers_of(process, 0)
                     }
                     _ => Vec::new(),
                 };

@@ -68,7 +68,7 @@ mod thread;
 mod tracee;
 mod vdso;
 
-pub use self::buffering::UnflushedText;
+pub use self::buffering::{UnflushedSearch, UnflushedText};
 pub use self::children::Leftover;
 pub use self::container::{ContainerRoot, ContainerUser};
 pub use self::cpu_time::host_cpu_time;

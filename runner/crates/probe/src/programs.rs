@@ -78,8 +78,6 @@ pub struct Program {
     pub has_timer: bool,
     /// Whether the machine has sent anything to another node.
     pub has_sent: bool,
-    /// Whether it has listened on a port since it last started.
-    pub has_port: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,
     /// When it last started.
@@ -90,14 +88,6 @@ pub struct Program {
     pub last_progress: u64,
     /// The periods in which it showed none.
     pub silences: Silences,
-}
-
-impl Program {
-    /// Whether it may only be running because it is waiting for others.
-    #[must_use]
-    pub fn is_serving(&self) -> bool {
-        self.role == Role::Server || self.state == State::Lingering && self.has_port
-    }
 }
 
 /// The programs of a run, at most one for each node.
@@ -123,7 +113,6 @@ impl Programs {
             state: State::Unfinished,
             has_timer: false,
             has_sent: false,
-            has_port: false,
             log: String::new(),
             started: Time::ZERO,
             steps: 0,
@@ -155,10 +144,9 @@ impl Programs {
         self.machines.get(&node)?.upgrade()
     }
 
-    /// Returns the machines that are up, in the order of their nodes.
-    #[must_use]
-    pub fn machines(&self) -> Vec<Rc<dyn RunningMachine>> {
-        self.machines.values().filter_map(Weak::upgrade).collect()
+    /// Iterates over the machines that are up, in the order of their nodes.
+    pub fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
+        self.machines.values().filter_map(Weak::upgrade)
     }
 
     /// Returns the program of a node, if it has one that has taken a step.

@@ -1,12 +1,12 @@
-//! Finds text in the memory of a process, whichever runtime has put it there.
+//! Keeps the memory that a process had at the end of a run.
 
 use std::io;
 use std::ops::Range;
 
-use crate::abi::PAGE;
+use super::texts::Region;
 use crate::address_space::STACK;
 use crate::process::Process;
-use crate::termination::{SyscallError, Termination};
+use crate::termination::Termination;
 use crate::tracee::Tracee;
 
 /// A copy of the private memory of a process, which stays the same while the process continues.
@@ -32,19 +32,13 @@ impl MemoryCopy {
         Ok(is_same && self.changed_ranges()?.iter().any(|it| it.contains(&address)))
     }
 
-    /// Returns the first text that `is_wanted` accepts. A text includes its newline, if it has one.
-    pub(super) fn find(&self, is_wanted: &dyn Fn(&str) -> bool) -> io::Result<Option<String>> {
-        for range in self.changed_ranges()? {
-            let bytes = self.tracee.read(range.start, (range.end - range.start) as usize);
-            let bytes = bytes.map_err(|_: SyscallError| io::Error::other("it cannot be read"))?;
-            // A buffer that fills whole pages may directly follow another, whose text would hide the start of a line.
-            let page_starts = bytes.chunks(PAGE as usize).filter(|page| page[0] != 0);
-            let page_starts = page_starts.filter_map(|page| texts(page).next());
-            if let Some(text) = texts(&bytes).chain(page_starts).find(|it| is_wanted(it)) {
-                return Ok(Some(text.into()));
-            }
-        }
-        Ok(None)
+    /// Returns all that the process had stored, in the order of the addresses.
+    pub(super) fn regions(&self) -> io::Result<Vec<Region>> {
+        let read = |Range { start, end }| match self.tracee.read(start, (end - start) as usize) {
+            Ok(bytes) => Ok(Region { start, bytes }),
+            Err(_) => Err(io::Error::other("it cannot be read")),
+        };
+        self.changed_ranges()?.into_iter().map(read).collect()
     }
 
     fn changed_ranges(&self) -> io::Result<Vec<Range<u64>>> {
@@ -62,23 +56,5 @@ impl MemoryCopy {
             range.end = self.arguments.start.max(range.start);
         }
         Ok(ranges)
-    }
-}
-
-/// Splits bytes after each newline, and at everything that a line of a log would not contain.
-fn texts(bytes: &[u8]) -> impl Iterator<Item = &str> {
-    let is_binary = |byte: &u8| byte.is_ascii_control() && !b"\t\n\r\x1b".contains(byte);
-    let pieces = bytes.split(is_binary).filter(|it| !it.is_empty()).flat_map(<[u8]>::utf8_chunks);
-    pieces.flat_map(|it| it.valid().split_inclusive('\n'))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn lines_are_found_between_other_data() {
-        let bytes = b"\0\x01one\ntwo\xff\xfe\x1b[1mgr\xc3\xbcn\r\n\0\0";
-        assert_eq!(Vec::from_iter(texts(bytes)), ["one\n", "two", "\x1b[1mgrün\r\n"]);
     }
 }

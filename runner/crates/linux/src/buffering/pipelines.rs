@@ -94,7 +94,7 @@ impl Guest {
     }
 }
 
-pub(super) fn is_shell(process: &Process) -> bool {
+pub(crate) fn is_shell(process: &Process) -> bool {
     is_one_of(process, &SHELLS)
 }
 

@@ -1,32 +1,45 @@
 //! Finds out whether the programs that are still running at the end of a run have output in their buffers.
 //!
-//! No list of runtimes can be complete, so this is an experiment. Each process is interrupted, as by Ctrl-C. One that then
-//! ends by itself has written all that it ever will. The memory of any other is searched instead. That cannot be the only
-//! method, because an interpreter's memory also holds every message in the program's source.
+//! No list of runtimes can be complete, so this is an experiment. Each process is interrupted, as by Ctrl-C, which makes most
+//! of them flush. Not all do, so their memory is searched too. That cannot be the only method, because Python keeps its
+//! output as a list of strings, which look like any others.
 
-use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 
 use libc::{SIGINT, SIGTERM, STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO, SYS_kill, SYS_tgkill};
 use sim_core::Time;
-use sim_os::{Effect, FileHandle, FileSystem};
+use sim_os::{Effect, FileHandle};
 
-use super::memory::MemoryCopy;
+use super::interrupted::Interrupted;
 use super::pipelines::is_shell;
-use super::sources::Sources;
 use crate::abi::{MILLISECOND, SECOND};
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
 use crate::termination::Termination;
 use crate::thread::Tid;
 
-/// The signals, each with the time that the processes then get. Python needs a second one if it has other threads, and a shell
-/// makes its background processes ignore `SIGINT`.
-const ROUNDS: [(i32, u64); 3] = [(SIGINT, SECOND), (SIGINT, SECOND), (SIGTERM, 3 * SECOND)];
+/// The signals, each with the time that the processes then get. Python needs another one for each place at which it waits for
+/// its threads, and a shell makes its background processes ignore `SIGINT`.
+const ROUNDS: [(i32, u64); 5] = [
+    (SIGINT, SECOND),
+    (SIGINT, SECOND / 3),
+    (SIGINT, SECOND / 3),
+    (SIGINT, SECOND / 3),
+    (SIGTERM, 3 * SECOND),
+];
 
 /// A parent handles its signal this much later than its children, which it might otherwise kill before they have flushed.
 const PARENT_DELAY: u64 = 100 * MILLISECOND;
+
+/// What [`Guest::find_unflushed_text`] looks for.
+#[derive(Clone, Copy)]
+pub struct UnflushedSearch<'a> {
+    /// Decides whether a line matters. It also gets the line's newline, if there is one.
+    pub is_wanted: &'a dyn Fn(&str) -> bool,
+    /// Whether a process that exits by itself is assumed to have flushed. Otherwise, its buffers are searched.
+    pub trusts_exits: bool,
+}
 
 /// Text that a process had not written when its run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -44,31 +57,14 @@ pub struct UnflushedText {
 #[derive(Default)]
 pub(crate) struct InterruptedProcesses(BTreeMap<Tid, Interrupted>);
 
-struct Interrupted {
-    executable: String,
-    /// The memory before the first signal.
-    memory: MemoryCopy,
-    sources: Sources,
-    writes: Vec<Write>,
-    has_ended_by_itself: bool,
-}
-
-/// Output that a process has written during the experiment.
-struct Write {
-    descriptor: i32,
-    /// The address and the contents of each buffer.
-    buffers: Vec<(u64, Vec<u8>)>,
-}
-
 impl Guest {
-    /// Ends `jobs`, and returns a line that `is_wanted` accepts, if one may have been in their buffers. `is_wanted` also gets
-    /// the line's newline, if it has one.
+    /// Ends `jobs`, and returns a wanted line that may have been in their buffers.
     ///
     /// Call this only after the run. It has no effect on the disk or on other machines, but the guest must not run again.
     pub fn find_unflushed_text(
         &mut self,
         jobs: &[JobId],
-        is_wanted: &dyn Fn(&str) -> bool,
+        search: UnflushedSearch<'_>,
     ) -> io::Result<Option<UnflushedText>> {
         let mut processes = InterruptedProcesses::default();
         for process in self.processes().filter(|it| jobs.contains(&it.job) && may_buffer(it)) {
@@ -87,10 +83,7 @@ impl Guest {
             }
         }
         let processes = self.interrupted.take().unwrap_or_default().0;
-        processes
-            .values()
-            .find_map(|it| it.find(is_wanted, self.machine.fs()).transpose())
-            .transpose()
+        processes.values().find_map(|it| it.find(search, self.machine.fs()).transpose()).transpose()
     }
 
     /// Separates the jobs from everything that the run has left behind.
@@ -147,6 +140,17 @@ impl Guest {
         Ok(())
     }
 
+    /// Records that the current process has read something from `handle`.
+    pub(crate) fn note_read(&mut self, handle: FileHandle) {
+        self.note_source(handle);
+        if self.interrupted.is_some()
+            && self.pipe_of(handle).is_some()
+            && let Some(process) = self.current_interrupted()
+        {
+            process.has_new_input = true;
+        }
+    }
+
     /// During the experiment, records what the current process is about to write, unless that goes to a socket or a data file.
     pub(crate) fn note_write(&mut self, handle: FileHandle, buffers: &[(u64, usize)]) {
         if self.interrupted.is_none() {
@@ -166,7 +170,7 @@ impl Guest {
         };
         let buffers = buffers.iter().filter_map(read).collect();
         if let Some(process) = self.current_interrupted() {
-            process.writes.push(Write { descriptor, buffers });
+            process.add_write(descriptor, buffers);
         }
     }
 
@@ -198,62 +202,4 @@ impl Guest {
 /// A shell writes the output of each command at once. The other exceptions have not run any of their own code yet.
 fn may_buffer(process: &Process) -> bool {
     !is_shell(process) && !process.borrows_memory && !process.tracee.is_starting()
-}
-
-impl Interrupted {
-    fn new(process: &Process) -> io::Result<Self> {
-        Ok(Self {
-            executable: process.executable.clone(),
-            memory: MemoryCopy::of(process).map_err(|end| io::Error::other(end.to_string()))?,
-            sources: Sources::of(process),
-            writes: Vec::new(),
-            has_ended_by_itself: false,
-        })
-    }
-
-    /// The signal itself can cause a wanted line, such as Python's "Traceback". A line therefore only counts if the memory
-    /// already had it, or if it is in the first write to a stream, as the contents of a buffer would be. The latter does not
-    /// apply to standard error, where runtimes report the signal.
-    fn find(
-        &self,
-        is_wanted: &dyn Fn(&str) -> bool,
-        fs: &mut FileSystem,
-    ) -> io::Result<Option<UnflushedText>> {
-        let found = |text: &str, was_written| UnflushedText {
-            executable: self.executable.clone(),
-            text: text.trim_end().into(),
-            was_written,
-        };
-        let (mut streams, mut has_other_line) = (BTreeSet::from([STDERR_FILENO]), false);
-        for write in &self.writes {
-            let is_first = streams.insert(write.descriptor);
-            for (address, line) in write.lines() {
-                let text = String::from_utf8_lossy(line);
-                if !is_wanted(&text) {
-                    continue;
-                }
-                if is_first || self.memory.had_stored(address, line)? {
-                    return Ok(Some(found(&text, true)));
-                }
-                has_other_line |= write.descriptor != STDERR_FILENO;
-            }
-        }
-        if self.has_ended_by_itself && !has_other_line {
-            return Ok(None);
-        }
-        let mentions = LazyCell::new(|| self.sources.search(fs, is_wanted));
-        let is_output = |text: &str| is_wanted(text) && !mentions.explain(text);
-        Ok(self.memory.find(&is_output)?.map(|text| found(&text, false)))
-    }
-}
-
-impl Write {
-    /// Returns each line with the address from which it was written.
-    fn lines(&self) -> impl Iterator<Item = (u64, &[u8])> {
-        self.buffers.iter().flat_map(|(start, bytes)| {
-            bytes.split_inclusive(|byte| *byte == b'\n').scan(*start, |address, line| {
-                Some((std::mem::replace(address, *address + line.len() as u64), line))
-            })
-        })
-    }
 }

@@ -137,6 +137,9 @@ impl Guest {
             }
             result => result?,
         };
+        if !bytes.is_empty() {
+            self.note_read(handle);
+        }
         let mut rest = &bytes[..];
         for (address, length) in buffers.into_iter().filter(|_| !options.discards) {
             let (part, later) = rest.split_at(length.min(rest.len()));
@@ -157,7 +160,6 @@ impl Guest {
         room: usize,
         options: TransferOptions,
     ) -> SyscallResult<Vec<u8>> {
-        self.note_read(handle);
         self.unread_file.take_if(|file| self.machine.ino(handle) == Some(*file));
         match options.offset {
             Some(offset) => Ok(self.machine.read_at(handle, offset, room)?),

@@ -136,13 +136,10 @@ fn a_server_needs_another_program_to_show_that_it_works() {
         let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
         expect(PROGRAM, &script, &TWO_NODES, verdict, text);
     }
-    // A port alone does not excuse a program after its `done` line.
+    // After its `done` line, a program may be hanging in its shutdown, however well it has served others.
     let done = [TWO_NODES[0], TWO_NODES[1], "config.done=up"];
-    for (driver, verdict) in [(&*format!("sleep 1; {connect}"), "passed"), (listen, "inconclusive")]
-    {
-        let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
-        expect(PROGRAM, &script, &done, verdict, "");
-    }
+    let script = format!("echo up; [ $NODE = n1 ] || {listen}; sleep 1; {connect}");
+    expect(PROGRAM, &script, &done, "inconclusive", "after its `done` line");
 }
 
 #[test]
@@ -204,6 +201,14 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
     let done = &["config.done=1"];
     expect(CRASH_TEST, &format!("echo 1; {POLL}"), done, "inconclusive", "after its `done` line");
     expect(CRASH_TEST, "echo 1; while sleep 1; do echo 2; done", done, "passed", "");
+    let at_once = "faults=[{ crash: it, when: { reached: printed, times: 1 }, lasting: 1s }]";
+    expect(
+        CRASH_TEST,
+        &format!("echo 1; {POLL}"),
+        &[done[0], at_once],
+        "inconclusive",
+        "`done` line",
+    );
 }
 
 #[test]
@@ -568,6 +573,7 @@ fn a_program_can_still_fail_after_its_done_line() {
         ("flock lock flock lock true", "inconclusive", "after its `done` line"),
         ("sleep infinity & flock lock flock lock true", "inconclusive", "after its `done` line"),
         ("mkfifo pipe; cat pipe", "inconclusive", "after its `done` line"),
+        ("flock lock sleep infinity", "inconclusive", "after its `done` line"),
         ("sleep infinity; true", "passed", ""),
         ("sleep infinity | cat | cat", "passed", ""),
         ("sleep 1; exit 1", "failed", "stays_up"),

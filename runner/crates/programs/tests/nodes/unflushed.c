@@ -1,5 +1,6 @@
-// Prints its second argument into a buffer of its own, and then keeps logging rounds to standard error.
-// The first argument says what SIGINT does: it "kills" the program, or a handler "raises" it again, or the program "exits".
+// Prints its second argument into a buffer of its own, and then keeps logging rounds to standard error. A third argument
+// replaces the newline. The first says what SIGINT does: it "kills" the program, a handler "raises" it again, or the program
+// "abandons" its buffer or "exits" normally.
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -14,8 +15,9 @@ int main(int count, char **arguments) {
     static char buffer[4096];
     if (strcmp(arguments[1], "raises") == 0) signal(SIGINT, raise_again);
     if (strcmp(arguments[1], "exits") == 0) signal(SIGINT, interrupt);
+    if (strcmp(arguments[1], "abandons") == 0) signal(SIGINT, _exit);
     setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
-    printf("%s\n", arguments[2]);
+    printf("%s%s", arguments[2], count > 3 ? arguments[3] : "\n");
     while (!is_interrupted) fputs("round\n", stderr), sleep(1);
     fputs("wrong: interrupted\n", stderr);
     write(1, "stopping\n", 9);

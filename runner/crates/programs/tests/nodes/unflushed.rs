@@ -51,12 +51,15 @@ fn a_compiled_program_does_not_keep_a_line() {
     let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/unflushed");
     let status = Command::new("cc").args([source, "-static", "-s", "-o", program]).status();
     assert!(status.expect("the compiler is installed").success());
-    for (mode, reason) in [("kills", IN_MEMORY), ("raises", IN_MEMORY), ("exits", WRITTEN)] {
+    for (mode, reason) in
+        [("kills", IN_MEMORY), ("raises", IN_MEMORY), ("abandons", IN_MEMORY), ("exits", WRITTEN)]
+    {
         expect(&format!("{program} {mode} WORD"), "", reason);
     }
     expect(&format!("{program} kills WORD & wait"), "", IN_MEMORY);
+    expect(&format!("{program} kills WORD ''"), "", IN_MEMORY);
     // Arguments and variables are not output.
-    assert_eq!(sweep(&format!("wrong=1 {program} kills right wrong"), "").0, "passed");
+    assert_eq!(sweep(&format!("wrong=1 {program} kills right . wrong"), "").0, "passed");
 }
 
 #[test]
@@ -81,11 +84,20 @@ fn python_does_not_keep_a_line() {
 
 #[test]
 #[ignore = "needs ptrace and /usr/bin/python3"]
+fn the_source_of_a_script_is_not_its_output() {
+    let code = format!("import os, time\nif not time.time(): print(\"wrong count\", 1)\n{ROUNDS}");
+    assert_eq!(sweep("/usr/bin/python3 $1", &code).0, "passed");
+}
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
 fn a_pipeline_does_not_keep_a_line() {
     let code = format!("import os, time\nprint('WORD')\n{ROUNDS}");
     for rest in ["| sort", "| (sleep 1; cat)", ">log; cat log"] {
         expect(&format!("/usr/bin/python3 $1 {rest}"), &code, WRITTEN);
     }
+    // The interruption itself makes Python write "Traceback", which `tee` passes on.
+    assert_eq!(sweep("/usr/bin/python3 $1 2>&1 | tee log", &code).0, "passed");
     let filtered = "(echo WORD; while sleep 1; do echo round >&2; done) | sort";
     expect(filtered, "", WRITTEN);
 }

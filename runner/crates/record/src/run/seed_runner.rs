@@ -219,9 +219,6 @@ impl<'a> SeedRunner<'a> {
             let run = simulation.continuation();
             let findings =
                 run.and_then(|run| results.conclude(self.runs, self.ending.as_deref(), run));
-            if self.runs.facts.runs_programs && simulation.violation().is_none() {
-                super::unflushed::check(&mut checked, self.runs);
-            }
             finished = Some((report, checked, findings));
         };
         // Only programs report these, and collecting them would slow down every short run.
@@ -258,6 +255,7 @@ impl<'a> SeedRunner<'a> {
             super::assertions::add(&mut report, assertions, &work, self.runs);
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
+            super::unflushed::overrule(&mut report, &work, self.runs);
         } else {
             caveats::overrule(&mut report);
         }

@@ -2,20 +2,18 @@
 
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::report::{PropertyResult, ReasonKind};
-use sim_probe::work;
+use sim_probe::work::RunWork;
 
-use super::checks::CheckedRun;
+use super::report::RunReport;
 use super::runnable::RunnableScenario;
 
 /// This ends the programs, so the run cannot continue afterwards.
-pub(super) fn check(checked: &mut CheckedRun, runs: &RunnableScenario) {
-    let has_failed =
-        checked.results.iter().any(|(_, it)| matches!(it, PropertyResult::Violated(_)));
-    if has_failed || runs.scenario.is_evidence_optional {
+pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
+    if !report.has_passed() || runs.scenario.is_evidence_optional {
         return;
     }
-    let machines = work::access(|run| run.programs.machines()).unwrap_or_default();
-    if let Some(text) = machines.iter().find_map(|machine| machine.find_unflushed_line()) {
-        checked.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
+    if let Some(text) = work.programs.machines().find_map(|it| it.find_unflushed_line()) {
+        report.results.retain(|(property, _)| *property != ASSERTIONS);
+        report.results.push((ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text)));
     }
 }

@@ -30,9 +30,8 @@ const WAKE_UP_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// A program that has neither finished nor shown progress.
 pub(super) struct Unfinished {
     node: NodeId,
-    role: Role,
+    pub(super) role: Role,
     state: State,
-    is_serving: bool,
 }
 
 /// Identifies the programs to wait for, each with the number of the step after which its progress counts.
@@ -74,15 +73,13 @@ impl Awaited {
             let are_servers_excused = all().any(shows_that_system_works);
             let pending = all().filter(|(_, it, has_progressed)| match it.state {
                 State::Finished => false,
-                State::Unfinished | State::Lingering => {
-                    !(*has_progressed || it.is_serving() && are_servers_excused)
-                }
+                State::Unfinished if it.role == Role::Server && are_servers_excused => false,
+                State::Unfinished | State::Lingering => !has_progressed,
                 _ => true,
             });
-            let (node, program, _) =
-                pending.min_by_key(|(_, it, _)| (it.state.is_running(), it.is_serving()))?;
-            let (role, state) = (program.role, program.state.clone());
-            Some(Unfinished { node, role, state, is_serving: program.is_serving() })
+            let (node, Program { role, state, .. }, _) = pending
+                .min_by_key(|(_, it, _)| (it.state.is_running(), it.role == Role::Server))?;
+            Some(Unfinished { node, role: *role, state: state.clone() })
         })
     }
 
@@ -227,14 +224,6 @@ impl Ending<'_> {
 }
 
 impl Unfinished {
-    /// Whether the program is a server, for which the progress of others can count.
-    pub(super) fn may_be_waiting_for_others(&self) -> bool {
-        let has_peer = |programs: &mut Programs| {
-            programs.iter().any(|(node, it)| node != self.node && it.has_sent)
-        };
-        self.role == Role::Server || self.is_serving && with_programs(has_peer)
-    }
-
     /// Describes the program, and how to let it pass if it is correct. `when` is a phrase such as "in the ending".
     pub(super) fn describe(&self, names: &NodeNames, when: &str) -> String {
         let node = names.node(self.node);
@@ -251,8 +240,8 @@ impl Unfinished {
             (State::Lingering, _) => {
                 let machine = with_programs(|programs| programs.machine(self.node));
                 format!(
-                    "the program on {node} may have hung after its `done` line: it did not finish {when}; let it exit \
-                     or, if it must keep running, set `config.progress` to a line that it repeats{}",
+                    "the program on {node} may have hung after its `done` line: it did not finish {when}; let it exit, \
+                     or give a `command` that must keep running a `config.progress` line{}",
                     machine.map(|it| it.stacks()).unwrap_or_default()
                 )
             }

@@ -135,7 +135,7 @@ impl Interruption {
         let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
         let unfinished = Awaited::after_step(self.node, self.last_step).wait(prober, limit)?;
         let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
-        let hung = unfinished.filter(|it| !is_excused && !it.may_be_waiting_for_others());
+        let hung = unfinished.filter(|it| !is_excused && it.role != Role::Server);
         Ok(hung.map(|it| it.describe(names, "even if it is not interrupted")))
     }
 }

@@ -39,7 +39,9 @@ impl Host {
 
     /// Given a server whose threads all wait forever, returns why that is a failure, if it is one.
     fn deadlock_of_server(&mut self, job: JobId) -> Result<Option<&'static str>, ConfigError> {
-        if self.guest.has_unread_input(job) {
+        // A program that has done its work need not read any further input.
+        let has_finished_test = self.is_done && !self.plan.cluster.is_driven();
+        if self.guest.has_unread_input(job) && !has_finished_test {
             Ok(Some(DEADLOCKED))
         } else if self.plan.cluster.is_driven() || self.is_installing {
             Ok(None)

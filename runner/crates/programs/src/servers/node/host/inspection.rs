@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::ops::Deref;
 
 use serde_json::value::RawValue;
-use sim_linux::{JobId, UnflushedText};
+use sim_linux::{JobId, UnflushedSearch, UnflushedText};
 use sim_os::Rule;
 use sim_probe::assertions::AssertionOutcome;
 use sim_probe::programs::RunningMachine;
@@ -62,12 +62,11 @@ impl Host {
             let line = LogLine::new(text.trim_end());
             plan.forbidden.iter().any(|pattern| line.shows(pattern))
         };
-        // The memory of a large server holds many words that were never meant for its log.
-        let could_be_line = |text: &str| text.ends_with('\n') || !plan.cluster.is_driven();
-        let is_failure = |text: &str| {
-            could_be_line(text) && is_forbidden(text) || has_sdk_file && has_false_assertion(text)
-        };
-        match self.guest.find_unflushed_text(&jobs, &is_failure) {
+        let is_wanted =
+            &|text: &str| is_forbidden(text) || has_sdk_file && has_false_assertion(text);
+        // A large server has many buffers that are not for its log, and its user cannot change how it exits.
+        let search = UnflushedSearch { is_wanted, trusts_exits: plan.cluster.is_driven() };
+        match self.guest.find_unflushed_text(&jobs, search) {
             Ok(found) => found.map(|it| describe(&it, plan.host())),
             Err(error) => Some(format!(
                 "a failure may still be in a buffer on {}, because the memory of a program cannot be examined \
@@ -97,8 +96,8 @@ fn describe(found: &UnflushedText, host: &str) -> String {
         )
     } else {
         format!(
-            "{program} on {host} may not have flushed a failure that was in its memory after the run; \
-             let the program exit, or make it exit normally on SIGINT or SIGTERM: {text}"
+            "{program} on {host} may not have flushed a failure that was in its memory after the run; flush each line \
+             or, if this text is not output, narrow `forbid` or let the program exit, at least on SIGINT: {text}"
         )
     }
 }

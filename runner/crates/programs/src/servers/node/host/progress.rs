@@ -120,7 +120,6 @@ impl Host {
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state, has_progressed);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
-            program.has_port = self.progress.has_had_port;
             if role == Role::LogsProgress {
                 program.log = self.server_log.to_string();
             }
@@ -143,7 +142,9 @@ impl Host {
         match program.state {
             State::Unfinished | State::Lingering if is_running => {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
-                silences.extend(now, program.steps, wakes);
+                // Without progress to compare with, even the shortest silence may be the start of a hang.
+                let has_usual_pause = program.role != Role::LogsDone || program.last_progress > 0;
+                silences.extend(now, program.steps, wakes.filter(|_| has_usual_pause));
             }
             // An action interrupts the program, as a crash does.
             _ if self.is_stopped_by_action() && !is_crash_test => {}
