@@ -8,6 +8,7 @@
 mod interrupted;
 mod memory;
 mod pipelines;
+mod python;
 mod sources;
 mod texts;
 mod unflushed;

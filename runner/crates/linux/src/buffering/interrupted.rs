@@ -9,7 +9,7 @@ use sim_os::FileSystem;
 
 use super::memory::MemoryCopy;
 use super::sources::Sources;
-use super::{UnflushedSearch, UnflushedText, texts};
+use super::{UnflushedSearch, UnflushedText, python, texts};
 use crate::process::Process;
 
 /// How much output of one process is kept. It is far more than a buffer holds.
@@ -84,21 +84,38 @@ impl Interrupted {
                 has_other_line |= write.descriptor != STDERR_FILENO;
             }
         }
-        // An exit is good evidence, so only a complete line in what looks like a buffer can outweigh it.
         let has_flushed =
             self.has_ended_by_itself && !has_other_line && self.written_bytes <= MAX_OUTPUT;
         if has_flushed && trusts_exits {
             return Ok(None);
         }
+        Ok(self.search_memory(is_wanted, has_flushed, fs)?.map(|text| found(&text, false)))
+    }
+
+    /// An exit is good evidence, so with `has_flushed`, only a complete line in what looks like a buffer counts.
+    fn search_memory(
+        &self,
+        is_wanted: &dyn Fn(&str) -> bool,
+        has_flushed: bool,
+        fs: &mut FileSystem,
+    ) -> io::Result<Option<String>> {
         let (regions, sources) = (self.memory.regions()?, LazyCell::new(|| self.sources.load(fs)));
         let is_output = |text: &&str| {
             (text.ends_with('\n') || !has_flushed) && is_wanted(text) && !sources.contain_code(text)
         };
-        let in_buffer = texts::buffer_contents(&regions).find_map(|contents| {
-            contents.split_inclusive('\n').find(is_output).map(|text| found(text, false))
-        });
-        let elsewhere = || texts::lines(&regions).find(is_output).map(|text| found(text, false));
-        Ok(if has_flushed { in_buffer } else { in_buffer.or_else(elsewhere) })
+        let read = |address, length| self.memory.read(address, length);
+        let buffers =
+            texts::buffer_contents(&regions).chain(python::pending_texts(&regions, &read));
+        for contents in buffers {
+            if let Some(text) = contents.split_inclusive('\n').find(is_output) {
+                return Ok(Some(text.into()));
+            }
+        }
+        if has_flushed {
+            return Ok(None);
+        }
+        let is_new = |line: &&str| is_wanted(line) && !sources.contain_constant(line);
+        Ok(texts::lines(&regions).find(is_new).map(String::from))
     }
 }
 

@@ -26,17 +26,21 @@ impl MemoryCopy {
         Ok(Self { tracee: process.tracee.fork()?, arguments })
     }
 
+    pub(super) fn read(&self, address: u64, length: usize) -> Option<Vec<u8>> {
+        self.tracee.read(address, length).ok()
+    }
+
     /// Whether the process had itself stored `bytes` at `address`. A constant in its executable does not count.
     pub(super) fn had_stored(&self, address: u64, bytes: &[u8]) -> io::Result<bool> {
-        let is_same = self.tracee.read(address, bytes.len()).is_ok_and(|it| it == bytes);
+        let is_same = self.read(address, bytes.len()).is_some_and(|it| it == bytes);
         Ok(is_same && self.changed_ranges()?.iter().any(|it| it.contains(&address)))
     }
 
     /// Returns all that the process had stored, in the order of the addresses.
     pub(super) fn regions(&self) -> io::Result<Vec<Region>> {
-        let read = |Range { start, end }| match self.tracee.read(start, (end - start) as usize) {
-            Ok(bytes) => Ok(Region { start, bytes }),
-            Err(_) => Err(io::Error::other("it cannot be read")),
+        let read = |Range { start, end }| {
+            let bytes = self.read(start, (end - start) as usize);
+            Ok(Region { start, bytes: bytes.ok_or_else(|| io::Error::other("it cannot be read"))? })
         };
         self.changed_ranges()?.into_iter().map(read).collect()
     }

@@ -9,7 +9,7 @@ use crate::guest::Guest;
 use crate::process::Process;
 
 /// A larger file is data, and not source text.
-const LARGEST_FILE: usize = 16 << 20;
+const LARGEST_FILE: usize = 64 << 20;
 
 /// The paths of the files that the current program of a process has read.
 pub(crate) type ReadFiles = BTreeMap<InodeId, String>;
@@ -25,7 +25,8 @@ pub(super) struct SourceTexts(Vec<Vec<u8>>);
 
 impl Sources {
     pub(super) fn of(process: &Process) -> Self {
-        let paths = process.memory.borrow().read_files.values().cloned().collect();
+        let memory = process.memory.borrow();
+        let paths = memory.read_files.values().chain([&process.executable]).cloned().collect();
         Self { paths, arguments: process.arguments.clone() }
     }
 
@@ -41,11 +42,17 @@ impl Sources {
 }
 
 impl SourceTexts {
-    /// Whether `text` is a piece of a source, and more than one of its messages. A message ends at a quote, which comes before
+    /// Whether a line may be no more than a constant of the program or of its interpreter.
+    pub(super) fn contain_constant(&self, line: &str) -> bool {
+        self.0.iter().any(|it| memmem::find(it, line.trim().as_bytes()).is_some())
+    }
+
+    /// Whether `text` is a piece of a script, and more than one of its messages. A message ends at a quote, which comes before
     /// the newline.
     pub(super) fn contain_code(&self, text: &str) -> bool {
+        let mut scripts = self.0.iter().filter(|it| !it.starts_with(b"\x7fELF"));
         text.contains(['\n', '"', '\''])
-            && self.0.iter().any(|it| memmem::find(it, text.as_bytes()).is_some())
+            && scripts.any(|it| memmem::find(it, text.as_bytes()).is_some())
     }
 }
 

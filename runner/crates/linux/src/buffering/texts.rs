@@ -12,6 +12,9 @@ const CAPACITIES: RangeInclusive<u64> = 512..=1 << 20;
 /// How many words from the address of a buffer its capacity is looked for. In CPython, seven other fields lie between them.
 const CAPACITY_DISTANCE: usize = 8;
 
+/// The same for a buffer of another size, which is only recognised together with its fill level.
+const FILL_DISTANCE: usize = 3;
+
 /// Only the end of a longer line is examined.
 const LONGEST_LINE: usize = 1 << 16;
 
@@ -48,20 +51,33 @@ pub(super) fn buffer_contents(regions: &[Region]) -> impl Iterator<Item = String
             if is_capacity(value >> 32) {
                 buffers.insert((region.start + 8 * (index as u64 + 1), value >> 32));
             }
-            if bytes_at(regions, value).first().is_some_and(|it| is_text(*it)) {
-                let near = words[index.saturating_sub(CAPACITY_DISTANCE)..].iter();
-                let near = near.take(2 * CAPACITY_DISTANCE + 1).map(|it| u64::from_le_bytes(*it));
-                // A runtime stores either the size or the end.
-                let sizes = near.flat_map(|it| [it, it.wrapping_sub(value)]);
-                buffers.extend(sizes.filter(|it| is_capacity(*it)).max().map(|it| (value, it)));
+            let text = bytes_at(regions, value);
+            if !text.first().is_some_and(|it| is_text(*it)) {
+                continue;
             }
+            // A runtime stores either a size or an end.
+            let sizes = |distance: usize| {
+                let near =
+                    &words[index.saturating_sub(distance)..words.len().min(index + distance + 1)];
+                near.iter()
+                    .map(|it| u64::from_le_bytes(*it))
+                    .flat_map(|it| [it, it.wrapping_sub(value)])
+            };
+            let capacity = sizes(CAPACITY_DISTANCE).filter(|it| is_capacity(*it)).max();
+            let is_fill_level = |size: &u64| {
+                let room = (size + 1).max(*CAPACITIES.start())..=u32::MAX.into();
+                text.get(*size as usize - 1) == Some(&b'\n')
+                    && sizes(FILL_DISTANCE).any(|it| room.contains(&it))
+            };
+            let levels = || sizes(FILL_DISTANCE).filter(|it| (1..=*CAPACITIES.end()).contains(it));
+            buffers.extend(capacity.or_else(|| levels().find(is_fill_level)).map(|it| (value, it)));
         }
     }
     buffers.into_iter().map(|(address, capacity)| decode(bytes_at(regions, address), capacity))
 }
 
 /// Returns the bytes from `address` to the end of its region.
-fn bytes_at(regions: &[Region], address: u64) -> &[u8] {
+pub(super) fn bytes_at(regions: &[Region], address: u64) -> &[u8] {
     let region = regions[..regions.partition_point(|it| it.start <= address)].last();
     region.and_then(|it| it.bytes.get((address - it.start) as usize..)).unwrap_or_default()
 }
@@ -112,6 +128,7 @@ mod tests {
         assert_eq!(contents(&[text, text + 1_024], b"one\0two"), ["one"]);
         assert_eq!(contents(&[4_096, text], b"one\ntwo"), ["one\ntwo"]);
         assert_eq!(contents(&[8_192 << 32], b"o\0n\0e\0\0\0"), ["one"]);
-        assert_eq!(contents(&[text, 3], b"one"), [""; 0]);
+        assert_eq!(contents(&[text, 4], b"one\n"), [""; 0]);
+        assert_eq!(contents(&[text + 8, 10_000, 4], b"one\ntwo"), ["one\n"]);
     }
 }

@@ -1,8 +1,8 @@
 //! Finds out whether the programs that are still running at the end of a run have output in their buffers.
 //!
 //! No list of runtimes can be complete, so this is an experiment. Each process is interrupted, as by Ctrl-C, which makes most
-//! of them flush. Not all do, so their memory is searched too. That cannot be the only method, because Python keeps its
-//! output as a list of strings, which look like any others.
+//! of them flush. Not all do, so their memory is searched too. That cannot be the only method, because it only recognises the
+//! usual forms of a buffer.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -3,6 +3,7 @@
 // "abandons" its buffer or "exits" normally.
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,7 +17,7 @@ int main(int count, char **arguments) {
     if (strcmp(arguments[1], "raises") == 0) signal(SIGINT, raise_again);
     if (strcmp(arguments[1], "exits") == 0) signal(SIGINT, interrupt);
     if (strcmp(arguments[1], "abandons") == 0) signal(SIGINT, _exit);
-    setvbuf(stdout, buffer, _IOFBF, sizeof buffer);
+    setvbuf(stdout, buffer, _IOFBF, getenv("SIZE") ? atoi(getenv("SIZE")) : sizeof buffer);
     printf("%s%s", arguments[2], count > 3 ? arguments[3] : "\n");
     while (!is_interrupted) fputs("round\n", stderr), sleep(1);
     fputs("wrong: interrupted\n", stderr);

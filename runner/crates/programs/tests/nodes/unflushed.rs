@@ -58,6 +58,7 @@ fn a_compiled_program_does_not_keep_a_line() {
     }
     expect(&format!("{program} kills WORD & wait"), "", IN_MEMORY);
     expect(&format!("{program} kills WORD ''"), "", IN_MEMORY);
+    expect(&format!("SIZE=3000 {program} abandons WORD"), "", IN_MEMORY);
     // Arguments and variables are not output.
     assert_eq!(sweep(&format!("wrong=1 {program} kills right . wrong"), "").0, "passed");
 }
@@ -86,7 +87,18 @@ fn python_does_not_keep_a_line() {
 #[ignore = "needs ptrace and /usr/bin/python3"]
 fn the_source_of_a_script_is_not_its_output() {
     let code = format!("import os, time\nif not time.time(): print(\"wrong count\", 1)\n{ROUNDS}");
-    assert_eq!(sweep("/usr/bin/python3 $1", &code).0, "passed");
+    for script in ["/usr/bin/python3 $1", "/usr/bin/python3 $1 & wait"] {
+        assert_eq!(sweep(script, &code).0, "passed");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn python_does_not_keep_a_line_if_it_ignores_the_signal() {
+    for statement in ["print('WORD'[:2], 'WORD'[2:], 'é', sep='')", "sys.stdout.write('WORD')"] {
+        let code = format!("import os, sys, time\n{statement}\n{ROUNDS}");
+        expect("/usr/bin/python3 $1 >log & wait", &code, IN_MEMORY);
+    }
 }
 
 #[test]
@@ -104,11 +116,7 @@ fn a_pipeline_does_not_keep_a_line() {
 
 #[test]
 #[ignore = "needs ptrace and perl"]
-fn an_interpreter_must_exit_by_itself_if_its_source_has_a_forbidden_line() {
-    let code = r#"@ARGV and print "wrong\n"; print STDERR "round\n" while sleep 1"#;
-    let (verdict, text) = sweep("perl $1", code);
-    assert!(verdict == "inconclusive" && text.contains(IN_MEMORY), "{text}");
-    assert_eq!(sweep("perl $1", &format!("$SIG{{INT}} = sub {{ exit }}; {code}")).0, "passed");
-    let data = "print STDERR \"round\\n\" while sleep 1;\n=pod\nwrong\n=cut\n";
-    assert_eq!(sweep("perl $1", data).0, "passed");
+fn the_constants_of_a_script_are_not_its_output() {
+    let code = r#"@ARGV and print "wrong\n"; print "WORD"; print STDERR "round\n" while sleep 1"#;
+    expect("perl $1", code, IN_MEMORY);
 }

@@ -58,9 +58,14 @@ impl Host {
         {
             return None;
         }
+        // A heap can have millions of lines, and a regular expression is slow.
+        let patterns: Vec<_> =
+            plan.forbidden.iter().map(|it| (it, leading_literal(it.as_str()))).collect();
         let is_forbidden = |text: &str| {
-            let line = LogLine::new(text.trim_end());
-            plan.forbidden.iter().any(|pattern| line.shows(pattern))
+            patterns.iter().any(|(pattern, literal)| {
+                (text.contains(literal) || text.contains('\x1b'))
+                    && LogLine::new(text.trim_end()).shows(pattern)
+            })
         };
         let is_wanted =
             &|text: &str| is_forbidden(text) || has_sdk_file && has_false_assertion(text);
@@ -75,6 +80,18 @@ impl Host {
             )),
         }
     }
+}
+
+/// Returns a text, possibly an empty one, that each match of a regular expression contains.
+fn leading_literal(pattern: &str) -> &str {
+    if pattern.contains('|') {
+        return "";
+    }
+    let pattern = pattern.strip_prefix('^').unwrap_or(pattern);
+    let rest =
+        pattern.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || " _:-".contains(c));
+    let is_last_optional = rest.starts_with(['?', '*', '{']);
+    &pattern[..(pattern.len() - rest.len()).saturating_sub(is_last_optional.into())]
 }
 
 /// Records need no newlines between them.
@@ -96,8 +113,19 @@ fn describe(found: &UnflushedText, host: &str) -> String {
         )
     } else {
         format!(
-            "{program} on {host} may not have flushed a failure that was in its memory after the run; flush each line \
-             or, if this text is not output, narrow `forbid` or let the program exit, at least on SIGINT: {text}"
+            "{program} on {host} may not have flushed a failure that was in its memory after the run; flush it to the \
+             log or, if this text is not output, narrow `forbid` or let the program exit after a `done` line: {text}"
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leading_literal_is_part_of_every_match() {
+        let patterns = ["lost rows", r"^WRONG: \d+", "errors?", "a|b", "(?i)wrong", "ab{0,2}"];
+        assert_eq!(patterns.map(leading_literal), ["lost rows", "WRONG: ", "error", "", "", "a"]);
     }
 }
