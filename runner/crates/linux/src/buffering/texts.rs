@@ -12,7 +12,7 @@ const CAPACITIES: RangeInclusive<u64> = 512..=1 << 20;
 /// How many words from the address of a buffer its capacity is looked for. In CPython, seven other fields lie between them.
 const CAPACITY_DISTANCE: usize = 8;
 
-/// The same for a buffer of another size, which is only recognised together with its fill level.
+/// A buffer of another size is only recognised if both its size and its fill level are this close to its address.
 const FILL_DISTANCE: usize = 3;
 
 /// Only the end of a longer line is examined.
@@ -124,7 +124,8 @@ mod tests {
     #[test]
     fn a_buffer_is_recognised_by_its_capacity() {
         let text = START + 16;
-        let contents = |words, bytes| Vec::from_iter(buffer_contents(&[region(words, bytes)]));
+        let contents =
+            |words: &[u64], bytes: &[u8]| Vec::from_iter(buffer_contents(&[region(words, bytes)]));
         assert_eq!(contents(&[text, text + 1_024], b"one\0two"), ["one"]);
         assert_eq!(contents(&[4_096, text], b"one\ntwo"), ["one\ntwo"]);
         assert_eq!(contents(&[8_192 << 32], b"o\0n\0e\0\0\0"), ["one"]);
