@@ -25,7 +25,18 @@ pub(super) struct Interrupted {
     written_bytes: usize,
     /// Whether it has read from a pipe during the experiment, as a filter does.
     pub(super) has_new_input: bool,
-    pub(super) has_ended_by_itself: bool,
+    /// The signal with which it has tried to end itself.
+    pub(super) raised_signal: Option<i32>,
+    pub(super) outcome: Outcome,
+}
+
+/// What has become of a process in the experiment.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Running,
+    /// It has ended by itself, and so has had the chance to flush.
+    Exited,
+    Killed,
 }
 
 /// Output that a process has written during the experiment.
@@ -46,7 +57,8 @@ impl Interrupted {
             writes: Vec::new(),
             written_bytes: 0,
             has_new_input: false,
-            has_ended_by_itself: false,
+            raised_signal: None,
+            outcome: Outcome::Running,
         })
     }
 
@@ -62,7 +74,7 @@ impl Interrupted {
     /// apply to standard error, where runtimes report the signal.
     pub(super) fn find(
         &self,
-        UnflushedSearch { is_wanted, trusts_exits }: UnflushedSearch<'_>,
+        UnflushedSearch { is_wanted, trusts_shutdowns }: UnflushedSearch<'_>,
         fs: &mut FileSystem,
     ) -> io::Result<Option<UnflushedText>> {
         let found = |text: &str, was_written| UnflushedText {
@@ -84,11 +96,11 @@ impl Interrupted {
                 has_other_line |= write.descriptor != STDERR_FILENO;
             }
         }
-        let has_flushed =
-            self.has_ended_by_itself && !has_other_line && self.written_bytes <= MAX_OUTPUT;
-        if has_flushed && trusts_exits {
+        let is_output_clean = !has_other_line && self.written_bytes <= MAX_OUTPUT;
+        if is_output_clean && trusts_shutdowns && self.outcome != Outcome::Killed {
             return Ok(None);
         }
+        let has_flushed = is_output_clean && self.outcome == Outcome::Exited;
         Ok(self.search_memory(is_wanted, has_flushed, fs)?.map(|text| found(&text, false)))
     }
 
@@ -103,13 +115,18 @@ impl Interrupted {
         let is_output = |text: &&str| {
             (text.ends_with('\n') || !has_flushed) && is_wanted(text) && !sources.contain_code(text)
         };
-        let read = |address, length| self.memory.read(address, length);
-        let buffers =
-            texts::buffer_contents(&regions).chain(python::pending_texts(&regions, &read));
-        for contents in buffers {
-            if let Some(text) = contents.split_inclusive('\n').find(is_output) {
-                return Ok(Some(text.into()));
+        let find =
+            |contents: &str| contents.split_inclusive('\n').find(is_output).map(String::from);
+        for (address, contents) in texts::buffer_contents(&regions) {
+            if let Some(text) = find(&contents)
+                && !self.memory.is_constant(address, contents.as_bytes())?
+            {
+                return Ok(Some(text));
             }
+        }
+        let read = |address, length| self.memory.read(address, length);
+        if let Some(text) = python::pending_texts(&regions, &read).find_map(|it| find(&it)) {
+            return Ok(Some(text));
         }
         if has_flushed {
             return Ok(None);

@@ -1,7 +1,9 @@
 //! Keeps the memory that a process had at the end of a run.
 
+use std::fs::File;
 use std::io;
 use std::ops::Range;
+use std::os::unix::fs::FileExt as _;
 
 use super::texts::Region;
 use crate::address_space::STACK;
@@ -30,10 +32,25 @@ impl MemoryCopy {
         self.tracee.read(address, length).ok()
     }
 
-    /// Whether the process had itself stored `bytes` at `address`. A constant in its executable does not count.
+    /// Whether the process had itself stored `bytes` at `address`.
     pub(super) fn had_stored(&self, address: u64, bytes: &[u8]) -> io::Result<bool> {
         let is_same = self.read(address, bytes.len()).is_some_and(|it| it == bytes);
-        Ok(is_same && self.changed_ranges()?.iter().any(|it| it.contains(&address)))
+        Ok(is_same && !self.is_constant(address, bytes)?)
+    }
+
+    /// Whether `bytes` are at `address` because an executable or a library has them there.
+    pub(super) fn is_constant(&self, address: u64, bytes: &[u8]) -> io::Result<bool> {
+        let mappings = self.tracee.mappings()?;
+        let Some(mapping) = mappings.iter().find(|it| it.addresses.contains(&address)) else {
+            return Ok(false);
+        };
+        let is_in_file = |path| {
+            let (mut found, offset) = (vec![0; bytes.len()], address - mapping.addresses.start);
+            let result = File::open(path)
+                .and_then(|it| it.read_exact_at(&mut found, mapping.offset + offset));
+            result.is_ok() && found == bytes
+        };
+        Ok(!mapping.is_writable || mapping.file.as_ref().is_some_and(is_in_file))
     }
 
     /// Returns all that the process had stored, in the order of the addresses.

@@ -15,6 +15,9 @@ const CAPACITY_DISTANCE: usize = 8;
 /// A buffer of another size is only recognised if both its size and its fill level are this close to its address.
 const FILL_DISTANCE: usize = 3;
 
+/// A greater number is more likely an address than the size of such a buffer.
+const LARGEST_BUFFER: u64 = 16 << 20;
+
 /// Only the end of a longer line is examined.
 const LONGEST_LINE: usize = 1 << 16;
 
@@ -40,8 +43,8 @@ pub(super) fn lines(regions: &[Region]) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Returns the text at the start of each buffer. `regions` must be in the order of their addresses.
-pub(super) fn buffer_contents(regions: &[Region]) -> impl Iterator<Item = String> {
+/// Returns the address of each buffer, and the text there. `regions` must be in the order of their addresses.
+pub(super) fn buffer_contents(regions: &[Region]) -> impl Iterator<Item = (u64, String)> {
     let mut buffers = BTreeSet::new();
     for region in regions {
         let (words, _) = region.bytes.as_chunks::<8>();
@@ -65,15 +68,15 @@ pub(super) fn buffer_contents(regions: &[Region]) -> impl Iterator<Item = String
             };
             let capacity = sizes(CAPACITY_DISTANCE).filter(|it| is_capacity(*it)).max();
             let is_fill_level = |size: &u64| {
-                let room = (size + 1).max(*CAPACITIES.start())..=u32::MAX.into();
+                let room = (size + 1).max(*CAPACITIES.start())..=LARGEST_BUFFER;
                 text.get(*size as usize - 1) == Some(&b'\n')
-                    && sizes(FILL_DISTANCE).any(|it| room.contains(&it))
+                    && sizes(FILL_DISTANCE).any(|it| it != value && room.contains(&it))
             };
             let levels = || sizes(FILL_DISTANCE).filter(|it| (1..=*CAPACITIES.end()).contains(it));
             buffers.extend(capacity.or_else(|| levels().find(is_fill_level)).map(|it| (value, it)));
         }
     }
-    buffers.into_iter().map(|(address, capacity)| decode(bytes_at(regions, address), capacity))
+    buffers.into_iter().map(|(address, size)| (address, decode(bytes_at(regions, address), size)))
 }
 
 /// Returns the bytes from `address` to the end of its region.
@@ -106,7 +109,7 @@ const fn is_text(byte: u8) -> bool {
 mod tests {
     use super::*;
 
-    const START: u64 = 0x10_0000;
+    const START: u64 = 0x1555_5555_4000;
 
     fn region(words: &[u64], text: &[u8]) -> Region {
         let bytes = words.iter().flat_map(|it| it.to_le_bytes()).chain(text.iter().copied());
@@ -124,8 +127,9 @@ mod tests {
     #[test]
     fn a_buffer_is_recognised_by_its_capacity() {
         let text = START + 16;
-        let contents =
-            |words: &[u64], bytes: &[u8]| Vec::from_iter(buffer_contents(&[region(words, bytes)]));
+        let contents = |words: &[u64], bytes: &[u8]| {
+            Vec::from_iter(buffer_contents(&[region(words, bytes)]).map(|(_, text)| text))
+        };
         assert_eq!(contents(&[text, text + 1_024], b"one\0two"), ["one"]);
         assert_eq!(contents(&[4_096, text], b"one\ntwo"), ["one\ntwo"]);
         assert_eq!(contents(&[8_192 << 32], b"o\0n\0e\0\0\0"), ["one"]);

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use libc::{SIGINT, SIGTERM, STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO, SYS_kill, SYS_tgkill};
+use libc::{SIGINT, SIGTERM, STDERR_FILENO, STDIN_FILENO, STDOUT_FILENO};
 use sim_core::Time;
 use sim_os::{Effect, FileHandle};
 
-use super::interrupted::Interrupted;
+use super::interrupted::{Interrupted, Outcome};
 use super::pipelines::is_shell;
 use crate::abi::{MILLISECOND, SECOND};
 use crate::guest::{Guest, JobId};
@@ -26,7 +26,7 @@ const ROUNDS: [(i32, u64); 5] = [
     (SIGINT, SECOND / 3),
     (SIGINT, SECOND / 3),
     (SIGINT, SECOND / 3),
-    (SIGTERM, 3 * SECOND),
+    (SIGTERM, 8 * SECOND),
 ];
 
 /// A parent handles its signal this much later than its children, which it might otherwise kill before they have flushed.
@@ -37,8 +37,8 @@ const PARENT_DELAY: u64 = 100 * MILLISECOND;
 pub struct UnflushedSearch<'a> {
     /// Decides whether a line matters. It also gets the line's newline, if there is one.
     pub is_wanted: &'a dyn Fn(&str) -> bool,
-    /// Whether a process that exits by itself is assumed to have flushed. Otherwise, its buffers are searched.
-    pub trusts_exits: bool,
+    /// Whether the memory of a process is only searched if a signal kills it, and not if it has a shutdown of its own.
+    pub trusts_shutdowns: bool,
 }
 
 /// Text that a process had not written when its run ended.
@@ -77,7 +77,7 @@ impl Guest {
         self.interrupted = Some(processes);
         for (round, (signal, time)) in ROUNDS.into_iter().enumerate() {
             self.interrupt_all(signal, round == 0);
-            // The processes that remain after an error have not ended by themselves, so their memory is searched.
+            // The guest cannot continue, so the remaining processes count as still running.
             if self.run_alone(self.clock.now + time).is_err() {
                 break;
             }
@@ -96,6 +96,8 @@ impl Guest {
             self.kill_job(job);
         }
         self.child_waits.clear();
+        // Process 1 of a container would ignore the signals, and so use all the time.
+        self.processes_mut().for_each(|it| it.signals.is_init = false);
         let syncs: Vec<_> = self.threads.values().filter_map(|it| it.call.ticket).collect();
         syncs.into_iter().for_each(|ticket| self.machine.complete_sync(ticket, true));
     }
@@ -174,22 +176,30 @@ impl Guest {
         }
     }
 
+    /// During the experiment, records that the current thread sends a signal to process `pid`.
+    ///
+    /// After they have flushed, Python and Ruby send themselves the signal again. Go and Node.js do that in their default
+    /// handlers, without flushing anything.
+    pub(crate) fn note_signal(&mut self, pid: Tid, signal: i32) {
+        if self.interrupted.is_some()
+            && pid == self.process.pid
+            && [SIGINT, SIGTERM].contains(&signal)
+            && !self.thread().signals.is_in_handler()
+            && let Some(process) = self.current_interrupted()
+        {
+            process.raised_signal = Some(signal);
+        }
+    }
+
     /// During the experiment, records how the current process ends.
     pub(crate) fn note_interrupted_end(&mut self, end: &Termination) {
-        // After they have flushed, Python and Ruby send themselves the signal again. Go and Node.js do that in their handlers,
-        // without flushing anything.
-        let has_raised_signal = self.threads.get(&self.current).is_some_and(|thread| {
-            !thread.signals.is_in_handler()
-                && thread.previous_call.is_some_and(|(number, target)| {
-                    [SYS_kill, SYS_tgkill].contains(&number.cast_signed())
-                        && target == u64::from(thread.pid)
-                })
-        });
         if let Some(process) = self.current_interrupted() {
-            process.has_ended_by_itself = match end {
-                Termination::Exited(_) => true,
-                Termination::Killed(SIGINT | SIGTERM) => has_raised_signal,
-                _ => false,
+            process.outcome = match end {
+                Termination::Exited(_) => Outcome::Exited,
+                Termination::Killed(signal) if process.raised_signal == Some(*signal) => {
+                    Outcome::Exited
+                }
+                _ => Outcome::Killed,
             };
         }
     }

@@ -236,6 +236,7 @@ impl ThreadSignals {
 impl Guest {
     /// Makes a signal pending for a thread, which must exist.
     pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> SyscallResult<()> {
+        self.note_signal(self.threads[&tid].pid, signal);
         let pending = &mut self.threads.get_mut(&tid).expect("the thread exists").signals.pending;
         check_not_queued(*pending, signal)?;
         *pending |= bit(signal);
@@ -244,6 +245,7 @@ impl Guest {
 
     /// Sends a signal from the current process to `pid`, which must exist.
     pub(super) fn signal_process(&mut self, pid: Tid, signal: i32) -> SyscallResult<()> {
+        self.note_signal(pid, signal);
         let info = signal_info(signal, libc::SI_USER)
             .u32(self.process.pid)
             .u32(self.process.credentials.users.real);

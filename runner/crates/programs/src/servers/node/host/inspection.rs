@@ -69,8 +69,8 @@ impl Host {
         };
         let is_wanted =
             &|text: &str| is_forbidden(text) || has_sdk_file && has_false_assertion(text);
-        // A large server has many buffers that are not for its log, and its user cannot change how it exits.
-        let search = UnflushedSearch { is_wanted, trusts_exits: plan.cluster.is_driven() };
+        // A large server has many buffers that are not for its log, and it may never finish its shutdown without its peers.
+        let search = UnflushedSearch { is_wanted, trusts_shutdowns: plan.cluster.is_driven() };
         match self.guest.find_unflushed_text(&jobs, search) {
             Ok(found) => found.map(|it| describe(&it, plan.host())),
             Err(error) => Some(format!(
