@@ -1,9 +1,9 @@
-//! Makes runtimes flush each line that goes to the log, as they do for a terminal, so that no line stays in a buffer.
+//! Makes runtimes flush each line that goes to the log, as they do for a terminal.
 //!
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
 //! buffering therefore reports one. Other output keeps its buffer, because a missing flush is a bug there.
 //!
-//! This only makes lines appear in time. A pass does not depend on it, because `unflushed` examines every buffer after the run.
+//! This makes lines appear in time, but only for known runtimes. After a run, `unflushed` looks for the lines of any other.
 
 mod interrupted;
 mod memory;
