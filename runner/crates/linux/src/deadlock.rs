@@ -98,7 +98,8 @@ impl Guest {
             && self.threads.values().filter(|it| it.pid == process.pid).all(is_asleep)
     }
 
-    /// Whether a process is a shell that waits for its children, or waits for its standard input, and depends only on `others`.
+    /// Whether a process only waits for processes in `others`, either for their output on its standard input or, if it is a
+    /// shell, for their exit.
     fn only_awaits(&self, process: &Process, others: &BTreeSet<Tid>) -> bool {
         let are_others = |awaited: Vec<&Process>| {
             !awaited.is_empty() && awaited.iter().all(|it| others.contains(&it.pid))

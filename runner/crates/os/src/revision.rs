@@ -43,7 +43,8 @@ pub enum Rule {
     Completion,
 
     /// Runtimes flush each line of output if the verdict depends on it, and standard output and error have separate lines.
-    /// A forbidden line needs no newline, and buffers are examined after a run. Before, a line could stay in a buffer, and Python had no buffer at all.
+    /// A forbidden line needs no newline, and buffers are examined after a run. Before, a line could stay in a buffer, and
+    /// Python had no buffer at all.
     LineBuffering,
 
     /// The output of a crash test reaches coverage points, which can trigger faults. Before, only a server's log did.

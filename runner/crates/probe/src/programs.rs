@@ -61,8 +61,9 @@ pub trait RunningMachine {
     /// Returns the stack traces of the program, as lines to append to a message.
     fn stacks(&self) -> String;
 
-    /// If a forbidden line or a false assertion may still be in the buffer of a program, returns a message that says so. This ends the programs, so
-    /// call it only after the run.
+    /// Looks for a forbidden line or a false assertion in the buffers of the programs, and describes the first that it finds.
+    ///
+    /// This terminates the programs, so call it only after the run.
     fn find_unflushed_line(&self) -> Option<String>;
 }
 

@@ -18,7 +18,8 @@ const STRING_CONTENTS: u64 = 40;
 /// A wrapper passes its text on once it has a chunk, which is 8 KiB by default.
 const LONGEST_TEXT: u64 = 1 << 16;
 
-/// Reads any memory of the process. Types and one-character strings can be in pages that it has not changed.
+/// Reads bytes from any address of the process. The regions are not enough, because they only contain modified pages, and
+/// type objects and one-character strings may be in unmodified ones.
 pub(super) type Reader<'a> = &'a dyn Fn(u64, usize) -> Option<Vec<u8>>;
 
 /// Returns the pending text of each wrapper.

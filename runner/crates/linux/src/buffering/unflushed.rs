@@ -77,7 +77,7 @@ impl Guest {
         self.interrupted = Some(processes);
         for (round, (signal, time)) in ROUNDS.into_iter().enumerate() {
             self.interrupt_all(signal, round == 0);
-            // The guest cannot continue, so the remaining processes count as still running.
+            // After an error, the guest cannot run again, so the remaining processes count as still running.
             if self.run_alone(self.clock.now + time).is_err() {
                 break;
             }
