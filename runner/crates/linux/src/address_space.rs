@@ -6,10 +6,10 @@ use std::ops::Range;
 
 use sim_os::InodeId;
 
-use crate::buffering::ReadFiles;
 use crate::rewriting::TrapTable;
 use crate::thread::Tid;
 use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
+use crate::unflushed::Origin;
 
 const MIB: u64 = 1 << 20;
 
@@ -72,8 +72,7 @@ pub(crate) struct AddressSpace {
     pub(crate) heap: Range<u64>,
     /// The keys and values that the program got at its start. A debugger needs them to find its code.
     pub(crate) auxiliary_vector: Vec<u64>,
-    /// The files whose text may be in this memory.
-    pub(crate) read_files: ReadFiles,
+    pub(crate) origin: Origin,
 }
 
 impl AddressSpace {

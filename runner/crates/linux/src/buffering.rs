@@ -3,23 +3,14 @@
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
 //! buffering therefore reports one. Other output keeps its buffer, because a missing flush is a bug there.
 //!
-//! This makes lines appear in time, but only for known runtimes. After a run, `unflushed` looks for the lines of any other.
+//! This makes lines appear in time, but only for known runtimes. The module `unflushed` looks for the lines of any other.
 
-mod interrupted;
-mod memory;
 mod pipelines;
-mod python;
-mod sources;
-mod texts;
-mod unflushed;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
 use sim_os::FileHandle;
 
-pub(crate) use self::pipelines::is_shell;
-pub(crate) use self::sources::ReadFiles;
-pub(crate) use self::unflushed::InterruptedProcesses;
-pub use self::unflushed::{UnflushedSearch, UnflushedText};
+pub(crate) use self::pipelines::{is_line_filter, is_shell};
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;

@@ -16,7 +16,6 @@ use sim_os::{
 };
 use sim_probe::Probe;
 
-use crate::buffering::InterruptedProcesses;
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
 use crate::calls::semaphores::Semaphores;
@@ -36,6 +35,7 @@ use crate::start::RepeatableStart;
 use crate::termination::{SyscallError, Termination};
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
+use crate::unflushed::{BufferWatch, InterruptedProcesses};
 
 /// The process ID of the first program that is started.
 pub(crate) const FIRST_PID: Tid = 100;
@@ -165,6 +165,8 @@ pub struct Guest {
     pub(crate) init: Tid,
     pub(crate) listening_jobs: BTreeSet<JobId>,
     pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
+    /// Set by [`Self::watch_buffers`].
+    pub(crate) buffer_watch: Option<BufferWatch>,
     /// Set during [`Self::find_unflushed_text`].
     pub(crate) interrupted: Option<InterruptedProcesses>,
     /// The file of [`Self::watch_file`], until a program reads it.
@@ -248,6 +250,7 @@ impl Guest {
             init,
             listening_jobs: BTreeSet::new(),
             child_waits: BTreeMap::new(),
+            buffer_watch: None,
             interrupted: None,
             unread_file: None,
             last_tid: FIRST_PID - 1,

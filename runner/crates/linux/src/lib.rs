@@ -21,7 +21,7 @@
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `children` | when a job ends whose main process has exited |
-//! | `buffering` | how runtimes are made to flush each line, and what their buffers hold after a run |
+//! | `buffering`, `unflushed` | how runtimes are made to flush each line, and which failures stay in their buffers |
 //! | `start` | what a program sees while it loads, so that later runs can skip that |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `debug` | stack traces and core files |
@@ -66,9 +66,9 @@ mod start;
 mod termination;
 mod thread;
 mod tracee;
+mod unflushed;
 mod vdso;
 
-pub use self::buffering::{UnflushedSearch, UnflushedText};
 pub use self::children::Leftover;
 pub use self::container::{ContainerRoot, ContainerUser};
 pub use self::cpu_time::host_cpu_time;
@@ -79,3 +79,4 @@ pub use self::notices::Notice;
 pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES};
 pub use self::start::StartKind;
 pub use self::termination::Termination;
+pub use self::unflushed::{Discovery, FailureMatcher, UnflushedText};

@@ -17,6 +17,7 @@ use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
+use crate::unflushed::Origin;
 
 /// The number of bytes at the start of an executable that Linux reads to determine its format.
 const HEAD: usize = 256;
@@ -178,6 +179,7 @@ impl Guest {
         texts: [&[String]; 3],
     ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
+        self.search_before_exec();
         self.release_robust_mutexes_of_process();
         self.stop_borrowing_memory()?;
         let pid = self.process.pid;
@@ -186,6 +188,7 @@ impl Guest {
         thread.settings = self.thread().settings.clone();
         self.process.arguments = texts[0].into();
         self.process.memory = Rc::default();
+        self.process.memory.borrow_mut().origin = Origin::new(pid, self.clock.now, program.ino);
         self.shared_memory.may_be_unmapped = true;
         self.process.terminal_queries = TerminalQueries::default();
         self.process.signals.exec();

@@ -198,6 +198,7 @@ impl Guest {
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
+        self.search_before_end(&end);
         let Process { pid, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
             let (executable, stack) = (self.process.executable.clone(), self.take_stack());
@@ -215,6 +216,7 @@ impl Guest {
 
     /// Kills all processes of a job. No [`JobExit`] is reported for it.
     pub fn kill_job(&mut self, job: JobId) {
+        self.search_buffers_of(job);
         self.listening_jobs.remove(&job);
         self.child_waits.remove(&job);
         let members: Vec<Tid> =

@@ -7,7 +7,7 @@ mod shared_object;
 use sim_os::{BuiltinFsEntry, Device, FileHandle, FileSystem, PauseMode, ResourceLimit, Rule};
 
 pub(crate) use self::records::RecordAssembler;
-use crate::guest::{Guest, GuestOptions, JobId};
+use crate::guest::{Guest, GuestOptions};
 use crate::notices::Notice;
 use crate::termination::{SyscallError, SyscallResult, Termination, unsupported};
 use crate::tracee::Registers;
@@ -69,15 +69,6 @@ impl Guest {
             None => self.notices.push(Notice::MissingSdkLibrary),
         }
         Ok(())
-    }
-
-    /// Returns whether a job has an output file of the SDKs open, and so may have records in a buffer.
-    #[must_use]
-    pub fn has_open_sdk_file(&self, job: JobId) -> bool {
-        self.members(job).any(|process| {
-            let table = &process.descriptors;
-            table.open().any(|it| table.get(it).is_ok_and(|handle| self.is_sdk_file(handle)))
-        })
     }
 
     pub(crate) fn is_sdk_file(&self, handle: FileHandle) -> bool {

@@ -4,7 +4,7 @@
 //! keeps the [`Probe`] that is current when it boots. That handover needs a thread-local, because the engine's `Context`
 //! has no room for a tool's data. Sweeps have no listener, and listening never changes a run.
 //!
-//! The [`assertions`], [`stalls`] and [`work`] of programs bypass the engine too, but are collected in every run.
+//! The [`assertions`], [`stalls`], [`work`] and [`unflushed`] output of programs bypass the engine too, but are collected in every run.
 //!
 //! This crate is an implementation detail of `sim-runner`.
 
@@ -16,6 +16,7 @@ pub mod programs;
 pub mod progress;
 pub mod stalls;
 mod threads;
+pub mod unflushed;
 pub mod work;
 
 use std::cell::RefCell;
@@ -58,6 +59,8 @@ pub enum Observation<'a> {
     FailedInstallation(&'a str),
     /// A thread pauses between two system calls.
     Paused(&'a dyn ThreadImage, &'a Pause),
+    /// A thread that seemed to spin has let the others run, as if it had taken this pause.
+    Yielded(&'a Pause),
     /// A thread has made a system call. Calls before the machine's first pause may be left out.
     Called(&'a dyn ThreadImage, SystemCall),
     /// The test command with this name is due at the given time. The first and the final command have no time.

@@ -145,11 +145,6 @@ impl Programs {
         self.machines.get(&node)?.upgrade()
     }
 
-    /// Iterates over the machines that are up, in the order of their nodes.
-    pub fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
-        self.machines.values().filter_map(Weak::upgrade)
-    }
-
     /// Returns the program of a node, if it has one that has taken a step.
     #[must_use]
     pub fn get(&self, node: NodeId) -> Option<&Program> {

@@ -137,9 +137,6 @@ impl Guest {
             }
             result => result?,
         };
-        if !bytes.is_empty() {
-            self.note_read(handle);
-        }
         let mut rest = &bytes[..];
         for (address, length) in buffers.into_iter().filter(|_| !options.discards) {
             let (part, later) = rest.split_at(length.min(rest.len()));
@@ -149,6 +146,7 @@ impl Guest {
                 }
                 result => result?,
             }
+            self.note_read(handle, address, part);
             rest = later;
         }
         Ok(self.transferred(bytes.len() as u64))
@@ -229,11 +227,11 @@ impl Guest {
         options: TransferOptions,
     ) -> SyscallResult<()> {
         let buffers = skip(&self.buffers(from)?, self.thread().call.written as usize);
-        self.note_write(handle, &buffers);
         let mut bytes = Vec::new();
-        for (address, length) in buffers {
+        for &(address, length) in &buffers {
             bytes.extend(self.tracee.read(address, length)?);
         }
+        self.note_write(handle, &buffers, &bytes);
         match self.try_write(handle, &bytes, options) {
             Ok(written) => {
                 self.thread_mut().call.written += written as u64;

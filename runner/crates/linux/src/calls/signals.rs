@@ -127,6 +127,11 @@ impl ProcessSignals {
         self.handles_any_except(INTERNAL)
     }
 
+    /// Whether the process may have a shutdown of its own.
+    pub(crate) fn handles_request_to_terminate(&self) -> bool {
+        self.handles_any_except(!REQUESTS_TO_TERMINATE)
+    }
+
     fn handles_any_except(&self, set: u64) -> bool {
         self.actions.iter().any(|(signal, action)| {
             !matches!(action.handler, DEFAULT | IGNORE) && bit(*signal) & set == 0

@@ -119,8 +119,8 @@ fn musl_and_ruby_flush_each_line() {
 #[ignore = "needs ptrace and /usr/bin/python3"]
 fn python_keeps_the_buffer_of_a_file_and_of_an_incomplete_line() {
     let python = |code: &str| format!("/usr/bin/python3 -c 'import os; {code}'");
-    let unflushed = python("print(\"wrong\"); os._exit(0)");
-    expect(&format!("{unflushed} >file; cat file; echo right"), "right", "passed");
+    let unflushed = python("print(\"lost\"); os._exit(0)");
+    expect(&format!("{unflushed} >file; [ -s file ] && echo wrong; echo right"), "right", "passed");
     let line = python("print(\"wr\", end=\"\"); os.system(\"echo ong\"); print(\"ite\")");
     expect(&line, "^write$", "passed");
 }

@@ -17,9 +17,8 @@ pub(super) fn overrule(report: &mut RunReport) {
     if let Some(warning) = report.warnings.iter().find(undermines) {
         let text = format!("sim cannot simulate this service, because {}", warning.text);
         let unchecked = PropertyResult::NotChecked(Reason::new(ReasonKind::Escape, text));
-        report.results.retain(|(property, _)| *property != builtin::NO_PANIC);
         report.results.iter_mut().for_each(|(_, result)| result.clone_from(&unchecked));
-        report.results.push((builtin::NO_PANIC, unchecked));
+        report.set(builtin::NO_PANIC, unchecked);
     }
     // The reason already describes the call.
     if report.undecided().is_some_and(|(_, reason)| reason.kind == ReasonKind::Escape) {

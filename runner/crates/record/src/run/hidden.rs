@@ -1,6 +1,7 @@
 //! Runs that only serve to decide the verdict of another run.
 
 use sim_core::engine::{RunPlan, Simulator};
+use sim_probe::unflushed::BufferCheck;
 use tracing::dispatcher::{self, Dispatch};
 
 use super::runnable::RunnableScenario;
@@ -21,6 +22,7 @@ impl RunnableScenario {
             simulation.begin(plan);
             watch::session(&mut *simulation, work).0
         };
+        let run = || BufferCheck::scope(None, run);
         dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
     }
 }

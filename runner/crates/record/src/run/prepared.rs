@@ -132,10 +132,7 @@ pub trait PreparedScenario: Send + Sync {
                 ..report.clone()
             });
             if let Some((property, why)) = summary.checklist().unchecked_property() {
-                report.results.retain(|(other, _)| *other != property);
-                report
-                    .results
-                    .push((property, PropertyResult::not_checked(ReasonKind::Undecided, why)));
+                report.set(property, PropertyResult::not_checked(ReasonKind::Undecided, why));
             }
         }
         report

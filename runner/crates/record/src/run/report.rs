@@ -110,6 +110,12 @@ impl RunReport {
         self.violated().is_none() && self.undecided().is_none()
     }
 
+    /// Replaces the result of a property.
+    pub(crate) fn set(&mut self, property: &'static str, result: PropertyResult) {
+        self.results.retain(|(known, _)| *known != property);
+        self.results.push((property, result));
+    }
+
     /// The properties that were checked completely, and held.
     pub fn held(&self) -> impl Iterator<Item = &'static str> + '_ {
         let held = self.results.iter().filter(|(_, result)| matches!(result, PropertyResult::Held));

@@ -1,19 +1,22 @@
-//! Keeps a run from passing if a forbidden line or a false assertion may still be in the buffer of a program.
+//! Keeps a run from passing if a forbidden line or a false assertion may have stayed in the buffer of a program.
+
+use std::rc::Rc;
 
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::report::{PropertyResult, ReasonKind};
-use sim_probe::work::RunWork;
+use sim_probe::unflushed::BufferCheck;
 
 use super::report::RunReport;
 use super::runnable::RunnableScenario;
 
+/// Returns a check for one run, if the scenario needs one.
+pub(super) fn new_check(runs: &RunnableScenario) -> Option<Rc<BufferCheck>> {
+    (runs.facts.runs_programs && !runs.scenario.is_evidence_optional).then(Rc::default)
+}
+
 /// This ends the programs, so the run cannot continue afterwards.
-pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
-    if !report.has_passed() || runs.scenario.is_evidence_optional {
-        return;
-    }
-    if let Some(text) = work.programs.machines().find_map(|it| it.find_unflushed_line()) {
-        report.results.retain(|(property, _)| *property != ASSERTIONS);
-        report.results.push((ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text)));
+pub(super) fn overrule(report: &mut RunReport, check: Option<&BufferCheck>) {
+    if let Some(text) = check.filter(|_| report.has_passed()).and_then(BufferCheck::finish) {
+        report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
     }
 }

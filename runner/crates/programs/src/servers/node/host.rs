@@ -17,8 +17,10 @@ mod readiness;
 mod service;
 mod stalls;
 mod test_commands;
+mod unflushed;
 
 use std::collections::BTreeSet;
+use std::rc::Weak;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
@@ -28,6 +30,7 @@ use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::net::Packet;
 use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
+use sim_probe::unflushed::BufferCheck;
 
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
@@ -123,6 +126,7 @@ pub(super) struct Host {
     pub(super) phase: ServerPhase,
     guest: Guest,
     probe: Option<Probe>,
+    buffer_check: Weak<BufferCheck>,
     supervisor: Arc<Mutex<SupervisorState>>,
     server_log: LogExcerpt,
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
@@ -164,6 +168,7 @@ impl Host {
         let mut host = Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
             probe: Probe::current(),
+            buffer_check: Weak::new(),
             phase: ServerPhase::Stopped,
             server_log: LogExcerpt::quoting(QUOTED_LINES),
             client: None,
@@ -193,6 +198,7 @@ impl Host {
             supervisor,
             plan,
         };
+        host.watch_buffers();
         if host.plan.has_sdk {
             host.listen_to_sdks()?;
         }
@@ -376,7 +382,10 @@ impl Host {
                 self.crash_test = CrashTestPhase::Waiting;
                 let has_started = self.supervisor().has_started;
                 match self.spawn(|plan| plan.prepare.as_ref().filter(|_| !has_started))? {
-                    Some(_) => self.phase = ServerPhase::Preparing,
+                    Some(job) => {
+                        self.phase = ServerPhase::Preparing;
+                        self.watch_log_of(job);
+                    }
                     None => self.start_server()?,
                 }
             }
@@ -448,6 +457,7 @@ impl Host {
         let server = self.plan.server_after(upgrade).filter(|_| !is_skipped);
         let job = server.map(|it| self.guest.spawn_main(it)).transpose();
         let job = job.map_err(|end| not_simulated(&self.plan, &end))?;
+        job.into_iter().for_each(|job| self.watch_log_of(job));
         let is_on_its_own = !self.plan.cluster.is_driven() && self.plan.service.is_none();
         if let Some(job) = job.filter(|_| is_on_its_own && !self.is_installing) {
             self.await_children(job);
@@ -465,6 +475,7 @@ impl Host {
 
     fn become_ready(&mut self, server: Option<JobId>) {
         self.phase = ServerPhase::Ready(server);
+        server.into_iter().for_each(|job| self.watch_log_of(job));
         self.events.extend(server.map(|_| HostOutput::Reached(READY)));
     }
 
@@ -474,6 +485,7 @@ impl Host {
         }
         self.phase = match self.phase {
             ServerPhase::Ready(Some(server)) => {
+                self.search_before_exempt_shutdown(server);
                 self.ask_to_stop(server, self.plan.stop_signal);
                 ServerPhase::Stopping
             }

@@ -9,6 +9,7 @@ mod monitor;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
@@ -19,6 +20,7 @@ use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
 use sim_os::{Disk, Snapshot};
 use sim_probe::assertions::{self, RunAssertions};
+use sim_probe::unflushed::BufferCheck;
 use sim_probe::{Observation, Probe};
 use sim_text::inputs;
 
@@ -65,6 +67,8 @@ struct InstalledDisks {
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
     assertions: RunAssertions,
+    /// Describes a failure that stayed in a buffer, which keeps every run from passing.
+    unflushed: Option<String>,
 }
 
 impl ClusterInstallation {
@@ -115,6 +119,9 @@ impl ClusterInstallation {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
         assertions::update(|run| run.add_installation(&installed.assertions));
+        if let Some(check) = BufferCheck::current() {
+            check.search(|| installed.unflushed.clone());
+        }
         Ok(installed.disks[node.index()].clone())
     }
 
@@ -132,8 +139,10 @@ impl ClusterInstallation {
 
     fn install(&self) -> Result<InstalledDisks, ConfigError> {
         let install = || sim_probe::scope(|| ClusterInstaller::boot(&self.plans)?.run());
+        let buffers = Rc::default();
+        let install = || BufferCheck::scope(Some(&buffers), install);
         let ((disks, assertions), inputs) = inputs::collect(|| assertions::collect(install));
-        Ok(InstalledDisks { disks: disks?, inputs, assertions })
+        Ok(InstalledDisks { disks: disks?, inputs, assertions, unflushed: buffers.finish() })
     }
 }
 

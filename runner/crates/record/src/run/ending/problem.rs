@@ -126,8 +126,7 @@ impl Findings {
         ];
         for (property, result) in results {
             let Some(result) = result else { continue };
-            report.results.retain(|(known, _)| *known != property);
-            report.results.push((property, result));
+            report.set(property, result);
         }
         report.ending.has_failed =
             self.loss.is_some() || self.stuck.is_some() || has_unfinished_program;

@@ -41,7 +41,7 @@ impl Host {
 
     /// A server's first start often logs errors that later ones must not, so the installation is exempt. A program without
     /// clients begins its test as soon as it is ready, however.
-    fn is_exempt_from_forbid(&self) -> bool {
+    pub(super) fn is_exempt_from_forbid(&self) -> bool {
         let is_testing = matches!(self.phase, ServerPhase::Ready(Some(_)))
             && !self.plan.cluster.is_driven()
             && self.plan.machine.revision.has(Rule::Completion);

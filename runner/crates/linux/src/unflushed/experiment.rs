@@ -12,7 +12,8 @@ use sim_core::Time;
 use sim_os::{Effect, FileHandle};
 
 use super::interrupted::{Interrupted, Outcome};
-use super::pipelines::is_shell;
+use super::texts::Span;
+use super::{UnflushedText, may_buffer};
 use crate::abi::{MILLISECOND, SECOND};
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
@@ -32,58 +33,46 @@ const ROUNDS: [(i32, u64); 5] = [
 /// A parent handles its signal this much later than its children, which it might otherwise kill before they have flushed.
 const PARENT_DELAY: u64 = 100 * MILLISECOND;
 
-/// What [`Guest::find_unflushed_text`] looks for.
-#[derive(Clone, Copy)]
-pub struct UnflushedSearch<'a> {
-    /// Decides whether a line matters. It also gets the line's newline, if there is one.
-    pub is_wanted: &'a dyn Fn(&str) -> bool,
-    /// Whether the memory of a process is only searched if a signal kills it, and not if it has a shutdown of its own.
-    pub trusts_shutdowns: bool,
-}
-
-/// Text that a process had not written when its run ended.
-#[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub struct UnflushedText {
-    /// The path of the program that the process was running.
-    pub executable: String,
-    /// The text, without a newline.
-    pub text: String,
-    /// Whether the process wrote the text when it was interrupted. Otherwise, the text was only found in its memory.
-    pub was_written: bool,
-}
-
 /// The processes of the experiment.
 #[derive(Default)]
 pub(crate) struct InterruptedProcesses(BTreeMap<Tid, Interrupted>);
 
 impl Guest {
-    /// Ends `jobs`, and returns a wanted line that may have been in their buffers.
+    /// Like [`Self::finish_watching_buffers`], but also interrupts `jobs` to see what they flush.
     ///
     /// Call this only after the run. It has no effect on the disk or on other machines, but the guest must not run again.
-    pub fn find_unflushed_text(
-        &mut self,
-        jobs: &[JobId],
-        search: UnflushedSearch<'_>,
-    ) -> io::Result<Option<UnflushedText>> {
+    pub fn find_unflushed_text(&mut self, jobs: &[JobId]) -> io::Result<Option<UnflushedText>> {
+        let Some(watch) = &self.buffer_watch else { return Ok(None) };
+        let watched =
+            || self.processes().filter(|it| jobs.contains(&it.job) && watch.covers(it.job));
+        let in_pipe = watched().find_map(|it| self.search_pipes(watch, it));
         let mut processes = InterruptedProcesses::default();
-        for process in self.processes().filter(|it| jobs.contains(&it.job) && may_buffer(it)) {
-            processes.0.insert(process.pid, Interrupted::new(process)?);
+        for process in watched().filter(|it| may_buffer(it)) {
+            let is_test = !watch.has_clients && !self.listening_jobs.contains(&process.job);
+            processes.0.insert(process.pid, Interrupted::new(process, is_test)?);
         }
         if processes.0.is_empty() {
-            return Ok(None);
+            return self.finish_watching_buffers();
         }
         self.isolate(jobs);
         self.interrupted = Some(processes);
-        for (round, (signal, time)) in ROUNDS.into_iter().enumerate() {
+        let result = ROUNDS.into_iter().enumerate().try_for_each(|(round, (signal, time))| {
             self.interrupt_all(signal, round == 0);
-            // After an error, the guest cannot run again, so the remaining processes count as still running.
-            if self.run_alone(self.clock.now + time).is_err() {
-                break;
+            let result = self.run_alone(self.clock.now + time);
+            let processes = self.interrupted.iter_mut().flat_map(|it| it.0.values_mut());
+            processes.for_each(|it| it.is_reporting = false);
+            result
+        });
+        for mut process in self.interrupted.take().unwrap_or_default().0.into_values() {
+            // After an error, the guest cannot run again, so the remaining processes have had no chance to flush.
+            if result.is_err() && process.outcome == Outcome::Running {
+                process.outcome = Outcome::Killed;
             }
+            self.search_with(process.job, |guest, watch| {
+                process.find(watch, guest.machine.file_system())
+            });
         }
-        let processes = self.interrupted.take().unwrap_or_default().0;
-        processes.values().find_map(|it| it.find(search, self.machine.fs()).transpose()).transpose()
+        Ok(self.take_finding()?.or(in_pipe))
     }
 
     /// Separates the jobs from everything that the run has left behind.
@@ -142,37 +131,24 @@ impl Guest {
         Ok(())
     }
 
-    /// Records that the current process has read something from `handle`.
-    pub(crate) fn note_read(&mut self, handle: FileHandle) {
-        self.note_source(handle);
-        if self.interrupted.is_some()
-            && self.pipe_of(handle).is_some()
-            && let Some(process) = self.current_interrupted()
-        {
-            process.has_new_input = true;
-        }
-    }
-
-    /// During the experiment, records what the current process is about to write, unless that goes to a socket or a data file.
-    pub(crate) fn note_write(&mut self, handle: FileHandle, buffers: &[(u64, usize)]) {
-        if self.interrupted.is_none() {
-            return;
-        }
-        let Some((descriptor, _)) = self.thread().call.files.first() else { return };
-        let descriptor = descriptor.cast_signed();
+    /// Returns the descriptor of the current write to `handle`, unless that goes to a socket or a data file.
+    pub(super) fn output_descriptor(&self, handle: FileHandle) -> Option<i32> {
+        let descriptor = self.thread().call.files.first()?.0.cast_signed();
         let is_output = [STDOUT_FILENO, STDERR_FILENO].contains(&descriptor)
             || self.machine.is_console(handle)
             || self.pipe_of(handle).is_some()
             || self.is_sdk_file(handle);
-        if !is_output {
-            return;
-        }
-        let read = |&(address, length): &(u64, usize)| {
-            Some((address, self.tracee.read(address, length).ok()?))
-        };
-        let buffers = buffers.iter().filter_map(read).collect();
+        is_output.then_some(descriptor)
+    }
+
+    /// During the experiment, records the output that the current process is writing.
+    pub(super) fn note_interrupted_write<'a>(
+        &mut self,
+        descriptor: i32,
+        buffers: impl Iterator<Item = Span<'a>>,
+    ) {
         if let Some(process) = self.current_interrupted() {
-            process.add_write(descriptor, buffers);
+            process.add_write(descriptor, buffers.map(|it| (it.start, it.bytes.into())).collect());
         }
     }
 
@@ -204,12 +180,7 @@ impl Guest {
         }
     }
 
-    fn current_interrupted(&mut self) -> Option<&mut Interrupted> {
+    pub(super) fn current_interrupted(&mut self) -> Option<&mut Interrupted> {
         self.interrupted.as_mut()?.0.get_mut(&self.process.pid)
     }
-}
-
-/// A shell writes the output of each command at once. The other exceptions have not run any of their own code yet.
-fn may_buffer(process: &Process) -> bool {
-    !is_shell(process) && !process.borrows_memory && !process.tracee.is_starting()
 }

@@ -1,0 +1,185 @@
+//! Recognises buffers in the memory of a process, whichever runtime has put them there.
+//!
+//! The owner of a buffer keeps its address, its capacity and its fill level close together. It stores each of the last two
+//! either as a size or as the address of the end.
+
+use std::borrow::Cow;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+use super::texts::{Span, bytes_at};
+
+/// The sizes that buffers have. A greater number is more likely an address.
+const CAPACITIES: RangeInclusive<u64> = 512..=16 << 20;
+
+/// How many words from the address the other fields are looked for. In CPython, seven fields lie before the capacity.
+const DISTANCE: usize = 8;
+
+/// The same for a capacity that is not a power of two, and so is less conspicuous.
+const SHORT_DISTANCE: usize = 3;
+
+/// Streams have at least this capacity. A string that has grown to it is more than a quarter full.
+const STREAM_CAPACITY: u64 = 4_000;
+
+/// If either half of a word is greater, the word is taken as one number.
+const LARGEST_HALF: u64 = 1 << 16;
+
+/// The length of an incomplete line is only taken for a fill level if this much unused memory follows it.
+const UNUSED: [u8; 128] = [0; 128];
+
+/// Something that looks like a buffer.
+pub(super) struct Buffer<'a> {
+    pub(super) address: u64,
+    /// The text with which the buffer begins, in UTF-8.
+    pub(super) text: Cow<'a, [u8]>,
+    /// How many bytes of that text are below the fill level, or 0 if none was recognised.
+    pub(super) pending: usize,
+    /// Whether the buffer belongs to a stream, and is not just a string that has grown.
+    pub(super) is_stream: bool,
+}
+
+/// Returns the buffers that begin in one of `texts`. Both lists must be in the order of their addresses.
+pub(super) fn find<'a>(regions: &[Span<'a>], texts: &[Span<'a>]) -> Vec<Buffer<'a>> {
+    let Some((first, last)) = texts.first().zip(texts.last()) else { return Vec::new() };
+    let (lowest, highest) = (first.start, last.end());
+    let mut buffers: BTreeMap<u64, Buffer<'_>> = BTreeMap::new();
+    let rank = |it: &Buffer<'_>| (it.pending, it.is_stream, it.text.len());
+    for region in regions {
+        let (words, _) = region.bytes.as_chunks::<8>();
+        for (index, word) in words.iter().enumerate() {
+            let address = u64::from_le_bytes(*word);
+            if address < lowest || address >= highest {
+                continue;
+            }
+            let text = bytes_at(texts, address);
+            if !text.is_empty()
+                && let Some(new) = (Owner { regions, words, index, address, text }).buffer()
+                && buffers.get(&address).is_none_or(|known| rank(known) < rank(&new))
+            {
+                buffers.insert(address, new);
+            }
+        }
+    }
+    buffers.into_values().collect()
+}
+
+/// The words around `words[index]`, which holds the address of `text`.
+struct Owner<'a, 'b> {
+    regions: &'b [Span<'a>],
+    words: &'a [[u8; 8]],
+    index: usize,
+    address: u64,
+    text: &'a [u8],
+}
+
+impl<'a> Owner<'a, '_> {
+    /// Returns the buffer that these words describe, if any.
+    fn buffer(&self) -> Option<Buffer<'a>> {
+        let buffer = |length: u64, pending: u64, is_stream: bool| Buffer {
+            address: self.address,
+            text: self.text[..length as usize].into(),
+            pending: pending as usize,
+            is_stream,
+        };
+        let length = self.text.len() as u64;
+        let ends_line =
+            |size: u64| (1..=length).contains(&size) && self.text[size as usize - 1] == b'\n';
+        let usual = self.near(DISTANCE).filter(|it| it.is_power_of_two());
+        let round = self.near(SHORT_DISTANCE).chain(usual).filter(|it| is_usual_capacity(*it));
+        if let Some(capacity) = round.max() {
+            let is_rest_unused = bytes_at(self.regions, self.address + length).starts_with(&UNUSED);
+            let is_level = |it: &u64| {
+                *it < capacity
+                    && *it <= length
+                    && (ends_line(*it)
+                        || *it == length && is_rest_unused
+                        || self.has_pointer_to(*it))
+            };
+            let pending = self.near(DISTANCE).filter(is_level).max().unwrap_or(0);
+            let is_stream = capacity >= STREAM_CAPACITY && pending < capacity / 4;
+            return Some(buffer(length.min(capacity), pending, is_stream));
+        }
+        // Any string has a length, so with an odd capacity, this is too little evidence that the text is pending.
+        let room = self.near(SHORT_DISTANCE).filter(|it| CAPACITIES.contains(it)).max()?;
+        let level = self.near(SHORT_DISTANCE).find(|it| *it < room && ends_line(*it))?;
+        Some(buffer(level, 0, false))
+    }
+
+    /// Whether the owner has an address for `level` and a third one for this buffer. That is no coincidence, even if the level
+    /// is in the middle of a line. The third is the end of the buffer or, in Perl, its start again.
+    fn has_pointer_to(&self, level: u64) -> bool {
+        let offsets = || self.others(SHORT_DISTANCE).map(|it| it.wrapping_sub(self.address));
+        let as_in_perl = [0, 0, level].map(|it| (self.address + it).to_le_bytes());
+        self.words[self.index..].starts_with(&as_in_perl)
+            || offsets().any(|it| it == level)
+                && offsets().any(|it| it > level && is_usual_capacity(it))
+    }
+
+    fn others(&self, distance: usize) -> impl Iterator<Item = u64> {
+        let end = self.words.len().min(self.index + distance + 1);
+        let words = self.words[self.index.saturating_sub(distance)..end].iter();
+        words.map(|it| u64::from_le_bytes(*it)).filter(|it| *it != self.address)
+    }
+
+    /// Returns each size that the words within `distance` could stand for.
+    fn near(&self, distance: usize) -> impl Iterator<Item = u64> {
+        self.others(distance).flat_map(|word| {
+            // Ruby and many C programs keep two sizes of 32 bits in a word.
+            let halves = [word >> 32, word & u64::from(u32::MAX)];
+            let is_pair = halves[0] > 0
+                && halves.iter().all(|it| *it <= LARGEST_HALF)
+                && bytes_at(self.regions, word).is_empty();
+            if is_pair { halves } else { [word, word.wrapping_sub(self.address)] }
+        })
+    }
+}
+
+/// Whether a programmer or a runtime would choose this size for a buffer.
+pub(super) fn is_round_capacity(size: u64) -> bool {
+    CAPACITIES.contains(&size) && (size.is_multiple_of(512) || size.is_multiple_of(1_000))
+}
+
+/// libstdc++ reserves one byte of a buffer, and musl eight.
+fn is_usual_capacity(size: u64) -> bool {
+    is_round_capacity(size)
+        || CAPACITIES.contains(&size) && [size + 1, size + 8].iter().any(|it| it.is_power_of_two())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::keywords::Keywords;
+    use super::*;
+
+    const START: u64 = 0x1555_5555_4000;
+    const TEXT: u64 = START + 24;
+
+    /// Returns the text of each buffer, with a bar at its fill level.
+    fn buffers(words: [u64; 3], text: &[u8]) -> Vec<String> {
+        let bytes = [words.map(u64::to_le_bytes).as_flattened(), text].concat();
+        let region = Span { start: START, bytes: &bytes };
+        let texts = Vec::from_iter(region.texts_with(&Keywords::of(&["one"])));
+        let show = |it: Buffer<'_>| {
+            let (pending, rest) = str::from_utf8(&it.text).unwrap().split_at(it.pending);
+            format!("{pending}|{rest}")
+        };
+        find(&[region], &texts).into_iter().map(show).collect()
+    }
+
+    #[test]
+    fn a_buffer_is_recognised_by_its_capacity() {
+        assert_eq!(buffers([TEXT, TEXT, TEXT + 1_024], b"one\0two"), ["|one"]);
+        assert_eq!(buffers([4_096, TEXT, 0], b"one\ntwo"), ["|one\ntwo"]);
+        assert_eq!(buffers([TEXT, 777, 4], b"one\ntwo"), ["|one\n"]);
+        assert_eq!(buffers([TEXT, 4, 4], b"one\n"), [""; 0]);
+    }
+
+    #[test]
+    fn text_below_the_fill_level_is_pending() {
+        assert_eq!(buffers([TEXT, TEXT + 4, TEXT + 1_024], b"one\n"), ["one\n|"]);
+        assert_eq!(buffers([TEXT, 4 << 32, 8_192], b"one\n"), ["one\n|"]);
+        assert_eq!(buffers([TEXT, TEXT + 3, TEXT + 1_024], b"onend\n"), ["one|nd\n"]);
+        assert_eq!(buffers([TEXT, 10_000, 4], b"one\ntwo\n"), ["one\n|two\n"]);
+        assert_eq!(buffers([TEXT, 4_096, 3], b"one\0other"), ["|one"]);
+        assert_eq!(buffers([TEXT, 4_096, 3], &[&b"one"[..], &UNUSED].concat()), ["one|"]);
+    }
+}
