@@ -6,7 +6,7 @@ use sim_runner_lib::scenario::ScenarioSource;
 
 use crate::sweep_source;
 
-const PROGRAM: &str = r#"
+pub(crate) const PROGRAM: &str = r#"
 protocol: linux
 nodes: [n0]
 config:
@@ -16,7 +16,7 @@ run: { for: 2s, seeds: 0..1 }
 expect: { always: [assertions, stays_up] }
 "#;
 
-const CRASH_TEST: &str = r#"
+pub(crate) const CRASH_TEST: &str = r#"
 protocol: linux
 nodes: [n0]
 config:
@@ -28,11 +28,11 @@ expect: { always: [assertions] }
 "#;
 
 const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
-const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
-const POLL: &str = "until [ -e never ]; do sleep 1; done";
+pub(crate) const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
+pub(crate) const POLL: &str = "until [ -e never ]; do sleep 1; done";
 const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
 
-fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
+pub(crate) fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
     let script = format!("config.env.RUN={}", serde_json::json!(script));
     let overrides: Vec<String> =
         overrides.iter().map(|it| it.to_string()).chain([script]).collect();
@@ -43,7 +43,7 @@ fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
 
 /// Asserts the verdict for a shell script, and that it mentions `text`.
 #[track_caller]
-fn expect(scenario: &str, script: &str, overrides: &[&str], verdict: &str, text: &str) {
+pub(crate) fn expect(scenario: &str, script: &str, overrides: &[&str], verdict: &str, text: &str) {
     let summary = sweep_source(&source(scenario, script, overrides));
     let summary = summary.unwrap_or_else(|errors| panic!("{errors}"));
     assert!(verdict != "passed" || summary.warnings().is_empty(), "{:?}", summary.warnings());
@@ -378,96 +378,6 @@ fn the_verdict_names_a_node_whose_check_never_ran() {
         assert_eq!(summary.warnings().len(), warnings);
         assert!(summary.warnings().iter().all(|it| it.contains("the `check` on n1 never ran")));
     }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_failed_shutdown_prevents_a_pass() {
-    let restart = [
-        "config.done=finished",
-        "config.progress=round",
-        "config.actions={ bounce: { restart: 100ms } }",
-        "script=[{ at: 1s, through: n0, do: bounce }]",
-        "run.for=9s",
-    ];
-    let pause = "faults=[{ pause: n0, at: 1100ms, until: 5s }]";
-    for (handler, setting, verdict, text) in [
-        ("exit 0", "faults=[]", "passed", ""),
-        ("exit 143", "faults=[]", "passed", ""),
-        ("exit 1", "faults=[]", "inconclusive", "exited with code 1 when an action"),
-        ("kill -SEGV $$", "expect.always=[assertions]", "inconclusive", "SIGSEGV"),
-        (POLL, "faults=[]", "inconclusive", "had not shut down"),
-        ("sleep 3; exit 0", "faults=[]", "inconclusive", "raise the action's `grace`"),
-        ("sleep 3; exit 0", "config.actions.bounce.grace=4s", "passed", ""),
-        ("sleep 9 & exit 0", "config.actions.bounce.grace=500ms", "passed", ""),
-        ("sleep 1; exit 0", pause, "passed", ""),
-        (POLL, pause, "inconclusive", "had not shut down"),
-    ] {
-        let script = format!(
-            "trap '{handler}' TERM; echo finished; while true; do sleep 0.3; echo round; done"
-        );
-        expect(PROGRAM, &script, &[&restart[..], &[setting]].concat(), verdict, text);
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_wrapper_does_not_hide_the_shutdown_of_its_program() {
-    let restart = [
-        "config.done=finished",
-        "config.progress=round",
-        "config.actions={ bounce: { restart: 100ms } }",
-        "script=[{ at: 1s, through: n0, do: bounce }]",
-        "run.for=5s",
-    ];
-    for wrapper in [
-        "program; true",
-        "program | cat",
-        "sleep 1000 | program | cat",
-        "program & trap 'kill $!; exit 0' TERM; wait",
-    ] {
-        for (handler, verdict, text) in [
-            // A second signal would end this shutdown early, and with an error.
-            ("trap exit\\ 1 TERM; sleep 0.5; exit 0", "passed", ""),
-            ("exit 1", "inconclusive", "exited with code 1"),
-            (POLL, "inconclusive", "had not shut down"),
-            ("sleep 0.5; echo wrong; exit 0", "failed", "assertions"),
-        ] {
-            let script = format!(
-                "program() (trap '{handler}' TERM; echo finished; while true; do sleep 0.3; echo round; done); {wrapper}"
-            );
-            expect(PROGRAM, &script, &restart, verdict, text);
-        }
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn the_children_of_a_program_must_succeed_soon_after_its_exit() {
-    for (children, verdict, text) in [
-        ("sleep 0.1 &", "passed", ""),
-        ("sleep 5 & wait;", "passed", ""),
-        ("(sleep 0.1; sh -c false; true) &", "passed", ""),
-        ("sleep 5 & kill $!;", "passed", ""),
-        ("(sleep 0.1; false) &", "inconclusive", "failed: it exited with code 1"),
-        ("(sleep 0.1; false) & sleep 0.5 &", "inconclusive", "before its children"),
-        ("sleep 5 &", "inconclusive", "sleep was still running"),
-        ("(sleep 0.1; echo wrong) &", "failed", "assertions"),
-    ] {
-        let (forbid, done) = ("config.forbid=[wrong]", "config.done=finished");
-        let check = format!("config.check=sh -c '{children} true'");
-        expect(CRASH_TEST, "echo 1", &[forbid, &check], verdict, text);
-        expect(
-            CRASH_TEST,
-            &format!("echo 1; {children} true"),
-            &[forbid, LATE_CRASH],
-            verdict,
-            text,
-        );
-        expect(PROGRAM, &format!("{children} echo finished"), &[done], verdict, text);
-    }
-    let late = "(sleep 1.5; echo finished) &";
-    expect(PROGRAM, late, &["config.done=finished"], "inconclusive", "was still running");
 }
 
 #[test]

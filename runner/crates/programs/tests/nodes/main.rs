@@ -11,6 +11,7 @@ mod messages;
 mod published;
 mod runtimes;
 mod servers;
+mod shutdowns;
 mod stalls;
 mod starts;
 mod stuck;

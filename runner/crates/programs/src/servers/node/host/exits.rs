@@ -75,7 +75,11 @@ impl Host {
             }
             None => {}
         }
-        let JobExit { job, end, leftover, .. } = exit;
+        let JobExit { job, status, end, leftover } = exit;
+        // The signal explains this exit, so a call that was declined earlier is not under suspicion.
+        let has_obeyed =
+            self.actions.stopping_server() == Some(job) && reports_stop_signal(&status);
+        let end = if has_obeyed { status } else { end };
         let (host, log) = (self.plan.host(), &self.server_log);
         match self.phase {
             _ if self.client == Some(job) => {
@@ -128,7 +132,7 @@ impl Host {
                     self.events.push(HostOutput::Exited(report));
                     self.note_failure(&end.to_string());
                 } else if let Termination::Exited(code @ 1..) = end
-                    && !STOP_SIGNALS.iter().any(|signal| i32::from(code) == 128 + signal)
+                    && !reports_stop_signal(&end)
                 {
                     let text =
                         format!("a server exited with code {code} when an action asked it to stop");
@@ -173,4 +177,9 @@ impl Host {
         }
         Ok(())
     }
+}
+
+/// Shells and the JVM exit with 128 plus the number of the signal that has stopped them.
+fn reports_stop_signal(end: &Termination) -> bool {
+    matches!(end, Termination::Exited(code) if STOP_SIGNALS.contains(&(i32::from(*code) - 128)))
 }
