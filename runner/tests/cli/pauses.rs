@@ -166,3 +166,23 @@ fn a_race_that_keeps_a_program_from_finishing_shrinks_to_one_pause_under_ptrace(
     let small = shrink(&sandbox(&scenario.replace("[assertions]", "[still_works]")));
     assert_eq!(small.matches("thread:").count(), 1, "{small}");
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn a_race_in_a_short_program_shrinks_to_one_pause_under_ptrace() {
+    let sandbox = &sandbox(&RACE.replace("ready: up", "done: done"));
+    sandbox.write("race.c", include_str!("early_unlock.c"));
+    sandbox.shell("cc -g -pthread race.c -o program").assert_code(0);
+    let small = shrink(sandbox);
+    assert_eq!(small.matches("thread:").count(), 1, "{small}");
+    let text =
+        sandbox.sim(&["explain", "small.yaml", "--no-shrink", "--budget=1s"]).assert_code(0).out;
+    assert_in_order(&text, &["pauses for", "increment at race.c:", "Meanwhile"]);
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn slashes_around_a_forbidden_pattern_are_reported_under_ptrace() {
+    let output = sandbox(&RACE.replace("[lost]", "[/lost/]")).sim(&["run", "a.yaml", "--seeds=1"]);
+    assert!(format!("{}{}", output.out, output.err).contains("`/lost/` only matches"));
+}

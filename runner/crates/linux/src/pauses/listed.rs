@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use sim_core::report::{Warning, warn};
 use sim_core::{Duration, Time};
-use sim_probe::{CodeSite, Pause};
+use sim_probe::{CodeSite, Observation, Pause};
 
 use crate::guest::Guest;
 use crate::termination::Termination;
@@ -117,6 +117,16 @@ impl Guest {
             }
         }
         length
+    }
+
+    /// Reports the pauses that could replace a yield of the current thread, which has just passed the trap at `address`.
+    pub(super) fn report_yield(&self, address: u64, length: u64) {
+        let Some(probe) = &self.probe else { return };
+        // The next instruction is only a site for pauses if this one is atomic.
+        let sites = [self.thread().registers.rip, address].into_iter();
+        for pause in sites.filter_map(|it| self.describe_pause(it, 0, length)) {
+            probe.report(Observation::Yielded(&pause));
+        }
     }
 
     fn describe_pause(&self, address: u64, skip: u32, length: u64) -> Option<Pause> {

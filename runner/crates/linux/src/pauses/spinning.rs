@@ -81,13 +81,17 @@ impl Guest {
             laps.filter(|it| pause_end.is_some() || *it <= patience(trap.kind, is_any_suspended));
 
         let memory = self.process.memory.clone();
-        let traps = &mut memory.borrow_mut().traps.pauses;
+        let mut memory = memory.borrow_mut();
+        let traps = &mut memory.traps.pauses;
         match (laps, traps.armed_at(address)) {
             (Some(0), _) => traps.count_visit(address),
             (Some(laps), Some(trap)) if laps.is_multiple_of(LAPS_PER_YIELD) => {
                 (trap.visits, trap.has_caught_spin) = (0, true);
                 let earliest = now + (laps * MICROSECOND).min(LONGEST_YIELD);
-                self.suspend(Suspension::Yield, earliest.max(pause_end.unwrap_or(0)) - now);
+                let length = earliest.max(pause_end.unwrap_or(0)) - now;
+                drop(memory);
+                self.report_yield(address, length);
+                self.suspend(Suspension::Yield, length);
                 return Ok(AfterTrap::Suspended);
             }
             (Some(_), _) => {}

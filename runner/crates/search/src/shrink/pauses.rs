@@ -30,6 +30,9 @@ const SEEDS_WITHOUT_PAUSES: SeedPolicy = SeedPolicy::Any { from: 0, others: 3 };
 const MAX_SUSPECTS: usize = 128;
 const SUSPECTS_PER_RUN: usize = 4;
 
+/// How many places are tried with a single pause at their first visit.
+const MAX_EARLY_SUSPECTS: usize = 24;
+
 /// How often the pause at a suspected place is repeated.
 const REPETITIONS: u32 = 16;
 
@@ -151,9 +154,9 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     }
     // A history is only checked at the end, which may be long after the race.
     batches.edit(&[&super::servers::ending_at_violation]);
-    let recorded = record(batches.search);
+    let Recorded { pauses: recorded, yields } = record(batches.search);
     let mut list = PauseSearch { batches, kept: Vec::new() };
-    if recorded.is_empty() || !list.accepts(recorded) {
+    if recorded.is_empty() || !list.accepts(recorded.clone()) {
         return;
     }
     list.batches.search.before.pauses = list.kept.len() as u64;
@@ -162,12 +165,13 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     if !list.accepts(Vec::from_iter(list.kept.last().cloned())) {
         list.repeat_suspects();
         list.drop_any();
+        list.try_early_pauses(&recorded, &yields);
     }
     list.use_fewest_traps();
 }
 
-/// Runs the current scenario, and returns its pauses in chronological order.
-fn record(search: &Shrinker<'_>) -> Vec<NodePause> {
+/// Runs the current scenario, and returns where its threads were suspended.
+fn record(search: &Shrinker<'_>) -> Recorded {
     let recorder = Arc::new(PauseRecorder::default());
     if let Some(scenario) = search.oracle.load(&search.best).filter(|_| !search.is_over()) {
         let inspection = Inspection { listener: Some(recorder.clone()), ..Inspection::default() };
@@ -176,15 +180,26 @@ fn record(search: &Shrinker<'_>) -> Vec<NodePause> {
     std::mem::take(&mut *recorder.0.lock().unwrap_or_else(PoisonError::into_inner))
 }
 
+/// Both lists are in chronological order.
 #[derive(Default)]
-struct PauseRecorder(Mutex<Vec<NodePause>>);
+struct Recorded {
+    pauses: Vec<NodePause>,
+    yields: Vec<NodePause>,
+}
+
+#[derive(Default)]
+struct PauseRecorder(Mutex<Recorded>);
 
 impl Listener for PauseRecorder {
     fn observe(&self, node: &str, observation: Observation<'_>) {
-        if let Observation::Paused(_, pause) = observation {
-            let pause = NodePause { node: node.into(), pause: pause.clone() };
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).push(pause);
-        }
+        let Recorded { pauses, yields } =
+            &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let (list, pause) = match observation {
+            Observation::Paused(_, pause) => (pauses, pause),
+            Observation::Yielded(pause) => (yields, pause),
+            _ => return,
+        };
+        list.push(NodePause { node: node.into(), pause: pause.clone() });
     }
 }
 
@@ -242,6 +257,27 @@ impl PauseSearch<'_, '_, '_> {
         if self.kept.len() > original.len() {
             self.batches.search.return_to(earlier);
             self.kept = original;
+        }
+    }
+
+    /// Looks for one long pause that causes the failure at the first visit of its place.
+    ///
+    /// Without its other pauses, a short program is over before any repetition is due. The race may also have happened at a
+    /// yield, because a thread that takes a lock in a loop looks as if it were spinning.
+    fn try_early_pauses(&mut self, original: &[NodePause], yields: &[NodePause]) {
+        let (kept, mut places) = (self.kept.clone(), BTreeSet::new());
+        let suspects =
+            yields.iter().chain(kept.iter().rev()).filter(|it| places.insert(it.place()));
+        for suspect in suspects.take(MAX_EARLY_SUSPECTS) {
+            if self.kept.len() <= 1 {
+                return;
+            }
+            let mut early = suspect.clone();
+            for NodePause { pause, .. } in original.iter().filter(|it| it.node == suspect.node) {
+                early.pause.after = early.pause.after.min(pause.after);
+                early.pause.length = early.pause.length.max(pause.length);
+            }
+            self.accepts(vec![early]);
         }
     }
 
