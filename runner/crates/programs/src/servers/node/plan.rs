@@ -376,8 +376,13 @@ impl<'a> LaunchPlanBuilder<'a> {
     }
 
     fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
+        let mut pattern = self.render(key, template)?;
+        // Within double quotes, YAML turns the word boundary `\b` into a backspace, which would never match.
+        if self.config.kernel.has(Rule::LineBuffering) {
+            pattern = pattern.replace('\x08', r"\b");
+        }
         // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
-        Regex::new(self.render(key, template)?.trim_end_matches('\n')).map_err(|error| {
+        Regex::new(pattern.trim_end_matches('\n')).map_err(|error| {
             let what = format!("`{template}` is not a regular expression: {error}");
             self.error(
                 key,
