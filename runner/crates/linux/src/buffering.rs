@@ -17,7 +17,7 @@ use crate::termination::SyscallResult;
 use crate::tracee::{Mapping, Registers};
 
 /// The upper half of `_flags` in glibc's `FILE`, and the offsets of `_IO_buf_base` and `_fileno`.
-const GLIBC_MAGIC: u32 = 0xfbad;
+pub(crate) const GLIBC_MAGIC: u32 = 0xfbad;
 const GLIBC_BUFFER: u64 = 0x38;
 const GLIBC_DESCRIPTOR: u64 = 0x70;
 

@@ -9,7 +9,7 @@
 //! | `experiment`, `interrupted` | interrupts the processes after a run, and examines what they write |
 //! | `search` | decides which texts in the memory of a process may be output |
 //! | `memory`, `keywords`, `texts` | reads that memory, and finds the texts that matter |
-//! | `buffers`, `python`, `jvm` | recognises buffers, and how full they are |
+//! | `buffers`, `stdio`, `python`, `jvm`, `v8` | recognises buffers, and how full they are |
 //! | `transfers`, `sources`, `runtime` | explains a text as input, as earlier output, or as a part of the program or its runtime |
 
 mod buffers;
@@ -22,8 +22,10 @@ mod python;
 mod runtime;
 mod search;
 mod sources;
+mod stdio;
 mod texts;
 mod transfers;
+mod v8;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -178,6 +180,8 @@ impl Guest {
     pub(crate) fn search_before_end(&mut self, end: &Termination) {
         self.search_with(self.process.job, |guest, watch| match end {
             Termination::Exited(_) => guest.search_current(watch, Discovery::AtExit),
+            // This is the usual end of a program in front of `head`, which has seen all the output that it wants.
+            Termination::Killed(libc::SIGPIPE) => guest.search_current(watch, Discovery::AtKill),
             _ => guest.search_killed(watch, &guest.process),
         });
     }

@@ -147,8 +147,13 @@ impl Guest {
         descriptor: i32,
         buffers: impl Iterator<Item = Span<'a>>,
     ) {
+        let thread = self.current;
         if let Some(process) = self.current_interrupted() {
-            process.add_write(descriptor, buffers.map(|it| (it.start, it.bytes.into())).collect());
+            process.add_write(
+                thread,
+                descriptor,
+                buffers.map(|it| (it.start, it.bytes.into())).collect(),
+            );
         }
     }
 

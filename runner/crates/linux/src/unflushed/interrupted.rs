@@ -13,6 +13,7 @@ use super::texts::Span;
 use super::{BufferWatch, Discovery, Finding, UnflushedText};
 use crate::guest::JobId;
 use crate::process::Process;
+use crate::thread::Tid;
 
 /// How much output of one process is kept. It is far more than a buffer holds.
 const MAX_OUTPUT: usize = 16 << 20;
@@ -46,9 +47,11 @@ pub(super) enum Outcome {
 
 /// Output that a process has written during the experiment.
 struct Write {
+    thread: Tid,
     descriptor: i32,
     /// Whether the process may only be passing on what another has written during the experiment.
     follows_input: bool,
+    /// Whether every line counts; see [`Interrupted::is_reporting`].
     is_report: bool,
     /// The address and the contents of each buffer.
     buffers: Vec<(u64, Vec<u8>)>,
@@ -69,10 +72,11 @@ impl Interrupted {
         })
     }
 
-    pub(super) fn add_write(&mut self, descriptor: i32, buffers: Vec<(u64, Vec<u8>)>) {
+    pub(super) fn add_write(&mut self, thread: Tid, descriptor: i32, buffers: Vec<(u64, Vec<u8>)>) {
         self.written_bytes += buffers.iter().map(|(_, bytes)| bytes.len()).sum::<usize>();
         if self.written_bytes <= MAX_OUTPUT {
             self.writes.push(Write {
+                thread,
                 descriptor,
                 follows_input: self.has_new_input,
                 is_report: self.is_reporting && !self.has_new_input,
@@ -81,9 +85,9 @@ impl Interrupted {
         }
     }
 
-    /// The signal itself can cause a wanted line, such as Python's "Traceback". A line therefore only counts if the memory
+    /// The signal itself can cause a forbidden line, such as Python's "Traceback". A line therefore only counts if the memory
     /// already had it, or if it is in the first write to a stream, as the contents of a buffer would be. The latter does not
-    /// apply to standard error, where runtimes report the signal. A program that is the test is held to more; see
+    /// apply to standard error, where runtimes report the signal. A program that is the test has a stricter rule; see
     /// [`Self::reported_failure`].
     pub(super) fn find(&self, watch: &BufferWatch, fs: &FileSystem) -> Finding {
         let (mut streams, mut has_other_line) = (BTreeSet::from([STDERR_FILENO]), false);
@@ -123,10 +127,10 @@ impl Interrupted {
 
     /// A test may keep its failures in any form until it ends, so each line counts except the runtime's report of the signal.
     fn reported_failure(&self, watch: &BufferWatch) -> Option<String> {
-        let mut streams: BTreeMap<i32, Vec<u8>> = BTreeMap::new();
+        let mut streams: BTreeMap<(Tid, i32), Vec<u8>> = BTreeMap::new();
         for write in self.writes.iter().filter(|it| it.is_report) {
             streams
-                .entry(write.descriptor)
+                .entry((write.thread, write.descriptor))
                 .or_default()
                 .extend(write.buffers.iter().flat_map(|(_, bytes)| bytes));
         }

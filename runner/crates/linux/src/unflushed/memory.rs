@@ -15,6 +15,10 @@ use crate::tracee::{Mapping, Tracee};
 /// The upper shadow memory of AddressSanitizer, which has no text, and which an older host cannot search because of its size.
 const SANITIZER_SHADOW: Range<u64> = 0x0200_8fff_7000..0x1000_7fff_8000;
 
+/// Reads bytes from any address of a process. Its [contents](ProcessMemory::contents) are not enough, because they only have
+/// modified pages, and type objects and one-character strings may be in unmodified ones.
+pub(super) type Reader<'a> = &'a dyn Fn(u64, usize) -> Option<Vec<u8>>;
+
 /// The memory of a process that is not running.
 pub(super) struct ProcessMemory {
     tracee: Rc<Tracee>,

@@ -4,7 +4,8 @@
 //! their total length (see `Modules/_io/textio.c`). Other memory hardly ever has such a pair soon after the chunk size.
 
 use super::buffers::Buffer;
-use super::texts::{Span, bytes_at};
+use super::memory::Reader;
+use super::texts::{Span, word_at};
 
 /// The offsets of `ob_type` and of the length in an object, of `ob_item` in a list, and of `tp_name` in a type.
 const TYPE: u64 = 8;
@@ -22,10 +23,6 @@ const CHUNK_SIZE: u64 = 8_192;
 /// How many words from that field the pair is looked for.
 const WRAPPER_WORDS: usize = 20;
 
-/// Reads bytes from any address of the process. The regions are not enough, because they only contain modified pages, and
-/// type objects and one-character strings may be in unmodified ones.
-pub(super) type Reader<'a> = &'a dyn Fn(u64, usize) -> Option<Vec<u8>>;
-
 /// Returns the pending text of each wrapper. It has no address of its own, so it gets that of the wrapper.
 pub(super) fn buffers(regions: &[Span<'_>], read: Reader<'_>) -> Vec<Buffer<'static>> {
     let mut buffers = Vec::new();
@@ -37,12 +34,7 @@ pub(super) fn buffers(regions: &[Span<'_>], read: Reader<'_>) -> Vec<Buffer<'sta
                 && let Some(text) = pairs.find_map(|it| pending_text(regions, it, read))
             {
                 let address = region.start + 8 * index as u64;
-                buffers.push(Buffer {
-                    address,
-                    pending: text.len(),
-                    text: text.into(),
-                    is_stream: true,
-                });
+                buffers.push(Buffer::of_stream(address, text));
             }
         }
     }
@@ -54,7 +46,7 @@ fn pending_text(regions: &[Span<'_>], pair: &[[u8; 8]], read: Reader<'_>) -> Opt
     if !(1..=CHUNK_SIZE).contains(&total) {
         return None;
     }
-    let size = word(regions, object.checked_add(LENGTH)?)?;
+    let size = word_at(regions, object.checked_add(LENGTH)?)?;
     let items = (2..=total).contains(&size).then(|| items(regions, object, size)).flatten();
     let bytes = match items {
         Some(items) if has_type(object, "list", read) => {
@@ -68,9 +60,9 @@ fn pending_text(regions: &[Span<'_>], pair: &[[u8; 8]], read: Reader<'_>) -> Opt
 
 /// Returns the items of what may be a list.
 fn items(regions: &[Span<'_>], list: u64, count: u64) -> Option<Vec<u64>> {
-    let first = word(regions, list + ITEMS)?;
+    let first = word_at(regions, list + ITEMS)?;
     (0..count)
-        .map(|index| word(regions, first.checked_add(8 * index)?).filter(|it| *it != 0))
+        .map(|index| word_at(regions, first.checked_add(8 * index)?).filter(|it| *it != 0))
         .collect()
 }
 
@@ -94,8 +86,4 @@ fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {
 
 fn field(object: u64, offset: u64, read: Reader<'_>) -> Option<u64> {
     Some(u64::from_le_bytes(read(object.checked_add(offset)?, 8)?.try_into().ok()?))
-}
-
-fn word(regions: &[Span<'_>], address: u64) -> Option<u64> {
-    bytes_at(regions, address).first_chunk().copied().map(u64::from_le_bytes)
 }

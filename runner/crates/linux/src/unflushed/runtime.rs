@@ -1,4 +1,4 @@
-//! What is known about the runtime of a program. Each of these facts only removes false alarms, so none is needed for a finding.
+//! Identifies the runtime of a program, and the output that a runtime produces by itself.
 
 use crate::tracee::Mapping;
 
@@ -34,19 +34,19 @@ impl Runtime {
     }
 }
 
-/// Returns the lines of `output`, except for the traceback with which Python reports `SIGINT`, and those that are chained to it.
+/// Returns the lines of `output`, except for the tracebacks with which Python reports that it or its child got `SIGINT`, and
+/// those that are chained to them.
 pub(super) fn without_signal_reports(output: &str) -> Vec<&str> {
-    const LINKS: [&str; 3] =
-        ["During handling of the above", "The above exception", "Exception ignored"];
+    const TITLES: [&str; 2] = ["Exception ignored", "Exception in thread"];
+    const LINKS: [&str; 2] = ["During handling of the above", "The above exception"];
     let (mut kept, mut start, mut is_linked) = (Vec::new(), None, false);
     for line in output.lines().filter(|it| !it.is_empty()) {
-        if line.starts_with("Exception ignored")
-            || line.contains("Traceback (most recent call last)") && !is_linked
-        {
+        let is_title = TITLES.iter().any(|it| line.starts_with(it));
+        if is_title || line.contains("Traceback (most recent call last)") && !is_linked {
             start = Some(kept.len());
         }
-        is_linked = LINKS.iter().any(|it| line.starts_with(it));
-        if line.starts_with("KeyboardInterrupt") {
+        is_linked = is_title || LINKS.iter().any(|it| line.starts_with(it));
+        if line.starts_with("KeyboardInterrupt") || line.contains("died with <Signals.SIGINT") {
             kept.truncate(start.take().unwrap_or(kept.len()));
         } else {
             kept.push(line);

@@ -9,10 +9,11 @@ use std::io;
 
 use sim_os::FileSystem;
 
+use super::buffers::Buffer;
 use super::memory::ProcessMemory;
 use super::runtime::Runtime;
 use super::texts::Span;
-use super::{BufferWatch, buffers, jvm, python};
+use super::{BufferWatch, buffers, jvm, python, stdio, v8};
 use crate::guest::JobId;
 use crate::process::Process;
 
@@ -32,9 +33,9 @@ pub(super) enum Place {
     Stream,
     /// Below the fill level of any other buffer.
     Pending,
-    /// Elsewhere in something that looks like a buffer.
+    /// Elsewhere in something that looks like a buffer. Here and below, only a complete line counts.
     Buffer,
-    /// Anywhere else. Only a complete line counts.
+    /// Anywhere else.
     Other,
 }
 
@@ -71,7 +72,8 @@ impl Search<'_> {
         let sources = LazyCell::new(|| memory.origin.load(fs, &memory.arguments));
         for Candidate { address, line, place } in candidates {
             let is_source = match place {
-                Place::Stream | Place::Pending => {
+                Place::Stream => false,
+                Place::Pending => {
                     line.iter().any(|it| b"\"'".contains(it)) && sources.contain_code(&line)
                 }
                 // Unlike an interpreter, a compiled program rarely copies a constant unless it is printing it.
@@ -93,17 +95,7 @@ impl Search<'_> {
         let regions =
             Vec::from_iter(contents.iter().map(|(start, bytes)| Span { start: *start, bytes }));
         let texts = Vec::from_iter(regions.iter().flat_map(|it| it.texts_with(&watch.keywords)));
-        let mut buffers =
-            python::buffers(&regions, &|address, length| memory.read(address, length));
-        let native = buffers::find(&regions, &texts).into_iter();
-        if memory.runtime == Runtime::Jvm {
-            // HotSpot keeps a log of exceptions in buffers of its own, but without a final newline.
-            buffers.extend(native.filter(|it| it.text[..it.pending].ends_with(b"\n")));
-            buffers.extend(jvm::buffers(&regions, &watch.keywords));
-        } else {
-            buffers.extend(native);
-        }
-
+        let buffers = self.buffers(&regions, &texts);
         let mut candidates = Vec::new();
         let mut add = |line: Span<'_>, place: Place| {
             if watch.is_failure(job, &String::from_utf8_lossy(line.bytes)) {
@@ -113,17 +105,39 @@ impl Search<'_> {
         for buffer in &buffers {
             let pending = Span { start: buffer.address, bytes: &buffer.text[..buffer.pending] };
             let place = if buffer.is_stream { Place::Stream } else { Place::Pending };
-            pending.lines().for_each(|it| add(it, place));
+            pending.texts_with(&watch.keywords).flat_map(Span::lines).for_each(|it| add(it, place));
         }
         if depth == Depth::Everything {
-            let whole = buffers
-                .iter()
-                .filter(|it| it.is_stream || memory.runtime != Runtime::Interpreter)
-                .map(|it| Span { start: it.address, bytes: &it.text });
-            whole.flat_map(Span::lines).for_each(|it| add(it, Place::Buffer));
+            let whole = buffers.iter().map(|it| Span { start: it.address, bytes: &it.text });
+            whole
+                .flat_map(Span::lines)
+                .filter(|it| it.bytes.ends_with(b"\n"))
+                .for_each(|it| add(it, Place::Buffer));
             let others = texts.into_iter().filter(|_| !memory.runtime.has_known_buffers());
             others.flat_map(Span::possible_lines).for_each(|it| add(it, Place::Other));
         }
         Ok(candidates)
+    }
+
+    fn buffers<'a>(&self, regions: &[Span<'a>], texts: &[Span<'a>]) -> Vec<Buffer<'a>> {
+        let read = &|address, length| self.memory.read(address, length);
+        let mut buffers = buffers::find(regions, texts);
+        match self.memory.runtime {
+            Runtime::Jvm => {
+                // HotSpot keeps a log of exceptions in buffers of its own, but without a final newline.
+                buffers.retain(|it| it.text[..it.pending].ends_with(b"\n"));
+                buffers.extend(jvm::buffers(regions, &self.watch.keywords));
+            }
+            Runtime::Node => buffers.extend(v8::buffers(regions, read)),
+            // Any executable may have Python linked into it.
+            Runtime::Interpreter | Runtime::Unknown => {
+                buffers.extend(buffers::find_mixed(regions, texts));
+                buffers.extend(python::buffers(regions, read));
+            }
+        }
+        // The heap of an interpreter has so many texts and numbers that some would look like a buffer by chance.
+        buffers.retain(|it| it.is_stream || self.memory.runtime != Runtime::Interpreter);
+        buffers.extend(stdio::buffers(regions));
+        buffers
     }
 }

@@ -22,7 +22,7 @@ impl<'a> Span<'a> {
         self.start + self.bytes.len() as u64
     }
 
-    fn part(self, range: Range<usize>) -> Self {
+    pub(super) fn part(self, range: Range<usize>) -> Self {
         Self { start: self.start + range.start as u64, bytes: &self.bytes[range] }
     }
 
@@ -66,6 +66,10 @@ impl<'a> Span<'a> {
 pub(super) fn bytes_at<'a>(spans: &[Span<'a>], address: u64) -> &'a [u8] {
     let span = spans[..spans.partition_point(|it| it.start <= address)].last();
     span.and_then(|it| it.bytes.get((address - it.start) as usize..)).unwrap_or_default()
+}
+
+pub(super) fn word_at(spans: &[Span<'_>], address: u64) -> Option<u64> {
+    bytes_at(spans, address).first_chunk().copied().map(u64::from_le_bytes)
 }
 
 pub(super) const fn is_text(byte: u8) -> bool {

@@ -400,7 +400,7 @@ fn a_line_is_matched_as_its_own_stream_wrote_it() {
         "script=[{ at: 1s, through: n0, do: bounce }]",
     ];
     let script = "printf wrong; sleep 2; echo ' answers: 0'; echo finished";
-    expect(PROGRAM, script, &[anchored, restart].concat(), "passed", "");
+    expect(PROGRAM, script, &[anchored, restart].concat(), "inconclusive", "completed the line");
 }
 
 #[test]
@@ -440,7 +440,7 @@ fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
     for (first, forbid, verdict) in [
         (POLL, "wrong", "inconclusive"),
         ("printf wrong; sleep 2; echo", "wrong", "failed"),
-        ("printf wrong; sleep 2; echo ' answers: 0'", "^wrong$", "passed"),
+        ("printf wrong; sleep 2; echo ' answers: 0'", "^wrong$", "inconclusive"),
     ] {
         let script =
             format!("[ -e again ] || {{ touch again; sync; {first}; }}; sleep 5; echo finished");

@@ -92,7 +92,7 @@ fn a_compiled_program_does_not_keep_a_line() {
     }
     expect(&format!("{program} kills WORD & wait"), "", IN_MEMORY);
     expect(&format!("{program} kills WORD ''"), "", IN_MEMORY);
-    expect(&format!("SIZE=3000 {program} abandons WORD"), "", IN_MEMORY);
+    expect(&format!("SIZE=333 {program} abandons WORD"), "", IN_MEMORY);
     // Arguments and variables are not output.
     assert_eq!(sweep(&format!("wrong=1 {program} kills right . wrong"), "").0, "passed");
 }
@@ -218,8 +218,8 @@ fn a_server_with_clients_does_not_hide_a_line() {
     let script = |mode| format!("sleep 1; {}", once(&format!("{} {mode} WORD", *PROGRAM)));
     expect_with(&script("exits"), "", &[&overrides, CRASH].concat(), AT_KILL);
     expect_with(&script("abandons"), "", &overrides, IN_MEMORY);
-    // The child ends the experiment before its parent can flush. A buffer of this size is only found by a complete search.
-    let script = format!("{0} unsupported right & SIZE=777 exec {0} exits WORD ' 1\n'", *PROGRAM);
+    // The child ends the experiment before its parent can flush. A plain array is only found by a complete search.
+    let script = format!("{0} unsupported right & OWN_BUFFER=1 exec {0} exits WORD", *PROGRAM);
     expect_with(&script, "", &overrides, IN_MEMORY);
 }
 
@@ -286,5 +286,29 @@ fn the_texts_of_an_interpreter_are_not_output() {
     for script in ["/usr/bin/python3 $1", "perl -MPOSIX -le 'print q(round) while sleep 1'"] {
         let (verdict, text) = sweep_with(script, &code, &overrides);
         assert_eq!(verdict, "passed", "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn binary_data_does_not_hide_a_line() {
+    let code = format!(
+        "import os, sys, time\nsys.stdout.buffer.write(b'key \\0\\1\\nWORD \\0\\n')\n{ROUNDS}"
+    );
+    expect_with(&once("/usr/bin/python3 $1"), &code, CRASH, AT_KILL);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_line_that_is_cut_off_is_not_a_pass() {
+    // YAML reads these word boundaries as backspaces.
+    let pattern = r#"config.forbid=["\bwrong\b"]"#;
+    for fault in [&[], CRASH, KILL, RESTART] {
+        expect_with(
+            &once("printf WORD >&2"),
+            "",
+            &[fault, &[pattern]].concat(),
+            "before it had completed the line",
+        );
     }
 }

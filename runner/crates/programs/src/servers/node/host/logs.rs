@@ -72,8 +72,7 @@ impl Host {
         if self.plan.forbidden.is_empty() || !self.plan.machine.revision.has(Rule::LineBuffering) {
             return;
         }
-        let is_crash_test = self.plan.crash_test.is_some();
-        for line in self.guest.machine().incomplete_lines(is_crash_test, EXAMINED_BYTES) {
+        for line in self.incomplete_lines() {
             let is_forbidden = |pattern: &Regex| {
                 let mut continued = (0..128).map(|byte| format!("{line}{}", char::from(byte)));
                 LogLine::new(&line).matches(pattern)
@@ -83,6 +82,10 @@ impl Host {
                 self.fail_if_forbidden("program", &LogLine::new(&line));
             }
         }
+    }
+
+    pub(super) fn incomplete_lines(&mut self) -> Vec<String> {
+        self.guest.machine().incomplete_lines(self.plan.crash_test.is_some(), EXAMINED_BYTES)
     }
 
     /// Whether the server has died of the signal that was to stop it, possibly in the middle of a line.
@@ -95,6 +98,7 @@ impl Host {
     /// Logs the lines that a stopped server has not completed, without matching them as whole lines.
     pub(super) fn drop_incomplete_lines(&mut self) {
         if self.plan.machine.revision.has(Rule::LineBuffering) {
+            self.report_cut_off_line();
             for line in self.guest.machine().take_incomplete_server_lines() {
                 self.server_log.add(&line);
                 self.report_log("server", &line);

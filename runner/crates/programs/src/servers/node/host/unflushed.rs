@@ -1,7 +1,7 @@
 //! Tells the guest which failures to look for in the buffers of its programs, and reports what it finds.
 
 use std::io;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
 use regex_lite::Regex;
@@ -62,15 +62,37 @@ impl Host {
     /// `forbid` does not apply to the shutdown of the installation, so a line that is only flushed then would be lost.
     pub(super) fn search_before_exempt_shutdown(&mut self, server: JobId) {
         if !self.plan.forbidden.is_empty() && !self.is_exempt_from_forbid() {
+            self.report_cut_off_line();
             self.guest.search_buffers_of(server);
             self.guest.watch_log_of(server, false);
         }
     }
 
+    /// A line that is forbidden as it stands might have continued harmlessly, so it is neither a violation nor a pass.
+    pub(super) fn report_cut_off_line(&mut self) {
+        let Some(check) = self.buffer_check.upgrade().filter(|_| !self.is_exempt_from_forbid())
+        else {
+            return;
+        };
+        let failures = Failures(self.plan.clone());
+        check.search(|| {
+            let line = self.incomplete_lines().into_iter().find(|it| failures.is_forbidden(it))?;
+            Some(format!(
+                "a program on {} logged a failure, but was stopped before it had completed the line; end each line \
+                 with a newline: {}",
+                self.plan.host(),
+                clipped(&without_colours(&line))
+            ))
+        });
+    }
+
     /// This terminates the programs, so call it only after the run.
     pub(super) fn find_unflushed_line(&mut self) -> Option<String> {
+        self.report_cut_off_line();
         let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
         let finding = self.guest.find_unflushed_text(&Vec::from_iter(jobs.into_iter().flatten()));
+        // What the programs have written since is not part of the run.
+        self.buffer_check = Weak::new();
         self.describe_finding(finding)
     }
 
@@ -90,6 +112,11 @@ impl Host {
 /// A node executes no code when it crashes, so this is the last chance to see the buffers of its programs.
 impl Drop for Host {
     fn drop(&mut self) {
+        // The run cannot pass after a panic, and the guest may be in the middle of a change.
+        if std::thread::panicking() {
+            return;
+        }
+        self.report_cut_off_line();
         let Some(check) = self.buffer_check.upgrade() else { return };
         check.search(|| {
             let finding = self.guest.finish_watching_buffers();
