@@ -89,9 +89,11 @@ default_base() {
 base_commit=${BASE:-$(default_base)}
 
 # The files that changed since that commit, committed or not. If there is no such commit, every file counts as changed.
+# A step may ask from a scratch folder.
+checkout=$PWD
 changed_files() {
-    git diff --name-only --no-renames "${base_commit:-none}" -- 2>/dev/null || git ls-files
-    git ls-files --others --exclude-standard
+    git -C "$checkout" diff --name-only --no-renames "${base_commit:-none}" -- 2>/dev/null || git -C "$checkout" ls-files
+    git -C "$checkout" ls-files --others --exclude-standard
 }
 
 # Whether the path of a changed file matches a regular expression.
