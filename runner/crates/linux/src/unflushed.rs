@@ -81,7 +81,7 @@ pub enum Discovery {
     Written,
     /// It was in the memory of the process after the run.
     AfterRun,
-    /// It was in the memory of the process when a signal or a crash ended that.
+    /// It was in the memory of the process when a signal or a crash ended the process.
     AtKill,
     /// It was in a buffer when the process exited.
     AtExit,

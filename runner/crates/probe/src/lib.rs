@@ -4,7 +4,8 @@
 //! keeps the [`Probe`] that is current when it boots. That handover needs a thread-local, because the engine's `Context`
 //! has no room for a tool's data. Sweeps have no listener, and listening never changes a run.
 //!
-//! The [`assertions`], [`stalls`], [`work`] and [`unflushed`] output of programs bypass the engine too, but are collected in every run.
+//! The modules [`assertions`], [`stalls`], [`work`] and [`unflushed`] also bypass the engine, but collect their data even
+//! without a listener.
 //!
 //! This crate is an implementation detail of `sim-runner`.
 

@@ -1,4 +1,4 @@
-//! Recognises buffers in the memory of a process, whichever runtime has put them there.
+//! Recognises buffers in the memory of a process by the fields that describe them.
 //!
 //! The owner of a buffer keeps its address, its capacity and its fill level close together. It stores each of the last two
 //! either as a size or as the address of the end. The usual streams are also recognised by the order of these fields.
@@ -12,7 +12,7 @@ use super::texts::{Span, bytes_at, is_text};
 /// The sizes that buffers have. A greater number is more likely an address.
 const CAPACITIES: RangeInclusive<u64> = 512..=16 << 20;
 
-/// How many words from the address the other fields are looked for.
+/// The maximum distance in words between the address of a buffer and its other fields.
 const DISTANCE: usize = 8;
 
 /// The same for a capacity that is not a power of two, and so is less conspicuous.

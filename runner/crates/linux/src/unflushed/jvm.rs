@@ -10,7 +10,7 @@ use super::buffers::{Buffer, is_round_capacity};
 use super::keywords::Keywords;
 use super::texts::{Span, is_text};
 
-/// How many fields from the reference the fill level is looked for. In a `ByteBuffer`, five lie between them.
+/// The number of fields before the reference that are searched for the fill level. `ByteBuffer` needs the most.
 const DISTANCE: usize = 6;
 
 /// The text with which an array begins.

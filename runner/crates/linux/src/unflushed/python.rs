@@ -4,7 +4,7 @@
 //! their total length (see `Modules/_io/textio.c`). Other memory hardly ever has such a pair soon after the chunk size.
 
 use super::buffers::Buffer;
-use super::memory::Reader;
+use super::memory::{Reader, read_word};
 use super::texts::{Span, word_at};
 
 /// The offsets of `ob_type` and of the length in an object, of `ob_item` in a list, and of `tp_name` in a type.
@@ -20,7 +20,7 @@ const STRING_CONTENTS: u64 = 40;
 /// A wrapper passes its text on once it has this much. The value is in its field `chunk_size`.
 const CHUNK_SIZE: u64 = 8_192;
 
-/// How many words from that field the pair is looked for.
+/// The maximum distance in words from that field to `pending_bytes`.
 const WRAPPER_WORDS: usize = 20;
 
 /// Returns the pending text of each wrapper. It has no address of its own, so it gets that of the wrapper.
@@ -85,5 +85,5 @@ fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {
 }
 
 fn field(object: u64, offset: u64, read: Reader<'_>) -> Option<u64> {
-    Some(u64::from_le_bytes(read(object.checked_add(offset)?, 8)?.try_into().ok()?))
+    read_word(object.checked_add(offset)?, read)
 }

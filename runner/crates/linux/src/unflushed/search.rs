@@ -26,7 +26,7 @@ pub(super) enum Depth {
     Everything,
 }
 
-/// Where a text is, from the strongest evidence that it is output to the weakest.
+/// Where a line was found. The earlier variants are stronger evidence that it is unflushed output.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Place {
     /// Below the fill level of the buffer of a stream.
@@ -135,7 +135,7 @@ impl Search<'_> {
                 buffers.extend(python::buffers(regions, read));
             }
         }
-        // The heap of an interpreter has so many texts and numbers that some would look like a buffer by chance.
+        // The heap of an interpreter is full of strings and numbers, some of which look like a buffer by chance.
         buffers.retain(|it| it.is_stream || self.memory.runtime != Runtime::Interpreter);
         buffers.extend(stdio::buffers(regions));
         buffers

@@ -34,7 +34,7 @@ enum Transfer {
     PipedOutput,
     /// It was written to another pipe, or was read by a stage of a pipeline that may hold it back, such as `sort`.
     InPipeline,
-    /// It was read from another pipe, as by a program that examines the output of its child.
+    /// A program read it from a pipe other than its standard input, for example to capture the output of a child.
     Captured(ProgramId),
 }
 

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use super::buffers::Buffer;
-use super::memory::Reader;
+use super::memory::{Reader, read_word};
 use super::texts::{Span, word_at};
 
 /// The offsets of the length's word and of the contents from a reference, which is an address plus one.
@@ -44,8 +44,7 @@ pub(super) fn buffers(regions: &[Span<'_>], read: Reader<'_>) -> Vec<Buffer<'sta
 /// The strings of one character can be in read-only memory, which is not among the regions.
 fn length_of(string: u64, regions: &[Span<'_>], read: Reader<'_>) -> Option<u64> {
     let address = string.checked_add(LENGTH).filter(|it| it.is_multiple_of(8))?;
-    let from_process = || Some(u64::from_le_bytes(read(address, 8)?.try_into().ok()?));
-    Some(word_at(regions, address).or_else(from_process)? >> 32)
+    Some(word_at(regions, address).or_else(|| read_word(address, read))? >> 32)
 }
 
 fn join([first, second]: [u64; 2], regions: &[Span<'_>], read: Reader<'_>) -> Option<Vec<u8>> {

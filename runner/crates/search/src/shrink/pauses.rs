@@ -260,7 +260,7 @@ impl PauseSearch<'_, '_, '_> {
         }
     }
 
-    /// Looks for one long pause that causes the failure at the first visit of its place.
+    /// Tries to replace all pauses with a single long one, taken when a thread first reaches a suspected instruction.
     ///
     /// Without its other pauses, a short program is over before any repetition is due. The race may also have happened at a
     /// yield, because a thread that takes a lock in a loop looks as if it were spinning.

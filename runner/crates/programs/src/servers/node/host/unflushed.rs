@@ -53,15 +53,19 @@ impl Host {
         }
     }
 
+    fn forbids_lines(&self) -> bool {
+        !self.plan.forbidden.is_empty() && !self.is_exempt_from_forbid()
+    }
+
     /// Looks for forbidden lines in the buffers of a job from now on, unless `forbid` does not apply in this phase.
     pub(super) fn watch_log_of(&mut self, job: JobId) {
-        let is_watched = !self.plan.forbidden.is_empty() && !self.is_exempt_from_forbid();
+        let is_watched = self.forbids_lines();
         self.guest.watch_log_of(job, is_watched);
     }
 
     /// `forbid` does not apply to the shutdown of the installation, so a line that is only flushed then would be lost.
     pub(super) fn search_before_exempt_shutdown(&mut self, server: JobId) {
-        if !self.plan.forbidden.is_empty() && !self.is_exempt_from_forbid() {
+        if self.forbids_lines() {
             self.report_cut_off_line();
             self.guest.search_buffers_of(server);
             self.guest.watch_log_of(server, false);
@@ -140,7 +144,7 @@ fn describe(found: &UnflushedText) -> String {
         Discovery::InPipe => "had not read a failure from a pipe; let it pass on each line at once or, if this text is \
                               not output, narrow `forbid`"
             .into(),
-Discovery::HeldBack => "wrote a failure to a pipe whose reader had not passed it on; let the reader log each line at \
+        Discovery::HeldBack => "wrote a failure to a pipe whose reader had not passed it on; let the reader log each line at \
                                 once or, if this text is not output, narrow `forbid`".into(),
         Discovery::AtKill => in_memory("when a fault or a signal ended it"),
         Discovery::AtExit => in_memory("when it exited"),
