@@ -140,8 +140,6 @@ impl<'a> Owner<'a, '_> {
             (field(1) < field(-1) / 2, field(1), field(-1)),
             // Go's `bufio.Writer`.
             (field(1) == field(2), field(3), field(2)),
-            // CPython's `buffered`, in which `pos` equals `write_end`.
-            (field(1) == field(5), field(5), field(8)),
             // Perl's `PerlIOBuf`.
             (distance(1) == 0, distance(2), field(4)),
             // Ruby's `rb_io_buffer_t`, with fields of 32 bits.

@@ -312,3 +312,14 @@ fn a_line_that_is_cut_off_is_not_a_pass() {
         );
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and /usr/bin/python3"]
+fn a_buffer_of_python_may_have_any_size_and_contents() {
+    for (size, zeros) in [(777, 0), (1 << 25, 0), (4_096, 100)] {
+        let code = format!(
+            "import os, time\nlog = open(1, 'wb', {size})\nlog.write(bytes({zeros}) + b'\\nWORD\\n')\n{ROUNDS}"
+        );
+        expect_with(&once("/usr/bin/python3 $1"), &code, CRASH, AT_KILL);
+    }
+}
