@@ -116,6 +116,11 @@ impl BufferWatch {
             && (self.logging_jobs.contains(&job) || self.asserting_jobs.contains(&job))
     }
 
+    /// Whether the process is likely to have many texts that only resemble failures.
+    fn is_server(&self, process: &Process) -> bool {
+        self.has_clients && process.signals.handles_request_to_terminate()
+    }
+
     fn is_failure(&self, job: JobId, line: &str) -> bool {
         self.keywords.find(line.as_bytes()).is_some()
             && (self.logging_jobs.contains(&job) && self.matcher.is_forbidden(line)
@@ -165,6 +170,18 @@ impl Guest {
         self.take_finding()
     }
 
+    /// Whether a server has something like a failure in its memory. Outside a buffer, that is too little evidence for a finding.
+    #[must_use]
+    pub fn may_hold_failure(&self) -> bool {
+        let Some(watch) = &self.buffer_watch else { return false };
+        self.processes().filter(|it| watch.covers(it.job) && watch.is_server(it)).any(|server| {
+            !matches!(
+                self.search_process(watch, server, Depth::Everything, Discovery::AtKill),
+                Ok(None)
+            )
+        })
+    }
+
     fn take_finding(&mut self) -> Finding {
         self.buffer_watch.take().map_or(Ok(None), |watch| watch.finding)
     }
@@ -208,8 +225,7 @@ impl Guest {
     }
 
     fn search_killed(&self, watch: &BufferWatch, process: &Process) -> Finding {
-        let is_server = watch.has_clients && process.signals.handles_request_to_terminate();
-        let depth = if is_server { Depth::Pending } else { Depth::Everything };
+        let depth = if watch.is_server(process) { Depth::Pending } else { Depth::Everything };
         let found = self.search_process(watch, process, depth, Discovery::AtKill)?;
         Ok(found.or_else(|| self.search_pipes(watch, process)))
     }

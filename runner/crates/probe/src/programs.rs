@@ -1,5 +1,6 @@
 //! How far the programs that get no requests have got, so that the ending of a run can wait for them.
 
+mod interruptions;
 mod silences;
 
 use std::collections::BTreeMap;
@@ -7,6 +8,7 @@ use std::rc::{Rc, Weak};
 
 use sim_core::{Duration, NodeId, Time};
 
+pub use self::interruptions::Interruption;
 pub use self::silences::Silences;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
@@ -96,6 +98,9 @@ pub struct Program {
 pub struct Programs {
     by_node: BTreeMap<NodeId, Program>,
     machines: BTreeMap<NodeId, Weak<dyn RunningMachine>>,
+    interruptions: Vec<Interruption>,
+    /// Whether this is the part of a control run in which no action may stop a program. Only the runner changes this.
+    pub are_protected: bool,
     /// Whether the ending is waiting for the programs to finish. Only the runner changes this.
     pub are_awaited: bool,
 }
@@ -143,6 +148,11 @@ impl Programs {
     #[must_use]
     pub fn machine(&self, node: NodeId) -> Option<Rc<dyn RunningMachine>> {
         self.machines.get(&node)?.upgrade()
+    }
+
+    /// Iterates over the machines that are up.
+    pub(crate) fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
+        self.machines.values().filter_map(Weak::upgrade)
     }
 
     /// Returns the program of a node, if it has one that has taken a step.

@@ -4,7 +4,7 @@ use std::cell::{OnceCell, RefCell};
 use std::rc::{Rc, Weak};
 
 use crate::collector;
-use crate::programs::RunningMachine;
+use crate::programs::Programs;
 
 thread_local! {
     static CURRENT: RefCell<Option<Weak<BufferCheck>>> = const { RefCell::new(None) };
@@ -17,7 +17,6 @@ thread_local! {
 #[derive(Default, Debug)]
 pub struct BufferCheck {
     finding: OnceCell<String>,
-    machines: RefCell<Vec<Weak<dyn RunningMachine>>>,
 }
 
 impl BufferCheck {
@@ -37,13 +36,6 @@ impl BufferCheck {
         collector::collect(&CURRENT, run).0
     }
 
-    /// Records that a machine has booted.
-    pub fn add_machine(&self, machine: Weak<dyn RunningMachine>) {
-        let mut machines = self.machines.borrow_mut();
-        machines.retain(|it| it.strong_count() > 0);
-        machines.push(machine);
-    }
-
     /// Calls `search`, unless there already is a finding. `search` returns why the run cannot pass.
     pub fn search(&self, search: impl FnOnce() -> Option<String>) {
         if self.finding.get().is_none()
@@ -55,10 +47,14 @@ impl BufferCheck {
 
     /// Searches the machines that are still up, which ends their programs, and returns the first finding of the run.
     #[must_use]
-    pub fn finish(&self) -> Option<String> {
-        for machine in self.machines.take().iter().filter_map(Weak::upgrade) {
-            self.search(|| machine.find_unflushed_line());
-        }
+    pub fn finish(&self, programs: &Programs) -> Option<String> {
+        programs.machines().for_each(|machine| self.search(|| machine.find_unflushed_line()));
+        self.finding()
+    }
+
+    /// Returns the first finding so far.
+    #[must_use]
+    pub fn finding(&self) -> Option<String> {
         self.finding.get().cloned()
     }
 }

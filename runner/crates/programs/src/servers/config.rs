@@ -51,6 +51,8 @@ pub(crate) struct Config {
     pub(super) done: Option<String>,
     /// A regular expression for the log line with which a program that never finishes shows that it is still working.
     pub(super) progress: Option<String>,
+    /// Which interruptions of the node's programs get a control run. The default depends on whether they are the test.
+    pub(super) control_runs: Option<ControlRuns>,
     /// The path of a compose file, whose services become nodes.
     pub(super) compose: Option<String>,
     /// The service that this node runs.
@@ -236,6 +238,15 @@ impl ActionConfig {
 pub(super) enum StopSignal {
     Term,
     Int,
+}
+
+/// Which crashes, kills and restarts get a control run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum ControlRuns {
+    All,
+    /// Those at which a program was unusually silent, or had something like a failure in its memory.
+    Suspected,
 }
 
 /// The settings that an upgrade replaces.

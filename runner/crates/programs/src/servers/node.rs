@@ -26,7 +26,6 @@ use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SyncTicket};
-use sim_probe::unflushed::BufferCheck;
 use sim_probe::work;
 use sim_text::intern::intern;
 
@@ -190,9 +189,6 @@ impl Protocol for Server {
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
         let machine = Rc::downgrade(host);
-        if let Some(check) = BufferCheck::current() {
-            check.add_machine(machine.clone());
-        }
         work::access(|run| run.programs.add_machine(cx.me(), machine));
         if !host.borrow().is_starting_up {
             return self.step(cx, HostInput::Start);

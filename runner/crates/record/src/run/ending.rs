@@ -6,14 +6,14 @@
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
 //! - `final_check` lets health checks and test commands decide.
-//! - `completion` waits for the programs that get no requests, and `interruptions` looks for hangs that a crash has hidden.
+//! - `completion` waits for the programs that get no requests, and `interruptions` looks for what a crash has hidden.
 //! - `problem` describes what went wrong.
 
 mod cluster;
 mod completion;
 mod control;
 mod final_check;
-mod interruptions;
+pub(super) mod interruptions;
 mod prober;
 mod problem;
 mod read_back;

@@ -15,7 +15,7 @@ use sim_probe::work::Stage;
 
 use super::caveats;
 use super::checks::{CheckedRun, PropertyChecks};
-use super::ending::{EndingRule, RunResults};
+use super::ending::{EndingRule, RunResults, interruptions};
 use super::runnable::RunnableScenario;
 use super::statistics::Statistics;
 use crate::measures::coverage::CoverageRecorder;
@@ -208,7 +208,9 @@ impl<'a> SeedRunner<'a> {
         // The results are large, so they are not passed back through each layer of the session.
         let mut finished = None;
         let mut run_and_check = |simulation: &mut dyn Simulator| {
-            let place = watch::resume_until(simulation, is_enough);
+            let after_event =
+                self.runs.facts.runs_programs.then_some(interruptions::record_time as _);
+            let place = watch::resume_until(simulation, is_enough, after_event);
             if is_enough() {
                 return;
             }
@@ -244,6 +246,7 @@ impl<'a> SeedRunner<'a> {
         if let Some(schedule) = &self.schedule {
             report.taken = schedule.borrow().taken().to_vec();
         }
+        let is_ending_complete = findings.as_ref().is_some_and(|it| !it.was_stopped);
         if let Some((findings, rule)) = findings.zip(self.ending.as_deref()) {
             findings.report(self.runs, rule, &mut report);
         }
@@ -258,7 +261,10 @@ impl<'a> SeedRunner<'a> {
             super::assertions::add(&mut report, assertions, &work, self.runs);
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
-            super::unflushed::overrule(&mut report, buffers.as_deref());
+            super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
+            if let Some(rule) = self.ending.as_deref().filter(|_| is_ending_complete) {
+                interruptions::overrule(&mut report, &work.programs, self.runs, rule);
+            }
         } else {
             caveats::overrule(&mut report);
         }

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::report::{PropertyResult, ReasonKind};
+use sim_probe::programs::Programs;
 use sim_probe::unflushed::BufferCheck;
 
 use super::report::RunReport;
@@ -15,8 +16,8 @@ pub(super) fn new_check(runs: &RunnableScenario) -> Option<Rc<BufferCheck>> {
 }
 
 /// This ends the programs, so the run cannot continue afterwards.
-pub(super) fn overrule(report: &mut RunReport, check: Option<&BufferCheck>) {
-    if let Some(text) = check.filter(|_| report.has_passed()).and_then(BufferCheck::finish) {
+pub(super) fn overrule(report: &mut RunReport, check: Option<&BufferCheck>, programs: &Programs) {
+    if let Some(text) = check.filter(|_| report.has_passed()).and_then(|it| it.finish(programs)) {
         report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
     }
 }

@@ -160,18 +160,26 @@ fn with_seeded_hash_maps(_: u64, _: &mut dyn FnMut()) {
 
 /// Within a [`session`], runs a simulation to its current end. Returns the source location of a panic that stopped it.
 pub(crate) fn resume(simulation: &mut dyn Simulator) -> Option<String> {
-    resume_until(simulation, &|| false)
+    resume_until(simulation, &|| false, None)
 }
 
-/// Like [`resume`], but stops early once `is_enough` returns true.
+/// Like [`resume`], but stops early once `is_enough` returns true. `after_event` gets the time of each event.
 pub(crate) fn resume_until(
     simulation: &mut dyn Simulator,
     is_enough: &dyn Fn() -> bool,
+    after_event: Option<fn(Time)>,
 ) -> Option<String> {
     loop {
         let timed = PACE.get().map(|pace| (pace, Stopwatch::start()));
         let events = timed.map_or(MAX_BATCH, |(pace, _)| pace.events);
-        let (goes_on, place) = panics::quietly(|| simulation.run_some(events));
+        let (goes_on, place) = panics::quietly(|| match after_event {
+            None => simulation.run_some(events),
+            Some(after_event) => (0..events).all(|_| {
+                let goes_on = simulation.run_some(1);
+                after_event(simulation.now());
+                goes_on
+            }),
+        });
         PACE.set(timed.map(|(pace, clock)| pace.after(clock.elapsed())));
         if !goes_on || is_enough() {
             return place;

@@ -11,6 +11,7 @@ mod effects;
 mod exits;
 mod inspection;
 mod interface;
+mod interruptions;
 mod logs;
 mod progress;
 mod readiness;
@@ -25,9 +26,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::FileOperation;
-use sim_core::{Duration, NodeId, Time};
+use sim_core::{Duration, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
-use sim_os::net::Packet;
 use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
 use sim_probe::unflushed::BufferCheck;
@@ -137,6 +137,7 @@ pub(super) struct Host {
     handshake: Handshake,
     has_requests: bool,
     is_installing: bool,
+    is_killed: bool,
     /// Whether the machine is in the run's start-up, or is waiting for it.
     pub(super) is_starting_up: bool,
     pub(super) is_setup_complete: bool,
@@ -181,6 +182,7 @@ impl Host {
             has_requests: false,
             events: Vec::new(),
             is_installing: false,
+            is_killed: false,
             is_starting_up: false,
             is_setup_complete: false,
             head_start: Duration::ZERO,
@@ -356,12 +358,6 @@ impl Host {
     /// Whether the disk has refused a write or a sync since the machine started.
     fn has_disk_error(&mut self) -> bool {
         self.has_failed_sync || self.guest.machine().fs().has_refused_space()
-    }
-
-    /// Kills all programs, and returns the packets that close their connections.
-    pub(super) fn kill(&mut self) -> Vec<(NodeId, Packet)> {
-        self.guest.kill_all();
-        self.guest.take_packets()
     }
 
     pub(super) fn pause_only(&mut self, pauses: &[sim_probe::Pause]) {

@@ -142,7 +142,7 @@ impl ClusterInstallation {
         let buffers = Rc::default();
         let install = || BufferCheck::scope(Some(&buffers), install);
         let ((disks, assertions), inputs) = inputs::collect(|| assertions::collect(install));
-        Ok(InstalledDisks { disks: disks?, inputs, assertions, unflushed: buffers.finish() })
+        Ok(InstalledDisks { disks: disks?, inputs, assertions, unflushed: buffers.finding() })
     }
 }
 

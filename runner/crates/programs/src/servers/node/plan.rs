@@ -31,7 +31,7 @@ pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand, TestKind};
 use super::ConfigError;
 use super::templates::Templates;
 use crate::config::FsyncSemantics;
-use crate::servers::config::StopSignal;
+use crate::servers::config::{ControlRuns, StopSignal};
 use crate::servers::{Config, EXITED, READY, RealServerSubject};
 
 /// The variables that are available in every template.
@@ -91,6 +91,7 @@ pub(super) struct LaunchPlan {
     pub(super) warnings: Vec<String>,
     pub(super) done: Option<Regex>,
     pub(super) progress: Option<Regex>,
+    pub(super) control_runs: Option<ControlRuns>,
     pub(super) optional_assertions: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
     pub(super) ready: Option<Regex>,
@@ -219,6 +220,7 @@ impl LaunchPlan {
             warnings,
             done,
             progress,
+            control_runs: config.control_runs,
             optional_assertions,
             forbidden,
             ready,

@@ -14,7 +14,6 @@ use sim_probe::work;
 use sim_text::names::NodeNames;
 
 use super::cluster::ClusterState;
-use super::interruptions::Interruptions;
 use super::prober::{Prober, Stopped};
 use super::problem::Symptom;
 use super::{Ending, EndingRemark, EndingRule};
@@ -38,8 +37,8 @@ pub(super) struct Unfinished {
 pub(super) struct Awaited(BTreeMap<NodeId, u64>);
 
 impl Awaited {
-    pub(super) fn after_step(node: NodeId, step: u64) -> Self {
-        Self([(node, step)].into())
+    pub(super) fn after_steps(steps: impl Iterator<Item = (NodeId, u64)>) -> Self {
+        Self(steps.collect())
     }
 
     fn all_from_now() -> Self {
@@ -172,9 +171,8 @@ impl Ending<'_> {
             true => awaited.wait(&mut self.prober, limit)?,
             false => awaited.unfinished(),
         };
-        match unfinished {
-            Some(program) => self.record_unfinished(&program),
-            None => self.findings.interruptions = Interruptions::of_current_run(self.rule),
+        if let Some(program) = unfinished {
+            self.record_unfinished(&program);
         }
         Ok(())
     }

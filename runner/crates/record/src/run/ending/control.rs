@@ -69,8 +69,7 @@ pub(super) fn repeat<T>(
     plan.decider = scenario.schedule().map(|schedule| schedule as _);
     plan.world.end = end;
     scenario.hidden_session(plan, |simulation| {
-        let run = simulation.continuation().expect("the original run has had an ending");
-        sim_probe::work::collect(|| work(run)).0
+        work(simulation.continuation().expect("the original run has had an ending"))
     })
 }
 

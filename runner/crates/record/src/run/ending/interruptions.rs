@@ -1,141 +1,170 @@
-//! Finds out whether a program had hung before a crash or an action ended it. It may well finish after its restart.
+//! Finds out what a program would have shown if a crash, a kill or an action had not ended it.
+//!
+//! It may have hung, or may have known of a failure that it was going to report later. Neither need show after its restart. Each
+//! suspected interruption therefore gets a control run, which repeats the run until just before it, and has no further faults.
 
+use sim_core::Time;
+use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
 use sim_core::engine::{Continuation, EndingStep};
 use sim_core::fault::FaultKind;
-use sim_core::{NodeId, Time};
-use sim_probe::programs::Role;
-use sim_text::names::NodeNames;
+use sim_core::report::{PropertyResult, ReasonKind, Warning};
+use sim_probe::programs::{Interruption, Programs, Role};
+use sim_probe::unflushed::BufferCheck;
+use sim_probe::work::{self, Stage};
 
 use super::cluster::ClusterState;
-use super::completion::{Awaited, with_programs};
+use super::completion::{Awaited, Unfinished, with_programs};
 use super::prober::{Prober, Stopped};
 use super::{EndingRule, control};
+use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
-use crate::run::watch;
+use crate::run::{unflushed, watch};
 
-/// A program that had been silent for unusually long when it was ended.
-#[derive(Clone, Copy)]
-struct Interruption {
-    node: NodeId,
-    /// The number of the last step in which it ran.
-    last_step: u64,
+/// Each control run can take as long as its run, so a greater number deserves a warning.
+const MANY_CONTROL_RUNS: usize = 20;
+
+/// Call this after each event until the scheduled end.
+pub(in crate::run) fn record_time(now: Time) {
+    with_programs(|programs| programs.finish_event(now));
 }
 
-/// The interruptions of a run that need a control run.
-#[derive(Default)]
-pub(super) struct Interruptions(Vec<Interruption>);
-
-impl Interruptions {
-    /// Returns those of the run on this thread.
-    pub(super) fn of_current_run(rule: &EndingRule) -> Self {
-        Self(with_programs(|programs| {
-            let watched = programs
-                .iter()
-                .filter(|(node, it)| it.role != Role::Server && !rule.ignored.contains(node));
-            watched
-                .flat_map(|(node, it)| {
-                    it.silences
-                        .suspected_hangs()
-                        .map(move |last_step| Interruption { node, last_step })
-                })
-                .collect()
-        }))
+/// Makes a run inconclusive if one of its control runs does not pass. This must not be called during a run.
+pub(in crate::run) fn overrule(
+    report: &mut RunReport,
+    programs: &Programs,
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+) {
+    if !report.has_passed() || rule.may_be_stuck {
+        return;
     }
+    let mut suspected = Vec::from_iter(programs.suspected_interruptions().copied());
+    suspected.retain(|it| it.may_hide_failure || !rule.ignored.contains(&it.node));
+    let simultaneous = suspected.chunk_by(|first, second| first.time == second.time);
+    let runs = Vec::from_iter(simultaneous.map(|interruptions| ControlRun {
+        scenario,
+        rule,
+        interruptions,
+    }));
+    if runs.len() > MANY_CONTROL_RUNS {
+        let text = format!(
+            "a run needed more than {MANY_CONTROL_RUNS} control runs, which is slow; prefer more seeds to longer runs or, if \
+             the programs log each failure at once, set `config.progress` and `config.control_runs: suspected`"
+        );
+        report.warnings.push(Warning::new("control runs", text));
+    }
+    if let Some(Doubt { property, text }) = runs.iter().find_map(ControlRun::execute) {
+        report.set(property, PropertyResult::not_checked(ReasonKind::Undecided, text));
+        report.ending.has_failed = true;
+    }
+}
 
-    /// Repeats the run up to each interruption, and continues it without faults. Returns why the first of these control
-    /// runs does not pass.
-    pub(super) fn find_hang(
-        &self,
-        scenario: &RunnableScenario,
-        rule: &EndingRule,
-    ) -> Option<String> {
-        if self.0.is_empty() {
-            return None;
-        }
-        let times = control::repeat(scenario, rule, rule.end, |run| self.find_times(run));
-        self.0.iter().zip(times).find_map(|(interruption, time)| {
-            let Some(time) = time else {
-                return Some(format!(
-                    "the program on {} may have hung: it was interrupted too late for a control run; make the run longer",
-                    scenario.names().node(interruption.node)
-                ));
-            };
-            // The runs must not part any earlier, because a fault after the program's last step may have caused the hang.
-            let just_before = Time::from_nanos(time.as_nanos().saturating_sub(1));
-            control::repeat(scenario, rule, just_before, |run| {
-                watch::resume(run);
-                interruption.examine(run, rule, scenario.names())
+/// Why a control run does not pass.
+struct Doubt {
+    property: &'static str,
+    text: String,
+}
+
+/// A run without the interruptions of one instant.
+struct ControlRun<'a> {
+    scenario: &'a RunnableScenario,
+    rule: &'a EndingRule,
+    interruptions: &'a [Interruption],
+}
+
+impl ControlRun<'_> {
+    fn execute(&self) -> Option<Doubt> {
+        // The runs must not part any earlier, because a fault after the program's last step may have caused a hang.
+        let just_before = Time::from_nanos(self.time().as_nanos().saturating_sub(1));
+        let may_hide_failure = self.interruptions.iter().any(|it| it.may_hide_failure);
+        let buffers = unflushed::new_check(self.scenario).filter(|_| may_hide_failure);
+        control::repeat(self.scenario, self.rule, just_before, |run| {
+            let (doubt, work) =
+                BufferCheck::scope(buffers.as_ref(), || work::collect(|| self.drive(run)));
+            doubt.or_else(|| {
+                let finding = buffers?.finish(&work.programs)?;
+                Some(Doubt {
+                    property: ASSERTIONS,
+                    text: format!("in {}, {finding}", self.describe()),
+                })
             })
         })
     }
 
-    /// Returns the time of each interruption, unless it comes after the scheduled end. The original run could not record
-    /// these times, because a node executes no code when it crashes.
-    fn find_times(&self, run: &mut dyn Continuation) -> Vec<Option<Time>> {
-        let mut times = vec![None; self.0.len()];
-        let mut is_running = true;
-        while is_running && times.contains(&None) {
-            is_running = watch::step(run).0;
-            watch::report_progress(run);
-            for (interruption, time) in self.0.iter().zip(&mut times) {
-                if time.is_none() && interruption.has_happened(run) {
-                    *time = Some(run.now());
-                }
-            }
-        }
-        times
-    }
-}
-
-impl Interruption {
-    fn has_happened(self, run: &dyn Continuation) -> bool {
-        let steps = with_programs(|it| it.get(self.node).map_or(0, |program| program.steps));
-        steps > self.last_step || steps == self.last_step && run.node(self.node).readiness.is_none()
+    /// An interruption in the ending comes from an action that was already waiting at the scheduled end.
+    fn time(&self) -> Time {
+        self.interruptions[0].time.unwrap_or(self.rule.end)
     }
 
-    fn examine(
-        self,
-        run: &mut dyn Continuation,
-        rule: &EndingRule,
-        names: &NodeNames,
-    ) -> Option<String> {
-        if run.violation().is_none() {
-            let mut prober = Prober::new(run, rule);
-            if let Ok(hang) = self.continue_without_faults(&mut prober, rule, names) {
-                return hang;
-            }
+    fn describe(&self) -> String {
+        format!("a control run without the faults and actions from {} on", self.time())
+    }
+
+    fn drive(&self, run: &mut dyn Continuation) -> Option<Doubt> {
+        watch::resume(run);
+        if run.violation().is_none()
+            && let Ok(hung) = self.continue_without_faults(&mut Prober::new(run, self.rule))
+        {
+            let text = hung?.describe(self.scenario.names(), "even if it is not interrupted");
+            return Some(Doubt { property: STILL_WORKS, text });
         }
         // Without a violation, the run has only reached the time after which the command has no use for it.
         let stop = run.violation()?;
-        Some(format!(
-            "a control run, in which the program on {} is not interrupted, stopped at {}: {}",
-            names.node(self.node),
-            stop.time,
-            stop.message
-        ))
+        Some(Doubt {
+            property: if stop.property == ASSERTIONS { ASSERTIONS } else { STILL_WORKS },
+            text: format!(
+                "{} stopped at {} (remove them to see this in the run itself): {}",
+                self.describe(),
+                stop.time,
+                stop.message
+            ),
+        })
     }
 
+    /// Returns an interrupted program that neither finishes nor makes progress.
     fn continue_without_faults(
-        self,
+        &self,
         prober: &mut Prober<'_>,
-        rule: &EndingRule,
-        names: &NodeNames,
-    ) -> Result<Option<String>, Stopped> {
+    ) -> Result<Option<Unfinished>, Stopped> {
+        let Self { rule, interruptions, .. } = *self;
+        self.end_faults(prober)?;
+        let rest = rule.end.max(prober.run.now()).since(prober.run.now());
+        prober.run_while(rest, |_| interruptions.iter().any(may_report_at_any_time))?;
+        let tests = interruptions.iter().filter(|it| {
+            let role = with_programs(|programs| Some(programs.get(it.node)?.role));
+            role != Some(Role::Server) && !rule.ignored.contains(&it.node)
+        });
+        // However late the program has started, it gets as long as in a run without faults.
+        let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
+        let unfinished =
+            Awaited::after_steps(tests.map(|it| (it.node, it.last_step))).wait(prober, limit)?;
+        let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
+        Ok(unfinished.filter(|it| !is_excused && it.role != Role::Server))
+    }
+
+    fn end_faults(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
+        work::access(|run| {
+            run.stage = Stage::Ending;
+            (run.programs.are_protected, run.programs.are_awaited) = (true, true);
+        });
         // An ending cancels all later faults, but the program may be waiting for a node that joins late.
         let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
         let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
         let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
         prober.begin()?;
         prober.take_steps(starts)?;
-        prober.end_all_faults(rule)?;
-        if let Some(delay) = rule.fallback_delay {
-            prober.set_delays(delay)?;
-        }
-        // However late the program has started, it gets as long as in a run without faults.
-        let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
-        let unfinished = Awaited::after_step(self.node, self.last_step).wait(prober, limit)?;
-        let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
-        let hung = unfinished.filter(|it| !is_excused && it.role != Role::Server);
-        Ok(hung.map(|it| it.describe(names, "even if it is not interrupted")))
+        prober.end_all_faults(self.rule)?;
+        self.rule.fallback_delay.map_or(Ok(()), |delay| prober.set_delays(delay))
     }
+}
+
+/// Whether the program must continue until the scheduled end. Others have reported their failures by a line that the control run
+/// waits for anyway, which is either their `done` line or the next line of a workload.
+fn may_report_at_any_time(interruption: &Interruption) -> bool {
+    interruption.may_hide_failure
+        && with_programs(|programs| {
+            programs.get(interruption.node).is_none_or(|it| {
+                it.state.is_running() && !matches!(it.role, Role::LogsDone | Role::Workload)
+            })
+        })
 }

@@ -13,7 +13,6 @@ use sim_text::names::NodeNames;
 use sim_text::paths::visible;
 use sim_text::words::{clipped, listed, many};
 
-use super::interruptions::Interruptions;
 use super::prober::{Miss, Route};
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, control};
@@ -71,12 +70,11 @@ pub(super) struct Stuck {
 #[derive(Default)]
 pub(in crate::run) struct Findings {
     pub(super) has_continued: bool,
-    pub(super) was_stopped: bool,
+    pub(in crate::run) was_stopped: bool,
     pub(super) stuck: Option<Stuck>,
     pub(super) loss: Option<Evidence>,
     /// The description of a program that has neither finished nor shown progress.
     pub(super) unfinished: Option<String>,
-    pub(super) interruptions: Interruptions,
     /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
@@ -118,7 +116,10 @@ impl Findings {
             }
             return;
         }
-        let unfinished = self.unfinished_program(scenario, rule);
+        let unfinished = self
+            .unfinished
+            .take()
+            .map(|text| PropertyResult::not_checked(ReasonKind::Undecided, text));
         let has_unfinished_program = unfinished.is_some();
         let results = [
             (builtin::DURABLE, self.durable(rule)),
@@ -131,17 +132,6 @@ impl Findings {
         report.ending.has_failed =
             self.loss.is_some() || self.stuck.is_some() || has_unfinished_program;
         report.ending.remarks = self.remarks;
-    }
-
-    /// Returns the result of `still_works` if a program may have hung.
-    fn unfinished_program(
-        &mut self,
-        scenario: &RunnableScenario,
-        rule: &EndingRule,
-    ) -> Option<PropertyResult> {
-        let find_hang = || self.interruptions.find_hang(scenario, rule);
-        let text = self.unfinished.take().or_else(find_hang)?;
-        Some(PropertyResult::not_checked(ReasonKind::Undecided, text))
     }
 
     fn durable(&self, rule: &EndingRule) -> Option<PropertyResult> {

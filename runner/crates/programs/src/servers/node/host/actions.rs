@@ -11,6 +11,7 @@ use sim_core::{Duration, RequestId, Time};
 use sim_linux::{JobId, Termination};
 
 use super::assertions::warn_unless_reached;
+use super::interruptions::are_programs_protected;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
 use crate::log::LogExcerpt;
 use crate::node::Request;
@@ -89,6 +90,9 @@ impl Host {
         let config = &action.config;
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),
+            (_, None) if are_programs_protected() => {
+                self.answer(&run, Err((UNAVAILABLE, "a control run has no restarts".into())));
+            }
             // As after a crash, a program that has finished starts again.
             (None, None) if self.has_finished_program() && run.may_stop_server => {
                 self.actions.has_stopped_server = true;
@@ -108,6 +112,7 @@ impl Host {
                 self.answer(&run, Err((UNAVAILABLE, text.into())));
             }
             (Some(server), None) => {
+                self.note_interruption();
                 self.actions.has_stopped_server = true;
                 self.ask_to_stop(server, config.signal.unwrap_or(plan.stop_signal));
                 self.phase = ServerPhase::Stopping;

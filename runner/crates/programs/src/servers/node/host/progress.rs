@@ -112,11 +112,7 @@ impl Host {
         let has_progressed = std::mem::take(&mut self.progress.is_progress_new);
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
-        // With a `done` line, only `progress` counts. A workload cannot have that key, so its further output counts instead.
-        let counts_progress = role != Role::LogsDone
-            || self.plan.progress.is_some()
-            || self.plan.crash_test.is_some() && state == State::Lingering;
-        let has_progressed = has_progressed && counts_progress;
+        let has_progressed = has_progressed && self.counts_progress(role, &state);
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state, has_progressed);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
@@ -127,13 +123,24 @@ impl Host {
         });
     }
 
+    fn counts_progress(&mut self, role: Role, state: &State) -> bool {
+        let has_pattern = self.plan.progress.is_some();
+        match (role, state) {
+            // A workload cannot have the key `progress`, so its further output counts instead.
+            (Role::LogsDone, State::Lingering) => has_pattern || self.plan.crash_test.is_some(),
+            // A control run must reach the `done` line of a program that may only report its failures then.
+            (Role::LogsDone, _) => has_pattern && !self.suspects_every_interruption(),
+            _ => true,
+        }
+    }
+
     fn record_silence(&mut self, program: &mut Program, has_progressed: bool) {
         let is_crash_test = self.plan.crash_test.is_some();
         let is_running =
             if is_crash_test { self.is_crash_test_running() } else { self.phase.job().is_some() };
         let (silences, now) = (&mut program.silences, self.now);
         if !std::mem::replace(&mut self.progress.is_published, true) {
-            silences.restart();
+            silences.discard();
             program.started = now - self.head_start;
         }
         if has_progressed {
@@ -144,17 +151,15 @@ impl Host {
                 let wakes = if self.pending_syncs > 0 { Some(now) } else { self.guest.deadline() };
                 // Without progress to compare with, even the shortest silence may be the start of a hang.
                 let has_usual_pause = program.role != Role::LogsDone || program.last_progress > 0;
-                silences.extend(now, program.steps, wakes.filter(|_| has_usual_pause));
+                silences.extend(now, wakes.filter(|_| has_usual_pause));
             }
-            // An action interrupts the program, as a crash does.
-            _ if self.is_stopped_by_action() && !is_crash_test => {}
             // How long one start takes to finish says nothing about another, which may find other files.
             _ => silences.discard(),
         }
     }
 
     /// Returns `None` if the machine has no program that must finish or show progress.
-    fn role(&mut self) -> Option<Role> {
+    pub(super) fn role(&mut self) -> Option<Role> {
         let plan = &self.plan;
         if plan.progress.is_some() && plan.done.is_none() {
             return Some(Role::LogsProgress);

@@ -93,11 +93,20 @@ impl Host {
     /// This terminates the programs, so call it only after the run.
     pub(super) fn find_unflushed_line(&mut self) -> Option<String> {
         self.report_cut_off_line();
-        let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
-        let finding = self.guest.find_unflushed_text(&Vec::from_iter(jobs.into_iter().flatten()));
+        let finding = self.guest.find_unflushed_text(&self.tested_jobs());
         // What the programs have written since is not part of the run.
         self.buffer_check = Weak::new();
         self.describe_finding(finding)
+    }
+
+    /// Searches the programs of a machine that is going down.
+    pub(super) fn search_lost_buffers(&mut self) {
+        self.report_cut_off_line();
+        let Some(check) = self.buffer_check.upgrade() else { return };
+        check.search(|| {
+            let finding = self.guest.finish_watching_buffers();
+            self.describe_finding(finding)
+        });
     }
 
     fn describe_finding(&self, finding: io::Result<Option<UnflushedText>>) -> Option<String> {
@@ -110,22 +119,6 @@ impl Host {
                  examined ({error}); let the program map less memory, or report its failures with an exit code"
             ),
         })
-    }
-}
-
-/// A node executes no code when it crashes, so this is the last chance to see the buffers of its programs.
-impl Drop for Host {
-    fn drop(&mut self) {
-        // The run cannot pass after a panic, and the guest may be in the middle of a change.
-        if std::thread::panicking() {
-            return;
-        }
-        self.report_cut_off_line();
-        let Some(check) = self.buffer_check.upgrade() else { return };
-        check.search(|| {
-            let finding = self.guest.finish_watching_buffers();
-            self.describe_finding(finding)
-        });
     }
 }
 

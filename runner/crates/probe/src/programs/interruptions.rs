@@ -1,0 +1,101 @@
+//! Records when a crash, a kill or an action ends the programs of a machine.
+
+use sim_core::{Duration, NodeId, Time};
+
+use super::{Programs, Role};
+
+/// The forced end of the programs of one machine.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug)]
+pub struct Interruption {
+    /// The node of the machine.
+    pub node: NodeId,
+    /// When it happened, unless that was after the scheduled end.
+    pub time: Option<Time>,
+    /// The number of the last step before it; see [`Program::steps`](super::Program::steps).
+    pub last_step: u64,
+    /// Whether a program may have known of a failure that it had not reported yet.
+    pub may_hide_failure: bool,
+    /// How long the pause in the program's progress would have lasted at least.
+    silence: Duration,
+}
+
+impl Programs {
+    /// Records that the current event interrupts the programs of a node.
+    pub fn interrupt(&mut self, node: NodeId, may_hide_failure: bool) {
+        let (last_step, silence) =
+            self.get(node).map(|it| (it.steps, it.silences.projected())).unwrap_or_default();
+        self.interruptions.push(Interruption {
+            node,
+            time: None,
+            last_step,
+            may_hide_failure,
+            silence,
+        });
+    }
+
+    /// Sets the time of the interruptions of the latest event. A machine cannot do that, because it only knows its own clock, and
+    /// executes no step when it crashes.
+    pub fn finish_event(&mut self, now: Time) {
+        for interruption in self.interruptions.iter_mut().rev().take_while(|it| it.time.is_none()) {
+            interruption.time = Some(now);
+        }
+    }
+
+    /// Returns the interruptions that may have hidden a failure or a hang, in order.
+    pub fn suspected_interruptions(&self) -> impl Iterator<Item = &Interruption> {
+        self.interruptions.iter().filter(|it| {
+            let test = self.get(it.node).filter(|program| program.role != Role::Server);
+            it.may_hide_failure || test.is_some_and(|test| test.silences.is_unusual(it.silence))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Silences, State};
+    use super::*;
+
+    fn at(seconds: u64) -> Time {
+        Time::ZERO + Duration::from_secs(seconds)
+    }
+
+    fn step(programs: &mut Programs) -> &mut Silences {
+        &mut programs.step(NodeId(0), Role::Driver, State::Unfinished, false).silences
+    }
+
+    fn crash(programs: &mut Programs, seconds: u64, may_hide_failure: bool) {
+        programs.interrupt(NodeId(0), may_hide_failure);
+        programs.finish_event(at(seconds));
+        step(programs).discard();
+    }
+
+    fn suspected(programs: &Programs) -> Vec<Time> {
+        programs.suspected_interruptions().map(|it| it.time.unwrap()).collect()
+    }
+
+    #[test]
+    fn every_unusual_silence_is_suspected() {
+        let programs = &mut Programs::default();
+        // The program polls from 0 s to 8 s, and is blocked from 10 s until a crash at 12 s.
+        step(programs).extend(at(0), Some(at(7)));
+        step(programs).extend(at(7), Some(at(8)));
+        crash(programs, 7, false);
+        step(programs).extend(at(10), None);
+        crash(programs, 12, false);
+        assert_eq!(suspected(programs), [at(7), at(12)]);
+        step(programs).extend(at(13), Some(at(22)));
+        step(programs).end(at(22));
+        assert_eq!(suspected(programs), [at(12)]);
+    }
+
+    #[test]
+    fn a_program_that_has_finished_can_only_hide_a_failure() {
+        let programs = &mut Programs::default();
+        step(programs).extend(at(5), None);
+        step(programs).discard();
+        crash(programs, 6, false);
+        crash(programs, 7, true);
+        assert_eq!(suspected(programs), [at(7)]);
+    }
+}
