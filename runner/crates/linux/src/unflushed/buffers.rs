@@ -7,10 +7,17 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use super::texts::{Span, bytes_at, is_text};
+use super::texts::{Span, bytes_at, is_text, word_at};
+use crate::abi::PAGE;
 
 /// The sizes that buffers have. A greater number is more likely an address.
 const CAPACITIES: RangeInclusive<u64> = 512..=16 << 20;
+
+/// A smaller allocation is more likely a string than a buffer.
+const SMALLEST_ALLOCATION: u64 = 64;
+
+/// The addresses at which a program can have code or data.
+const ADDRESSES: RangeInclusive<u64> = 1 << 16..=1 << 47;
 
 /// The maximum distance in words between the address of a buffer and its other fields.
 const DISTANCE: usize = 8;
@@ -116,12 +123,12 @@ impl<'a> Owner<'a, '_> {
         let ends_line =
             |size: u64| (1..=length).contains(&size) && self.text[size as usize - 1] == b'\n';
         let usual = self.near(DISTANCE).filter(|it| it.is_power_of_two());
-        let round = self.near(SHORT_DISTANCE).chain(usual).filter(|it| is_usual_capacity(*it));
-        if let Some(capacity) = round.max() {
+        let capacities = self.near(SHORT_DISTANCE).chain(usual).filter(|it| self.is_capacity(*it));
+        if let Some(capacity) = capacities.max() {
             let pending = self.near(DISTANCE).filter(|it| *it < capacity && ends_line(*it)).max();
             return Some(buffer(length.min(capacity), pending.unwrap_or(0), false));
         }
-        // Any string has a length, so with an odd capacity, this is too little evidence that the text is pending.
+        // Any string has a length, so with any other capacity, this is too little evidence that the text is pending.
         let room = self.near(SHORT_DISTANCE).filter(|it| CAPACITIES.contains(it)).max()?;
         let level = self.near(SHORT_DISTANCE).find(|it| *it < room && ends_line(*it))?;
         Some(buffer(level, 0, false))
@@ -134,24 +141,63 @@ impl<'a> Owner<'a, '_> {
             word.map_or(0, |it| u64::from_le_bytes(*it))
         };
         let distance = |offset: isize| field(offset).wrapping_sub(self.address);
-        // Each row has a condition, the fill level and the capacity.
+        let are_pointers = |offsets: [isize; 2]| {
+            offsets.map(field).iter().all(|it| ADDRESSES.contains(it) && it.is_multiple_of(8))
+        };
+        // Each row has a condition, the fill level and the capacity. A layout with few fields is only believed if its
+        // capacity is plausible.
         let layouts = [
             // Rust's `Vec`, which is at least half full if it has grown by itself.
-            (field(1) < field(-1) / 2, field(1), field(-1)),
-            // Go's `bufio.Writer`.
-            (field(1) == field(2), field(3), field(2)),
+            (field(1) < field(-1) / 2 && self.is_capacity(field(-1)), field(1), field(-1)),
+            // Go's `bufio.Writer`, which begins with a nil error and ends with its destination.
+            (
+                field(1) == field(2)
+                    && (self.is_capacity(field(2))
+                        || field(-2) | field(-1) == 0 && are_pointers([4, 5])),
+                field(3),
+                field(2),
+            ),
             // Perl's `PerlIOBuf`.
-            (distance(1) == 0, distance(2), field(4)),
+            (distance(1) == 0 && is_usual_capacity(field(4)), distance(2), field(4)),
             // Ruby's `rb_io_buffer_t`, with fields of 32 bits.
-            (field(1) as u32 == 0, field(1) >> 32, (field(2) as u32).into()),
-            // `std::streambuf`, whose area for reading is empty.
-            (field(-1) == 0 || distance(-1) == 0, distance(1), distance(2)),
-            // musl's `FILE`.
-            (field(-1) == 0, distance(-2), distance(-3)),
+            (
+                low_half(field(1)) == 0 && is_usual_capacity(low_half(field(2))),
+                field(1) >> 32,
+                low_half(field(2)),
+            ),
+            // `std::streambuf`, which has a vtable, an empty area for reading, one for writing, and a locale.
+            (
+                (field(-1) == 0 || distance(-1) == 0)
+                    && (is_usual_capacity(distance(2))
+                        || distance(1) < distance(2)
+                            && [field(-3), field(-2)] == [field(-1); 2]
+                            && are_pointers([-4, 3])),
+                distance(1),
+                distance(2),
+            ),
+            // musl's `FILE`, which repeats the address and the capacity in `buf` and `buf_size`.
+            (
+                field(-1) == 0 && distance(4) == 0 && field(5) == distance(-3),
+                distance(-2),
+                distance(-3),
+            ),
         ];
         layouts.into_iter().find_map(|(fits, level, capacity)| {
-            (fits && (1..=capacity).contains(&level) && is_usual_capacity(capacity))
+            (fits && (1..=capacity).contains(&level) && capacity <= u32::MAX.into())
                 .then_some(level)
+        })
+    }
+
+    fn is_capacity(&self, size: u64) -> bool {
+        is_usual_capacity(size) || size >= SMALLEST_ALLOCATION && self.is_allocation_of(size)
+    }
+
+    /// Whether the text begins a block for which glibc's `malloc` was asked for `size` bytes. The word before a block holds its
+    /// padded size and three flags, of which the second marks a block of whole pages.
+    fn is_allocation_of(&self, size: u64) -> bool {
+        word_at(self.regions, self.address.wrapping_sub(8)).is_some_and(|header| {
+            let padding = if header & 2 == 0 { 8..40 } else { 16..PAGE + 32 };
+            u32::try_from(header).is_ok() && padding.contains(&(header & !7).wrapping_sub(size))
         })
     }
 
@@ -162,13 +208,17 @@ impl<'a> Owner<'a, '_> {
         let others = words.map(|it| u64::from_le_bytes(*it)).filter(|it| *it != self.address);
         others.flat_map(|word| {
             // Many C programs keep two sizes of 32 bits in a word.
-            let halves = [word >> 32, word & u64::from(u32::MAX)];
+            let halves = [word >> 32, low_half(word)];
             let is_pair = halves[0] > 0
                 && halves.iter().all(|it| *it <= LARGEST_HALF)
                 && bytes_at(self.regions, word).is_empty();
             if is_pair { halves } else { [word, word.wrapping_sub(self.address)] }
         })
     }
+}
+
+const fn low_half(word: u64) -> u64 {
+    word & u32::MAX as u64
 }
 
 /// Whether a programmer or a runtime would choose this size for a buffer.
@@ -188,12 +238,12 @@ mod tests {
     use super::*;
 
     const START: u64 = 0x1555_5555_4000;
-    const TEXT: u64 = START + 24;
+    const TEXT: u64 = START + 128;
 
     /// Returns the text of each buffer, with a bar at its fill level.
-    fn buffers(words: [u64; 3], text: &[u8]) -> Vec<String> {
+    fn buffers<const N: usize>(words: [u64; N], text: &[u8]) -> Vec<String> {
         let bytes = [words.map(u64::to_le_bytes).as_flattened(), text].concat();
-        let region = Span { start: START, bytes: &bytes };
+        let region = Span { start: TEXT - 8 * N as u64, bytes: &bytes };
         let texts = Vec::from_iter(region.texts_with(&Keywords::of(&["one"])));
         let show = |it: Buffer<'_>| {
             let (pending, rest) = str::from_utf8(&it.text).unwrap().split_at(it.pending);
@@ -208,6 +258,23 @@ mod tests {
         assert_eq!(buffers([4_096, TEXT, 0], b"one\ntwo"), ["|one\ntwo"]);
         assert_eq!(buffers([TEXT, 777, 4], b"one\ntwo"), ["|one\n"]);
         assert_eq!(buffers([TEXT, 4, 4], b"one\n"), [""; 0]);
+    }
+
+    #[test]
+    fn a_known_stream_may_have_any_capacity() {
+        for size in [100, 777, 1 << 25] {
+            let (level, end) = (TEXT + 3, TEXT + size);
+            let go = [0, 0, TEXT, size, size, 3, START, START, 0];
+            let cpp = [START, TEXT, TEXT, TEXT, TEXT, level, end, START, 0];
+            let musl = [end, level, 0, TEXT, 0, START, START, TEXT, size];
+            let rust = [0, 0, 0, 0, 0, size, TEXT, 3, (size + 8).next_multiple_of(16) + 1];
+            for words in [go, cpp, musl, rust] {
+                assert_eq!(buffers(words, b"onend"), ["one|"], "{words:?}");
+            }
+            let snprintf = [0xfbad_8001, TEXT, TEXT, TEXT, TEXT, level, TEXT + 99, TEXT];
+            assert_eq!(buffers(snprintf, b"onend"), [""; 0]);
+            assert_eq!(buffers([size, TEXT, 3, 33], b"onend"), [""; 0]);
+        }
     }
 
     #[test]

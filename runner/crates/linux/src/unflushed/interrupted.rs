@@ -113,14 +113,9 @@ impl Interrupted {
             return Ok(Some(UnflushedText::new(&self.executable, &text, Discovery::Written)));
         }
         let is_output_clean = !has_other_line && self.written_bytes <= MAX_OUTPUT;
-        let has_shut_down = match self.outcome {
-            Outcome::Exited => true,
-            // A server may never finish its shutdown without its peers.
-            Outcome::Running => watch.has_clients,
-            Outcome::Killed => false,
-        };
-        let depth =
-            if is_output_clean && has_shut_down { Depth::Pending } else { Depth::Everything };
+        // A server may never finish its shutdown without its peers. A test may well exit on the signal without flushing.
+        let has_flushed = watch.has_clients && self.outcome != Outcome::Killed;
+        let depth = if is_output_clean && has_flushed { Depth::Pending } else { Depth::Everything };
         let text = Search { watch, job: self.job, memory: &self.memory, depth }.find(fs, None)?;
         Ok(text.map(|text| UnflushedText::new(&self.executable, &text, Discovery::AfterRun)))
     }

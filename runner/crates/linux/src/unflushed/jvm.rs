@@ -13,6 +13,9 @@ use super::texts::{Span, is_text};
 /// The number of fields before the reference that are searched for the fill level. `ByteBuffer` needs the most.
 const DISTANCE: usize = 6;
 
+/// A smaller value is a number, because the heap never begins that low.
+const LOWEST_REFERENCE: u32 = 1 << 16;
+
 /// The text with which an array begins.
 struct Array<'a> {
     text: Cow<'a, [u8]>,
@@ -20,7 +23,7 @@ struct Array<'a> {
     is_wide: bool,
     length: u32,
     pending: usize,
-    /// Whether an owner keeps the length just before the fill level, as `BufferedWriter` does.
+    /// Whether an owner has the layout of a stream.
     is_stream: bool,
 }
 
@@ -28,9 +31,11 @@ struct Array<'a> {
 pub(super) fn buffers<'a>(regions: &[Span<'a>], keywords: &Keywords) -> Vec<Buffer<'a>> {
     let mut arrays: BTreeMap<u64, Array<'_>> = BTreeMap::new();
     for region in regions {
-        for (index, field) in region.bytes.as_chunks().0.iter().enumerate() {
+        let (fields, _) = region.bytes.as_chunks();
+        for (index, field) in fields.iter().enumerate() {
             let (length, offset) = (u32::from_le_bytes(*field), 4 * (index + 1));
-            if is_round_capacity(length.into())
+            if length > 0
+                && (is_round_capacity(length.into()) || ends_with_header(&fields[..index]))
                 && let array = Array::decode(&region.bytes[offset..], length)
                 && keywords.find(&array.text).is_some()
             {
@@ -39,6 +44,8 @@ pub(super) fn buffers<'a>(regions: &[Span<'a>], keywords: &Keywords) -> Vec<Buff
         }
     }
     read_fill_levels(regions, &mut arrays);
+    // Any string has such an array.
+    arrays.retain(|_, it| it.is_stream || is_round_capacity(it.length.into()));
     let buffer = |(address, Array { text, pending, is_stream, .. })| Buffer {
         address,
         text,
@@ -56,19 +63,55 @@ fn read_fill_levels(regions: &[Span<'_>], arrays: &mut BTreeMap<u64, Array<'_>>)
         for (index, field) in fields.iter().enumerate() {
             let address = by_reference.get(&u32::from_le_bytes(*field));
             let Some(array) = address.and_then(|it| arrays.get_mut(it)) else { continue };
-            // HotSpot puts the numbers of a class before its references.
+            // HotSpot usually puts the numbers of a class before its references.
             let near = &fields[index.saturating_sub(DISTANCE)..index];
             // The position of a reader that has consumed its buffer equals the fill level.
             let levels = near.chunk_by(|a, b| a == b).filter(|same| same.len() == 1);
-            let levels = levels.filter_map(|it| array.bytes_below(u32::from_le_bytes(it[0])));
+            let levels = levels
+                .map(|it| u32::from_le_bytes(it[0]))
+                .filter(|it| !is_round_capacity((*it).into()));
+            let levels = levels.filter_map(|it| array.bytes_below(it));
             array.pending = levels.fold(array.pending, usize::max);
-            let after_length = near.windows(2).filter(|it| it[0] == array.length.to_le_bytes());
-            let mut levels =
-                after_length.filter_map(|it| array.bytes_below(u32::from_le_bytes(it[1])));
-            let is_writer = levels.any(|it| it > 0);
-            array.is_stream |= is_writer;
+            let levels = levels_of_streams(fields, index, array.length);
+            if let Some(pending @ 1..) = levels.filter_map(|it| array.bytes_below(it)).max() {
+                (array.pending, array.is_stream) = (array.pending.max(pending), true);
+            }
         }
     }
+}
+
+/// Returns the fill level of each kind of stream that the owner of the reference `fields[index]` may be. The offsets are those
+/// that `Unsafe.objectFieldOffset` reports in Java 17, 21 and 25.
+fn levels_of_streams(fields: &[[u8; 4]], index: usize, length: u32) -> impl Iterator<Item = u32> {
+    let field = move |offset: isize| {
+        let bytes = index.checked_add_signed(offset).and_then(|it| fields.get(it));
+        bytes.map_or(0, |it| u32::from_le_bytes(*it))
+    };
+    // `BufferedWriter` keeps the length just before the fill level. So can a reader, but its next field is then -1.
+    let writers = [-2, -3, 2]
+        .into_iter()
+        .filter(move |level| field(level - 1) == length && field(level + 1) != u32::MAX);
+    // `BufferedOutputStream` begins with a flag that it is closed, its destination and a lock.
+    let streams = [(-4, -1), (-6, -3), (-3, 1)].into_iter().filter(move |&(flag, _)| {
+        let follows_header = field(flag - 1) != 0 && !is_mark(field(flag - 1));
+        follows_header
+            && field(flag) == 0
+            && field(flag + 1).min(field(flag + 2)) >= LOWEST_REFERENCE
+    });
+    writers.chain(streams.map(|(_, level)| level)).map(field).filter(move |level| *level < length)
+}
+
+/// Whether the next field can be the first of an object, after a usual or a compact header.
+fn ends_with_header(fields: &[[u8; 4]]) -> bool {
+    fields
+        .len()
+        .checked_sub(2 + fields.len() % 2)
+        .is_some_and(|it| is_mark(u32::from_le_bytes(fields[it])))
+}
+
+/// Whether a header without a hash or a lock can begin with this field. The bits that are ignored hold the age of the object.
+const fn is_mark(field: u32) -> bool {
+    field & !0x7c == 1
 }
 
 /// Returns the low halves of the references to the array with these elements. The header has 16 bytes, or 12 if it is
@@ -101,13 +144,35 @@ impl<'a> Array<'a> {
             length = String::from_utf16_lossy(units.get(..length)?).len();
         }
         let is_end = length == self.text.len() || self.text.get(..length)?.ends_with(b"\n");
-        (is_end && !is_round_capacity(level.into())).then_some(length)
+        is_end.then_some(length)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_stream_may_have_any_capacity() {
+        const START: u32 = 0xf000_0000;
+        let (class, array, other) = (0x12_3400, START + 40, START + 800);
+        for (owner, count) in [
+            // `BufferedOutputStream` in Java 17, 21 and 25, and after a flush.
+            ([0, other, other, 4, array, 0, 0], 1),
+            ([0, other, other, 4, 777, other, array], 1),
+            ([0, other, other, array, 4, 777, 0], 1),
+            ([0, other, other, array, 0, 777, 0], 0),
+            // `BufferedWriter` and `BufferedReader` in Java 25, and `StringBuilder`.
+            ([0, other, other, array, 777, 4, 777], 1),
+            ([other, 0, other, array, 777, 4, u32::MAX], 0),
+            ([4, 0, array, 0, 0, 0, 0], 0),
+        ] {
+            let fields = [&[1, 0, class], &owner[..], &[1, 0, 7, 777]].concat();
+            let bytes = [bytemuck::cast_slice(&fields), &b"one\n\0"[..]].concat();
+            let region = Span { start: START.into(), bytes: &bytes };
+            assert_eq!(buffers(&[region], &Keywords::of(&["on"])).len(), count, "{owner:?}");
+        }
+    }
 
     #[test]
     fn only_a_writer_has_pending_text() {

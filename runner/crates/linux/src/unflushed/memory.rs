@@ -101,6 +101,11 @@ impl ProcessMemory {
     }
 
     fn changed_ranges(&self) -> io::Result<Vec<Range<u64>>> {
+        // AddressSanitizer protects the gap below its shadow.
+        let has_sanitizer = self
+            .mappings
+            .iter()
+            .any(|it| !it.is_readable && it.addresses.end == SANITIZER_SHADOW.start);
         let mut ranges = Vec::new();
         for mapping in &self.mappings {
             if !mapping.is_readable || !mapping.is_writable || mapping.is_shared {
@@ -108,7 +113,7 @@ impl ProcessMemory {
             }
             if !mapping.is_huge() {
                 ranges.extend(self.tracee.touched_pages(mapping)?);
-            } else if !SANITIZER_SHADOW.contains(&mapping.addresses.start) {
+            } else if !has_sanitizer || !SANITIZER_SHADOW.contains(&mapping.addresses.start) {
                 ranges.extend(self.tracee.used_pages(mapping)?);
             }
         }
