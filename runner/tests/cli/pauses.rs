@@ -179,10 +179,3 @@ fn a_race_in_a_short_program_shrinks_to_one_pause_under_ptrace() {
         sandbox.sim(&["explain", "small.yaml", "--no-shrink", "--budget=1s"]).assert_code(0).out;
     assert_in_order(&text, &["pauses for", "increment at race.c:", "Meanwhile"]);
 }
-
-#[test]
-#[ignore = "needs ptrace and cc"]
-fn slashes_around_a_forbidden_pattern_are_reported_under_ptrace() {
-    let output = sandbox(&RACE.replace("[lost]", "[/lost/]")).sim(&["run", "a.yaml", "--seeds=1"]);
-    assert!(format!("{}{}", output.out, output.err).contains("`/lost/` only matches"));
-}

@@ -215,7 +215,7 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
 #[ignore = "needs ptrace"]
 fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
     let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
-    expect(CRASH_TEST, script, &[], "inconclusive", "is not interrupted, stopped at");
+    expect(CRASH_TEST, script, &[], "inconclusive", "from 1000.000ms on stopped at");
 }
 
 #[test]
@@ -594,4 +594,21 @@ fn a_workload_that_hangs_in_a_run_without_a_crash_prevents_a_pass() {
 fn a_check_that_reads_an_empty_input_has_verified_nothing() {
     expect(CRASH_TEST, "echo 1 >file", &[], "inconclusive", "flush its standard output");
     expect(CRASH_TEST, "echo 1 >file; sync", &["config.check=grep -q 1 file"], "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn slashes_around_a_forbidden_pattern_hide_no_line() {
+    for (pattern, line, verdict) in [
+        ("/wrong/", "right", "passed"),
+        ("/wrong/", "wrong", "inconclusive"),
+        ("/^wrong$/i", "WRONG", "inconclusive"),
+        ("/wrong/", "/wrong/path", "failed"),
+        (r"\/wrong/", "wrong", "passed"),
+        (r"\/wrong/", "/wrong/path", "failed"),
+        ("/wrong/path", "wrong", "passed"),
+    ] {
+        let overrides = [&*format!("config.forbid=['{pattern}']"), "config.done=finished"];
+        expect(PROGRAM, &format!("echo {line}; echo finished"), &overrides, verdict, "");
+    }
 }

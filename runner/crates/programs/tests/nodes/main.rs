@@ -5,6 +5,7 @@ mod buffering;
 mod completion;
 mod durability;
 mod files;
+mod late_reports;
 mod limits;
 mod linux;
 mod messages;

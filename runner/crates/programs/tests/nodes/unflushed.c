@@ -29,7 +29,7 @@ int main(int count, char **arguments) {
     if (strcmp(arguments[1], "exits") == 0) signal(SIGINT, interrupt);
     if (strcmp(arguments[1], "abandons") == 0) signal(SIGINT, _exit);
     setvbuf(stdout, buffer, _IOFBF, getenv("SIZE") ? atoi(getenv("SIZE")) : sizeof storage);
-    if (getenv("OWN_BUFFER")) sprintf(own, "%s %d\n", arguments[2], count);
+    if (getenv("OWN_BUFFER")) strcat(strcpy(own, arguments[2]), " 7\n");
     else printf("%s%s", arguments[2], count > 3 ? arguments[3] : "\n");
     while (!is_interrupted) fputs("round\n", stderr), sleep(1);
     if (getenv("COMPLAINS")) fputs("wrong: interrupted\n", stderr);

@@ -93,6 +93,7 @@ fn a_compiled_program_does_not_keep_a_line() {
     expect(&format!("{program} kills WORD & wait"), "", IN_MEMORY);
     expect(&format!("{program} kills WORD ''"), "", IN_MEMORY);
     expect(&format!("SIZE=333 {program} abandons WORD"), "", IN_MEMORY);
+    expect(&format!("OWN_BUFFER=1 {program} abandons WORD"), "", IN_MEMORY);
     // Arguments and variables are not output.
     assert_eq!(sweep(&format!("wrong=1 {program} kills right . wrong"), "").0, "passed");
 }
@@ -218,6 +219,11 @@ fn a_server_with_clients_does_not_hide_a_line() {
     let script = |mode| format!("sleep 1; {}", once(&format!("{} {mode} WORD", *PROGRAM)));
     expect_with(&script("exits"), "", &[&overrides, CRASH].concat(), AT_KILL);
     expect_with(&script("abandons"), "", &overrides, IN_MEMORY);
+    // A plain array only raises the suspicion that leads to a control run.
+    let own_buffer = format!("export OWN_BUFFER=1; {}", script("exits"));
+    for fault in [CRASH, KILL] {
+        expect_with(&own_buffer, "", &[&overrides, fault].concat(), "in a control run");
+    }
     // The child ends the experiment before its parent can flush. A plain array is only found by a complete search.
     let script = format!("{0} unsupported right & OWN_BUFFER=1 exec {0} exits WORD", *PROGRAM);
     expect_with(&script, "", &overrides, IN_MEMORY);
@@ -267,6 +273,7 @@ fn a_test_does_not_keep_a_failure_until_it_ends() {
         "import atexit, os, sys, time\natexit.register(lambda: print('WORD', 1, file=sys.stderr))\n{ROUNDS}"
     );
     expect_with("/usr/bin/python3 $1", &code, &["run.seeds=1"], WRITTEN);
+    expect_with(&once("/usr/bin/python3 $1"), &code, CRASH, "in a control run");
 }
 
 #[test]

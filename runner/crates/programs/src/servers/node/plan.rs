@@ -3,6 +3,7 @@
 mod actions;
 mod cluster;
 mod container;
+mod patterns;
 mod programs;
 mod service;
 mod test_commands;
@@ -25,6 +26,7 @@ use self::actions::Action;
 pub(super) use self::actions::Work;
 use self::cluster::{ClusterFacts, ClusterLayout};
 pub(super) use self::container::open_image;
+use self::patterns::SlashedPattern;
 pub(super) use self::service::HealthCheck;
 use self::service::ServicePlan;
 pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand, TestKind};
@@ -32,7 +34,7 @@ use super::ConfigError;
 use super::templates::Templates;
 use crate::config::FsyncSemantics;
 use crate::servers::config::{ControlRuns, StopSignal};
-use crate::servers::{Config, EXITED, READY, RealServerSubject};
+use crate::servers::{Config, RealServerSubject};
 
 /// The variables that are available in every template.
 const VARIABLES: [&str; 4] = ["name", "index", "address", "nodes"];
@@ -94,6 +96,7 @@ pub(super) struct LaunchPlan {
     pub(super) control_runs: Option<ControlRuns>,
     pub(super) optional_assertions: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
+    pub(super) slashed_forbidden: Vec<SlashedPattern>,
     pub(super) ready: Option<Regex>,
     pub(super) roles: Vec<(&'static str, Regex)>,
     pub(super) points: Vec<(&'static str, Regex)>,
@@ -113,7 +116,7 @@ impl LaunchPlan {
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
         let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
         let points = planner.points()?;
-        let forbidden = config
+        let forbidden: Vec<Regex> = config
             .forbid
             .iter()
             .map(|it| planner.pattern("forbid", it))
@@ -222,6 +225,7 @@ impl LaunchPlan {
             progress,
             control_runs: config.control_runs,
             optional_assertions,
+            slashed_forbidden: forbidden.iter().filter_map(SlashedPattern::of).collect(),
             forbidden,
             ready,
             roles,
@@ -375,85 +379,6 @@ impl<'a> LaunchPlanBuilder<'a> {
             return Err(self.error(key, "this text contains a NUL character", "remove it"));
         }
         Ok(text)
-    }
-
-    fn pattern(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
-        let mut pattern = self.render(key, template)?;
-        // Within double quotes, YAML turns the word boundary `\b` into a backspace, which would never match.
-        if self.config.kernel.has(Rule::LineBuffering) {
-            pattern = pattern.replace('\x08', r"\b");
-        }
-        // Strip the trailing newline of a YAML block scalar, which would stop the pattern from matching any log line.
-        Regex::new(pattern.trim_end_matches('\n')).map_err(|error| {
-            let what = format!("`{template}` is not a regular expression: {error}");
-            self.error(
-                key,
-                what,
-                "put a backslash before a bracket or other symbol to match it literally",
-            )
-        })
-    }
-
-    /// Compiles the pattern of a line that a run needs in order to pass.
-    fn awaited_line(&self, key: &'static str, template: &str) -> Result<Regex, ConfigError> {
-        let pattern = self.pattern(key, template)?;
-        if pattern.is_match("") {
-            let what = format!("`{key}` matches an empty line, so it shows nothing");
-            return Err(self.error(key, what, "write a part of the line that the program logs"));
-        }
-        Ok(pattern)
-    }
-
-    fn progress(&self, has_server: bool) -> Result<Option<Regex>, ConfigError> {
-        let Some(pattern) = &self.config.progress else { return Ok(None) };
-        let refuse = |what, fix| Err(self.error("progress", what, fix));
-        if self.config.workload.is_some() {
-            refuse(
-                "`progress` does not apply to a crash test",
-                "remove it; each line that the `workload` prints counts as progress",
-            )
-        } else if !has_server {
-            refuse(
-                "`progress` only applies to a `command`",
-                "set it only for the nodes that have one",
-            )
-        } else {
-            self.awaited_line("progress", pattern).map(Some)
-        }
-    }
-
-    fn patterns(
-        &self,
-        key: &'static str,
-        written: &BTreeMap<String, String>,
-        names: &[&'static str],
-    ) -> Result<Vec<(&'static str, Regex)>, ConfigError> {
-        let compile = |(name, pattern): (&String, &String)| {
-            let known = names.iter().find(|known| *known == name).ok_or_else(|| {
-                self.error(
-                    key,
-                    format!("`{name}` cannot be set under `{key}`"),
-                    format!("use one of {}", names.join(", ")),
-                )
-            })?;
-            Ok((*known, self.pattern(key, pattern)?))
-        };
-        written.iter().map(compile).collect()
-    }
-
-    fn points(&self) -> Result<Vec<(&'static str, Regex)>, ConfigError> {
-        let points = &self.config.points;
-        if let Some(name) = [READY, EXITED].into_iter().find(|name| points.contains_key(*name)) {
-            return Err(self.error(
-                "points",
-                format!("`{name}` is a built-in coverage point"),
-                "choose another name",
-            ));
-        }
-        let patterns = points.iter().filter_map(|(name, pattern)| Some((name, pattern.as_ref()?)));
-        patterns
-            .map(|(name, pattern)| Ok((intern(name), self.pattern("points", pattern)?)))
-            .collect()
     }
 
     /// Renders the configured files. Returns the contents of the read-only files, keyed by path, and the calls that

@@ -57,16 +57,6 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         let what = format!("`path` lists {missing}, but there is no such directory");
         warn("path", what, format!("correct or remove it; the program that runs is {server}"));
     }
-    for pattern in &config.forbid {
-        if let Some(inner) = pattern.strip_prefix('/').and_then(|it| it.strip_suffix('/')) {
-            let what = format!("`{pattern}` only matches a line that contains both slashes");
-            warn(
-                "forbid",
-                what,
-                format!("write `{inner}` or, if you mean the slashes, `/{inner}[/]`"),
-            );
-        }
-    }
     for name in ["ANTITHESIS_OUTPUT_DIR", "ANTITHESIS_SDK_LOCAL_OUTPUT"] {
         if config.has_sdk() && config.env.contains_key(name) {
             let what =

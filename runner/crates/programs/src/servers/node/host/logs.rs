@@ -54,15 +54,31 @@ impl Host {
         } else {
             LogLine::matches
         };
-        if !self.is_exempt_from_forbid()
-            && let Some(pattern) = self.plan.forbidden.iter().find(|it| is_shown(line, it))
-        {
+        if self.is_exempt_from_forbid() {
+            return;
+        }
+        if let Some(pattern) = self.plan.forbidden.iter().find(|it| is_shown(line, it)) {
             let text = format!(
                 "the {program} on {} logged a forbidden line: {}",
                 self.plan.host(),
                 clipped(&line.plain)
             );
             self.fail(format!("forbidden line /{pattern}/"), text);
+        } else if let Some(pattern) =
+            self.plan.slashed_forbidden.iter().find(|it| line.shows(&it.inner))
+            && let Some(check) = self.buffer_check.upgrade()
+        {
+            // The line is neither a violation nor harmless until the user says what the slashes mean.
+            check.search(|| {
+                Some(format!(
+                    "the {program} on {} logged a line that only matches `{}` without its slashes; forbid `{}` or, if \
+                     you mean the slashes, `\\{1}`: {}",
+                    self.plan.host(),
+                    pattern.written,
+                    pattern.inner,
+                    clipped(&line.plain)
+                ))
+            });
         }
     }
 

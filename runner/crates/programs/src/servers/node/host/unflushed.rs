@@ -19,15 +19,21 @@ use crate::reports::SdkAssertion;
 /// The failures that a launch plan defines.
 struct Failures(Arc<LaunchPlan>);
 
+impl Failures {
+    fn forbidden(&self) -> impl Iterator<Item = &Regex> {
+        self.0.forbidden.iter().chain(self.0.slashed_forbidden.iter().map(|it| &it.inner))
+    }
+}
+
 impl FailureMatcher for Failures {
     fn patterns(&self) -> Vec<&str> {
         let assertion = self.0.has_sdk.then_some("assert_type");
-        self.0.forbidden.iter().map(Regex::as_str).chain(assertion).collect()
+        self.forbidden().map(Regex::as_str).chain(assertion).collect()
     }
 
     fn is_forbidden(&self, line: &str) -> bool {
         let line = LogLine::new(line.trim_end_matches(['\r', '\n']));
-        self.0.forbidden.iter().any(|pattern| line.shows(pattern))
+        self.forbidden().any(|pattern| line.shows(pattern))
     }
 
     /// Records need no newlines between them.
