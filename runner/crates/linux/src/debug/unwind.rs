@@ -156,7 +156,7 @@ impl<'a> Module<'a> {
         let mut found =
             debug_info.as_ref().and_then(|it| it.find_frames(address).skip_all_loads().ok());
         let frames = std::iter::from_fn(|| found.as_mut()?.next().ok()?).map(|found| {
-            let function = found.function.and_then(|it| Some(it.demangle().ok()?.into()));
+            let function = found.function.and_then(|it| Some(demangled(&it.raw_name().ok()?)));
             frame(function, found.location.and_then(|it| Some((it.file?.into(), it.line?))))
         });
         let frames: Vec<Frame> = frames.collect();
@@ -170,6 +170,23 @@ impl<'a> Module<'a> {
             it.kind() == SymbolKind::Text && address.wrapping_sub(it.address()) < it.size()
         });
         let name = aliases.filter_map(|it| it.name().ok()).min_by_key(|name| name.len())?;
-        Some(addr2line::demangle_auto(name.into(), None).into())
+        Some(demangled(name))
+    }
+}
+
+/// Mangled symbols begin with an underscore. The demangler for C++ would take a name such as `w` for the type `wchar_t`.
+fn demangled(name: &str) -> String {
+    if name.starts_with('_') {
+        addr2line::demangle_auto(name.into(), None).into()
+    } else {
+        name.into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_mangled_name_is_demangled() {
+        assert_eq!(["w", "_start", "_Z1wv"].map(super::demangled), ["w", "_start", "w()"]);
     }
 }
