@@ -105,6 +105,8 @@ pub(crate) struct BufferWatch {
     logging_jobs: BTreeSet<JobId>,
     /// The jobs that have opened an output file of the SDKs.
     asserting_jobs: BTreeSet<JobId>,
+    /// The jobs that are only searched for pending lines when they are killed.
+    pending_only_jobs: BTreeSet<JobId>,
     transfers: Transfers,
     /// The first finding is enough to prevent a pass, so it ends the searches.
     finding: Finding,
@@ -139,6 +141,7 @@ impl Guest {
             has_clients,
             logging_jobs: BTreeSet::new(),
             asserting_jobs: BTreeSet::new(),
+            pending_only_jobs: BTreeSet::new(),
             transfers: Transfers::default(),
             finding: Ok(None),
         });
@@ -151,6 +154,13 @@ impl Guest {
             watch.logging_jobs.insert(job);
         } else {
             watch.logging_jobs.remove(&job);
+        }
+    }
+
+    /// Limits the search of a job that is about to be killed, because the caller has better evidence of what it would have printed.
+    pub fn search_only_pending_lines_of(&mut self, job: JobId) {
+        if let Some(watch) = &mut self.buffer_watch {
+            watch.pending_only_jobs.insert(job);
         }
     }
 
@@ -225,7 +235,9 @@ impl Guest {
     }
 
     fn search_killed(&self, watch: &BufferWatch, process: &Process) -> Finding {
-        let depth = if watch.is_server(process) { Depth::Pending } else { Depth::Everything };
+        let is_selective =
+            watch.is_server(process) || watch.pending_only_jobs.contains(&process.job);
+        let depth = if is_selective { Depth::Pending } else { Depth::Everything };
         let found = self.search_process(watch, process, depth, Discovery::AtKill)?;
         Ok(found.or_else(|| self.search_pipes(watch, process)))
     }

@@ -83,7 +83,7 @@ pub struct Program {
     pub has_sent: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,
-    /// When it last started.
+    /// When it last started, or continued after a pause.
     pub started: Time,
     /// The number of steps that the machine has taken, across restarts.
     pub steps: u64,

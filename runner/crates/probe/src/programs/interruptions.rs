@@ -4,7 +4,7 @@ use sim_core::{Duration, NodeId, Time};
 
 use super::{Programs, Role};
 
-/// The forced end of the programs of one machine.
+/// The forced end of the programs of one machine, or an error of its disk after which they may give up.
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug)]
 pub struct Interruption {

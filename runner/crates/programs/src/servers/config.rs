@@ -51,7 +51,7 @@ pub(crate) struct Config {
     pub(super) done: Option<String>,
     /// A regular expression for the log line with which a program that never finishes shows that it is still working.
     pub(super) progress: Option<String>,
-    /// Which interruptions of the node's programs get a control run. The default depends on whether they are the test.
+    /// Which interruptions of the node's programs get a control run. The default depends on whether the scenario has clients.
     pub(super) control_runs: Option<ControlRuns>,
     /// The path of a compose file, whose services become nodes.
     pub(super) compose: Option<String>,
@@ -123,10 +123,11 @@ impl Config {
 
     /// Whether a line that stays in a program's buffer could change the verdict.
     pub(super) const fn needs_every_line(&self) -> bool {
-        self.workload.is_some()
-            || self.done.is_some()
-            || self.progress.is_some()
-            || !self.forbid.is_empty()
+        self.workload.is_some() || self.checks_log()
+    }
+
+    pub(super) const fn checks_log(&self) -> bool {
+        self.done.is_some() || self.progress.is_some() || !self.forbid.is_empty()
     }
 
     /// Returns how long an action, a crash test's check and the restart of a container can keep a correct node from being ready.

@@ -54,10 +54,8 @@ impl Extension<Config, Operation> for ServerExtension {
             || config.listens_to_sdks()
             || !config.tests.is_empty()
             || config.compose.is_some()
-            || config.done.is_some()
-            || config.progress.is_some()
-            || !config.operations.is_empty()
-            || !config.forbid.is_empty();
+            || config.checks_log()
+            || !config.operations.is_empty();
     }
 
     fn draw(&self, slot: &RequestSlot, declared: &Declarations, draw: &mut KeyedRng) -> Operation {

@@ -215,7 +215,7 @@ fn a_crash_does_not_hide_a_workload_that_had_hung() {
 #[ignore = "needs ptrace"]
 fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
     let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
-    expect(CRASH_TEST, script, &[], "inconclusive", "from 1000.000ms on stopped at");
+    expect(CRASH_TEST, script, &[], "inconclusive", "from 1000.000ms on, at 2");
 }
 
 #[test]
@@ -610,5 +610,63 @@ fn slashes_around_a_forbidden_pattern_hide_no_line() {
     ] {
         let overrides = [&*format!("config.forbid=['{pattern}']"), "config.done=finished"];
         expect(PROGRAM, &format!("echo {line}; echo finished"), &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_check_is_not_blamed_for_a_slow_disk_or_a_partition() {
+    let faults = |other| {
+        format!("faults=[{{ crash: n0, at: 1s, until: 2s }}, {{ {other}, at: 1s, until: 40s }}]")
+    };
+    let slow = faults("disk_slow: n0, fsync: 20s");
+    for (rest, verdict) in [("sleep 1", "passed"), (POLL, "failed")] {
+        let check = format!("config.check=sh -c 'for n in 1 2; do date >f; sync f; done; {rest}'");
+        expect(CRASH_TEST, "echo 1", &[&slow, &check, "run.for=90s"], verdict, "");
+    }
+    let partition = faults("partition: n0|n1");
+    for (rest, verdict) in [("true", "passed"), (POLL, "inconclusive")] {
+        let nodes = format!(
+            "nodes=[{{ name: n0, config: {{ workload: echo 1, check: \"bash -c 'true </dev/tcp/10.0.0.2/9; {rest}'\" }} }}, \
+             {{ name: n1, config: {{ command: sleep infinity }} }}]"
+        );
+        expect(CRASH_TEST, "", &["config={}", &nodes, &partition, "run.for=90s"], verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_grace_of_a_restart_begins_after_the_pause_of_an_action() {
+    let overrides = [
+        "config.done=finished",
+        "run.for=10s",
+        "config.actions={ bounce: { restart: 1s }, freeze: { pause: 5s } }",
+        "script=[{ at: 500ms, through: n0, do: freeze }, { at: 1s, through: n0, do: bounce }]",
+    ];
+    let work = "for n in $(seq 9); do sleep 0.9; done; echo finished";
+    expect(PROGRAM, &format!("trap 'exit 0' TERM; {work}"), &overrides, "passed", "");
+    expect(PROGRAM, &format!("trap '' TERM; {work}"), &overrides, "inconclusive", "killed it");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_ending_makes_up_for_a_pause() {
+    let fault = &["faults=[{ pause: n0, at: 500ms, until: 6s }]"][..];
+    let action = &[
+        "config.actions={ freeze: { pause: 5500ms } }",
+        "script=[{ at: 500ms, through: n0, do: freeze }]",
+    ];
+    for pause in [fault, action] {
+        for (word, verdict) in [("right", "passed"), ("wrong", "failed")] {
+            let script =
+                format!("while sleep 1; do echo round; [ $((n += 1)) != 5 ] || echo {word}; done");
+            expect(
+                PROGRAM,
+                &script,
+                &[pause, &["config.progress=round", "run.for=7s"]].concat(),
+                verdict,
+                "",
+            );
+        }
     }
 }

@@ -3,9 +3,9 @@
 mod assertions;
 mod buffering;
 mod completion;
+mod control_runs;
 mod durability;
 mod files;
-mod late_reports;
 mod limits;
 mod linux;
 mod messages;

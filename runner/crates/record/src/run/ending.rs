@@ -56,13 +56,9 @@ fn run(
     results: &mut dyn Results,
 ) -> Findings {
     let cluster = ClusterState::of(run, rule);
-    let survey = Survey::of(run, rule, results.needs_reads());
-    let mut findings = Findings::new(run, &survey);
     let missed = rule.lists_durable.then(|| StoredData::of(run).missed_after_crash(run)).flatten();
-    findings.has_missed_write = missed.is_some();
-    let prober = Prober::new(run, rule);
-    let mut ending =
-        Ending { scenario, rule, prober, results, survey, findings, trusts_data: true };
+    let mut ending = Ending::new(scenario, rule, run, results);
+    ending.findings.has_missed_write = missed.is_some();
     // With one node, no other can have had the write.
     if let Some((write, read)) = missed.filter(|_| ending.prober.run.world().nodes == 1) {
         ending.findings.loss = Some(ending.lost_write(write, read, false));
@@ -91,7 +87,19 @@ struct Ending<'a> {
     trusts_data: bool,
 }
 
-impl Ending<'_> {
+impl<'a> Ending<'a> {
+    fn new(
+        scenario: &'a RunnableScenario,
+        rule: &'a EndingRule,
+        run: &'a mut dyn Continuation,
+        results: &'a mut dyn Results,
+    ) -> Self {
+        let survey = Survey::of(run, rule, results.needs_reads());
+        let findings = Findings::new(run, &survey);
+        let prober = Prober::new(run, rule);
+        Self { scenario, rule, prober, results, survey, findings, trusts_data: true }
+    }
+
     fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
         let last_fault = self.prober.run.last_fault();
         let mut problem = self.attempt(cluster, self.rule.limit)?;

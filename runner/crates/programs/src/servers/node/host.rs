@@ -231,11 +231,16 @@ impl Host {
         wall: Time,
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
-        self.excuse_pause_of_check(now);
+        self.progress.was_paused = self.was_paused(now) || self.now < self.actions.paused_until;
+        self.excuse_delays_of_check(now);
         self.excuse_pause_of_shutdown(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
+        let had_disk_error = self.has_disk_error();
         let result = self.advance(now, input);
+        if !had_disk_error && self.has_disk_error() {
+            self.note_first_disk_error();
+        }
         let events = std::mem::take(&mut self.events);
         // A program often exits right after a failed assertion, which must not turn the violation into an error.
         let has_failed = events.iter().any(|event| matches!(event, HostOutput::AssertionFailed(_)));
@@ -271,6 +276,7 @@ impl Host {
         let packets = self.guest.take_packets();
         if !packets.is_empty() {
             self.supervisor().has_sent = true;
+            self.excuse_network_of_check();
         }
         self.events.extend(packets.into_iter().map(|(to, packet)| HostOutput::Send(to, packet)));
         self.guest.take_notices().iter().try_for_each(|notice| self.on_notice(notice))?;

@@ -21,24 +21,30 @@ use super::{Ending, EndingRemark, EndingRule};
 /// Sleeping costs nothing to simulate, so once the limit has passed, the wait continues for this many events. A program
 /// that polls uses all of them in every run, and each can start a process.
 const EXTRA_EVENTS: u64 = 100;
-/// How long programs are watched after their `done` lines, and after a restart.
+/// How long programs are watched after their `done` lines, and after a restart or a pause.
 const LINGERING: Duration = Duration::from_secs(10);
 /// How often the wait for further events checks whether any program can still wake up.
 const WAKE_UP_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A program that has neither finished nor shown progress.
 pub(super) struct Unfinished {
-    node: NodeId,
+    pub(super) node: NodeId,
     pub(super) role: Role,
-    state: State,
+    pub(super) state: State,
 }
 
 /// Identifies the programs to wait for, each with the number of the step after which its progress counts.
 pub(super) struct Awaited(BTreeMap<NodeId, u64>);
 
 impl Awaited {
-    pub(super) fn after_steps(steps: impl Iterator<Item = (NodeId, u64)>) -> Self {
-        Self(steps.collect())
+    /// Keeps the programs for which `step_of` returns the step after which their progress counts. It gets the current one.
+    pub(super) fn select(self, step_of: impl Fn(NodeId, u64) -> Option<u64>) -> Self {
+        Self(
+            self.0
+                .into_iter()
+                .filter_map(|(node, step)| Some((node, step_of(node, step)?)))
+                .collect(),
+        )
     }
 
     fn all_from_now() -> Self {
@@ -46,7 +52,7 @@ impl Awaited {
     }
 
     /// Leaves out the programs that have halted or left, or that the scenario ignores.
-    fn from_now(run: &dyn Continuation, rule: &EndingRule) -> Self {
+    pub(super) fn from_now(run: &dyn Continuation, rule: &EndingRule) -> Self {
         let mut awaited = Self::all_from_now();
         awaited.0.retain(|node, _| {
             let NodeView { status, readiness, .. } = run.node(*node);
@@ -166,6 +172,10 @@ impl Ending<'_> {
         }
         self.watch_restarted_programs()?;
         let awaited = Awaited::from_now(self.prober.run, self.rule);
+        if awaited.unfinished().is_some_and(|it| it.role == Role::LogsProgress) {
+            // A server may only log its progress when it gets a request.
+            self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
+        }
         let limit = if awaited.unfinished().is_some() { self.prober.patience() } else { LINGERING };
         let unfinished = match awaited.is_undecided() {
             true => awaited.wait(&mut self.prober, limit)?,
@@ -178,6 +188,7 @@ impl Ending<'_> {
     }
 
     /// A program may hang soon after its recovery, so its first sign of progress does not count if it has only just restarted.
+    /// Likewise, a pause may have left it hardly any time to run.
     fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         let last_start = || {
@@ -200,12 +211,20 @@ impl Ending<'_> {
     fn record_unfinished(&mut self, program: &Unfinished) {
         let (cluster, node) = (ClusterState::of(self.prober.run, self.rule), program.node);
         let names = self.scenario.names();
+        let lacks_progress =
+            program.role == Role::LogsProgress && program.state == State::Unfinished;
         if self.prober.run.node(node).is_clock_stopped {
             self.findings.unfinished = Some(format!(
                 "the program on {} cannot finish, because its clock is still stopped; give that fault an end",
                 names.node(node)
             ));
-        } else if program.role == Role::LogsProgress && program.state == State::Unfinished {
+        } else if lacks_progress && !self.scenario.scenario.ending.has_programs_without_requests {
+            self.findings.unfinished = Some(format!(
+                "the server on {} logged no line that matches `progress` in the ending, which only has a few requests; \
+                 match a line that needs no more, or remove that key",
+                names.node(node)
+            ));
+        } else if lacks_progress {
             let log = with_programs(|it| it.get(node).map(|program| program.log.clone()));
             let state = format!(
                 "has not logged and flushed a line that matches `progress` in the ending (if it only needs more time, \
@@ -253,8 +272,7 @@ impl Unfinished {
                  work"
             ),
             (_, role @ (Role::LogsDone | Role::LogsProgress)) => format!(
-                "the program on {node} may have hung: {when}, it logs no line that matches `{}`; remove the fault \
-                 that interrupts it to see why",
+                "the program on {node} may have hung: {when}, it logs no line that matches `{}`",
                 if role == Role::LogsDone { "done" } else { "progress" }
             ),
             _ => format!(

@@ -86,7 +86,7 @@ fn run<T>(
 }
 
 /// A control run checks no property.
-struct NoResults;
+pub(super) struct NoResults;
 
 impl Results for NoResults {
     fn check_again(&mut self, _: &mut dyn Continuation, _: Option<String>) -> bool {

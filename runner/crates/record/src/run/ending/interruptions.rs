@@ -3,19 +3,21 @@
 //! It may have hung, or may have known of a failure that it was going to report later. Neither need show after its restart. Each
 //! suspected interruption therefore gets a control run, which repeats the run until just before it, and has no further faults.
 
-use sim_core::Time;
 use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
 use sim_core::engine::{Continuation, EndingStep};
 use sim_core::fault::FaultKind;
 use sim_core::report::{PropertyResult, ReasonKind, Warning};
-use sim_probe::programs::{Interruption, Programs, Role};
+use sim_core::{Duration, NodeId, ProcessStatus, Time};
+use sim_probe::programs::{Interruption, Programs, Role, State};
 use sim_probe::unflushed::BufferCheck;
 use sim_probe::work::{self, Stage};
 
 use super::cluster::ClusterState;
-use super::completion::{Awaited, Unfinished, with_programs};
+use super::completion::{Awaited, with_programs};
+use super::control::{self, NoResults};
 use super::prober::{Prober, Stopped};
-use super::{EndingRule, control};
+use super::problem::Problem;
+use super::{Ending, EndingRule};
 use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
 use crate::run::{unflushed, watch};
@@ -42,6 +44,7 @@ pub(in crate::run) fn overrule(
     suspected.retain(|it| it.may_hide_failure || !rule.ignored.contains(&it.node));
     let simultaneous = suspected.chunk_by(|first, second| first.time == second.time);
     let runs = Vec::from_iter(simultaneous.map(|interruptions| ControlRun {
+        original: programs,
         scenario,
         rule,
         interruptions,
@@ -69,6 +72,8 @@ struct Doubt {
 struct ControlRun<'a> {
     scenario: &'a RunnableScenario,
     rule: &'a EndingRule,
+    /// The programs at the end of the original run.
+    original: &'a Programs,
     interruptions: &'a [Interruption],
 }
 
@@ -81,13 +86,7 @@ impl ControlRun<'_> {
         control::repeat(self.scenario, self.rule, just_before, |run| {
             let (doubt, work) =
                 BufferCheck::scope(buffers.as_ref(), || work::collect(|| self.drive(run)));
-            doubt.or_else(|| {
-                let finding = buffers?.finish(&work.programs)?;
-                Some(Doubt {
-                    property: ASSERTIONS,
-                    text: format!("in {}, {finding}", self.describe()),
-                })
-            })
+            doubt.or_else(|| Some(self.doubt(ASSERTIONS, &buffers?.finish(&work.programs)?)))
         })
     }
 
@@ -96,50 +95,95 @@ impl ControlRun<'_> {
         self.interruptions[0].time.unwrap_or(self.rule.end)
     }
 
-    fn describe(&self) -> String {
-        format!("a control run without the faults and actions from {} on", self.time())
+    fn doubt(&self, property: &'static str, problem: &str) -> Doubt {
+        let mut text = format!(
+            "in a control run without the faults and actions from {} on, {problem}\nremove those faults and actions to \
+             see this in the run itself",
+            self.time()
+        );
+        if property == STILL_WORKS {
+            text += "; if the program is meant to wait for them, let it log `config.progress` meanwhile, and set \
+                     `config.control_runs: suspected`";
+        }
+        Doubt { property, text }
     }
 
     fn drive(&self, run: &mut dyn Continuation) -> Option<Doubt> {
         watch::resume(run);
         if run.violation().is_none()
-            && let Ok(hung) = self.continue_without_faults(&mut Prober::new(run, self.rule))
+            && let Ok(hang) =
+                self.find_hang(&mut Ending::new(self.scenario, self.rule, run, &mut NoResults))
         {
-            let text = hung?.describe(self.scenario.names(), "even if it is not interrupted");
-            return Some(Doubt { property: STILL_WORKS, text });
+            return Some(self.doubt(STILL_WORKS, &hang?));
         }
         // Without a violation, the run has only reached the time after which the command has no use for it.
         let stop = run.violation()?;
-        Some(Doubt {
-            property: if stop.property == ASSERTIONS { ASSERTIONS } else { STILL_WORKS },
-            text: format!(
-                "{} stopped at {} (remove them to see this in the run itself): {}",
-                self.describe(),
-                stop.time,
-                stop.message
-            ),
-        })
+        let property = if stop.property == ASSERTIONS { ASSERTIONS } else { STILL_WORKS };
+        Some(self.doubt(property, &format!("at {}, {}", stop.time, stop.message)))
     }
 
-    /// Returns an interrupted program that neither finishes nor makes progress.
-    fn continue_without_faults(
-        &self,
-        prober: &mut Prober<'_>,
-    ) -> Result<Option<Unfinished>, Stopped> {
-        let Self { rule, interruptions, .. } = *self;
+    /// Continues the run, and describes a request that fails, or a program that neither finishes nor makes progress.
+    fn find_hang(&self, ending: &mut Ending<'_>) -> Result<Option<String>, Stopped> {
+        let (rule, prober) = (self.rule, &mut ending.prober);
         self.end_faults(prober)?;
         let rest = rule.end.max(prober.run.now()).since(prober.run.now());
-        prober.run_while(rest, |_| interruptions.iter().any(may_report_at_any_time))?;
-        let tests = interruptions.iter().filter(|it| {
-            let role = with_programs(|programs| Some(programs.get(it.node)?.role));
-            role != Some(Role::Server) && !rule.ignored.contains(&it.node)
-        });
-        // However late the program has started, it gets as long as in a run without faults.
+        prober.run_while(rest, |_| self.interruptions.iter().any(may_report_at_any_time))?;
+        // However late a program has started, it gets as long as in a run without faults.
         let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
-        let unfinished =
-            Awaited::after_steps(tests.map(|it| (it.node, it.last_step))).wait(prober, limit)?;
-        let is_excused = ClusterState::of(prober.run, rule).has_lost_node_to_damage();
-        Ok(unfinished.filter(|it| !is_excused && it.role != Role::Server))
+        let awaited = self.awaited(prober.run);
+        match self.find_failed_request(ending, limit)? {
+            None => self.find_unfinished(&awaited, &mut ending.prober, limit),
+            failure => Ok(failure),
+        }
+    }
+
+    fn find_failed_request(
+        &self,
+        ending: &mut Ending<'_>,
+        limit: Duration,
+    ) -> Result<Option<String>, Stopped> {
+        let cluster = ClusterState::of(ending.prober.run, self.rule);
+        if !self.rule.kinds.is_empty()
+            && let Some(Problem::Symptom(symptom)) = ending.attempt(&cluster, limit)?
+        {
+            ending.blame(symptom, &cluster);
+        }
+        Ok(ending.findings.stuck.as_ref().map(|it| it.evidence(self.scenario.names()).text))
+    }
+
+    fn find_unfinished(
+        &self,
+        awaited: &Awaited,
+        prober: &mut Prober<'_>,
+        limit: Duration,
+    ) -> Result<Option<String>, Stopped> {
+        let unfinished = awaited.wait(prober, limit)?;
+        let is_excused = ClusterState::of(prober.run, self.rule).has_lost_node_to_damage();
+        let names = self.scenario.names();
+        Ok(unfinished.filter(|it| !is_excused && it.role != Role::Server).map(|it| {
+            match &it.state {
+                State::Failed(how) => {
+                    format!("the program on {} failed: {how}", names.node(it.node))
+                }
+                _ => it.describe(names, "even if it is not interrupted"),
+            }
+        }))
+    }
+
+    /// Returns the interrupted tests. A server has nothing to show by itself, so all tests stand in for it.
+    fn awaited(&self, run: &dyn Continuation) -> Awaited {
+        let has_server = !self.interruptions.iter().all(|it| is_test(it.node));
+        let has_node_left =
+            (0..run.world().nodes).any(|it| run.node(NodeId(it)).status == ProcessStatus::Left);
+        Awaited::from_now(run, self.rule).select(|node, current_step| {
+            let Some(interruption) = self.interruptions.iter().find(|it| it.node == node) else {
+                return (has_server && is_test(node)).then_some(current_step);
+            };
+            // A client that is retired after its server cannot make progress in between.
+            let is_retired =
+                has_node_left && self.original.get(node)?.steps == interruption.last_step;
+            (is_test(node) && !is_retired).then_some(interruption.last_step)
+        })
     }
 
     fn end_faults(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
@@ -156,6 +200,10 @@ impl ControlRun<'_> {
         prober.end_all_faults(self.rule)?;
         self.rule.fallback_delay.map_or(Ok(()), |delay| prober.set_delays(delay))
     }
+}
+
+fn is_test(node: NodeId) -> bool {
+    with_programs(|programs| programs.get(node).is_some_and(|it| it.role != Role::Server))
 }
 
 /// Whether the program must continue until the scheduled end. Others have reported their failures by a line that the control run

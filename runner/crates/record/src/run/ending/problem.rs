@@ -228,7 +228,7 @@ impl Findings {
 }
 
 impl Stuck {
-    fn evidence(&self, names: &NodeNames) -> Evidence {
+    pub(super) fn evidence(&self, names: &NodeNames) -> Evidence {
         let mut request = None;
         let mut text = match &self.symptom {
             Symptom::NoNodeIsUp => "no node is up".to_owned(),

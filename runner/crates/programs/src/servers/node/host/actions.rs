@@ -40,6 +40,8 @@ pub(super) struct RunningActions {
     /// Set from the signal that stops the server until its next start.
     pub(super) has_stopped_server: bool,
     shutdown: Option<Shutdown>,
+    /// When the latest pause of the server ends.
+    pub(super) paused_until: Time,
     /// The script that keeps the server down, and when it is killed.
     blocking_script: Option<(JobId, Time)>,
     scripts: Vec<(JobId, ActionRun)>,
@@ -103,6 +105,7 @@ impl Host {
             (Some(server), Some(pause)) => {
                 let length = pause.draw(&mut run.draw);
                 self.guest.pause(server, now + length);
+                self.actions.paused_until = self.actions.paused_until.max(now + length);
                 self.on_action_log(format!("the server is paused for {length}"));
                 self.answer(&run, Ok(()));
             }
@@ -117,7 +120,14 @@ impl Host {
                 self.ask_to_stop(server, config.signal.unwrap_or(plan.stop_signal));
                 self.phase = ServerPhase::Stopping;
                 let grace = config.grace();
-                self.actions.shutdown = Some(Shutdown { server, grace, kill_at: now + grace, run });
+                // A program that is the test must shut down in time, which it cannot do during a pause.
+                let start = if self.is_command_the_test() {
+                    now.max(self.actions.paused_until)
+                } else {
+                    now
+                };
+                self.actions.shutdown =
+                    Some(Shutdown { server, grace, kill_at: start + grace, run });
             }
         }
         Ok(())
@@ -134,7 +144,7 @@ impl Host {
             && self.is_command_the_test()
             && let Some(shutdown) = &mut self.actions.shutdown
         {
-            shutdown.kill_at = now + shutdown.grace;
+            shutdown.kill_at = shutdown.kill_at.max(now + shutdown.grace);
         }
     }
 

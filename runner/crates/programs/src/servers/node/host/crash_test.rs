@@ -114,14 +114,27 @@ impl Host {
             .then(|| intern(&format!("{CHECKED}_on_{}", self.plan.host())))
     }
 
-    /// The check cannot run while a fault pauses its node, so its time then begins again.
-    pub(super) fn excuse_pause_of_check(&mut self, now: Time) {
-        if self.crash_test.deadline().is_some()
-            && self.plan.machine.revision.has(Rule::Completion)
-            && self.was_paused(now)
+    /// The time of the check begins again after a fault has paused its node. It stops during a sync, which a fault can slow down.
+    pub(super) fn excuse_delays_of_check(&mut self, now: Time) {
+        let Some(deadline) = self.crash_test.deadline() else { return };
+        let is_syncing = self.pending_syncs > 0;
+        if self.was_paused(now) || is_syncing && deadline <= now {
+            self.move_deadline_of_check(Some(now + CHECK_LIMIT));
+        } else if is_syncing {
+            self.move_deadline_of_check(Some(deadline + now.max(self.now).since(self.now)));
+        }
+    }
+
+    /// A check may wait for another node for as long as a fault lasts, so only the ending can tell whether it is stuck.
+    pub(super) fn excuse_network_of_check(&mut self) {
+        self.move_deadline_of_check(None);
+    }
+
+    fn move_deadline_of_check(&mut self, to: Option<Time>) {
+        if self.plan.machine.revision.has(Rule::Completion)
             && let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
         {
-            *deadline = Some(now + CHECK_LIMIT);
+            *deadline = to;
         }
     }
 

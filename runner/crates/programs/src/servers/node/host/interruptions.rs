@@ -25,9 +25,20 @@ impl Host {
         if self.is_installing || self.is_killed || work::access(|_| ()).is_none() {
             return;
         }
-        let may_hide_failure = !self.tested_jobs().is_empty()
-            && (self.suspects_every_interruption() || self.guest.may_hold_failure());
+        let (jobs, suspects_all) = (self.tested_jobs(), self.suspects_every_interruption());
+        let may_hide_failure = !jobs.is_empty() && (suspects_all || self.guest.may_hold_failure());
         work::access(|run| run.programs.interrupt(self.plan.node(), may_hide_failure));
+        // The control run reaches the end of such a program, so there is no need to guess what it would have printed.
+        if suspects_all && self.role() == Some(Role::LogsDone) {
+            jobs.into_iter().for_each(|job| self.guest.search_only_pending_lines_of(job));
+        }
+    }
+
+    /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
+    pub(super) fn note_first_disk_error(&self) {
+        if self.suspects_every_interruption() && !self.is_installing {
+            work::access(|run| run.programs.interrupt(self.plan.node(), true));
+        }
     }
 
     /// Returns the jobs of the server and of the crash test that are running.
@@ -36,19 +47,14 @@ impl Host {
         jobs.into_iter().flatten().collect()
     }
 
-    /// A program that is the test can keep a failure in any form, so no search of its memory can rule one out. Clients, SDKs and
-    /// the check of a crash test report theirs at once.
-    pub(super) fn suspects_every_interruption(&mut self) -> bool {
-        if let Some(setting) = self.plan.control_runs {
-            return setting == ControlRuns::All;
-        }
-        let is_test = match self.role() {
-            Some(Role::LogsDone) => true,
-            Some(Role::LogsProgress) => !self.plan.cluster.is_driven(),
-            Some(Role::Driver | Role::Workload) => !self.plan.forbidden.is_empty(),
-            _ => false,
-        };
-        is_test && self.plan.machine.revision.has(Rule::Completion)
+    /// A test can keep a failure in any form until it logs it, so no search of its memory can rule one out. Clients, SDKs and the
+    /// check of a crash test report theirs at once.
+    pub(super) fn suspects_every_interruption(&self) -> bool {
+        let (plan, cluster) = (&self.plan, &self.plan.cluster);
+        let by_default = cluster.checks_logs
+            && !(cluster.has_client || cluster.has_test_commands)
+            && plan.machine.revision.has(Rule::Completion);
+        plan.control_runs.map_or(by_default, |it| it == ControlRuns::All)
     }
 }
 

@@ -15,6 +15,8 @@ pub(super) struct Progress {
     /// Whether the workload has written to its standard output.
     pub(super) has_printed: bool,
     pub(super) has_logged: bool,
+    /// Whether a fault or an action had paused the program before the current step.
+    pub(super) was_paused: bool,
     has_had_port: bool,
     /// Whether the program has shown progress at all, and whether it has in the current step.
     has_progressed: bool,
@@ -123,7 +125,7 @@ impl Host {
         });
     }
 
-    fn counts_progress(&mut self, role: Role, state: &State) -> bool {
+    fn counts_progress(&self, role: Role, state: &State) -> bool {
         let has_pattern = self.plan.progress.is_some();
         match (role, state) {
             // A workload cannot have the key `progress`, so its further output counts instead.
@@ -139,8 +141,11 @@ impl Host {
         let is_running =
             if is_crash_test { self.is_crash_test_running() } else { self.phase.job().is_some() };
         let (silences, now) = (&mut program.silences, self.now);
-        if !std::mem::replace(&mut self.progress.is_published, true) {
+        let is_new = !std::mem::replace(&mut self.progress.is_published, true);
+        if is_new {
             silences.discard();
+        }
+        if is_new || self.progress.was_paused {
             program.started = now - self.head_start;
         }
         if has_progressed {

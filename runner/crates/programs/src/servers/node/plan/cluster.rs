@@ -16,6 +16,8 @@ use crate::servers::Config;
 pub(crate) struct ClusterFacts {
     pub(crate) has_client: bool,
     pub(crate) has_test_commands: bool,
+    /// Whether any node has `forbid`, `done` or `progress`.
+    pub(crate) checks_logs: bool,
     /// Whether the nodes come from a compose file.
     pub(crate) is_project: bool,
     /// Whether the start-up lasts until a program has reported `setup_complete`.
@@ -173,10 +175,10 @@ impl LaunchPlan {
     ) -> Result<Vec<Self>, ConfigError> {
         let layout = ClusterLayout::new(configs)?;
         let may_check = |it: &Config| {
-            let programs = [&it.client, &it.workload, &it.check, &it.done, &it.progress];
+            let programs = [&it.client, &it.workload, &it.check];
             programs.iter().any(|it| it.is_some())
                 || it.has_sdk()
-                || !it.forbid.is_empty()
+                || it.checks_log()
                 || !it.tests.is_empty()
         };
         if layout.project.is_none() && !configs.iter().any(may_check) {
@@ -191,6 +193,7 @@ impl LaunchPlan {
         let facts = ClusterFacts {
             has_client: configs.iter().any(|it| it.client.is_some()),
             has_test_commands: plans.iter().any(|plan| !plan.tests.is_empty()),
+            checks_logs: configs.iter().any(Config::checks_log),
             is_project: layout.project.is_some(),
             awaits_setup_complete: configs
                 .iter()
