@@ -170,12 +170,16 @@ fn a_race_that_keeps_a_program_from_finishing_shrinks_to_one_pause_under_ptrace(
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn a_race_in_a_short_program_shrinks_to_one_pause_under_ptrace() {
-    let sandbox = &sandbox(&RACE.replace("ready: up", "done: done"));
-    sandbox.write("race.c", include_str!("early_unlock.c"));
-    sandbox.shell("cc -g -pthread race.c -o program").assert_code(0);
-    let small = shrink(sandbox);
-    assert_eq!(small.matches("thread:").count(), 1, "{small}");
-    let text =
-        sandbox.sim(&["explain", "small.yaml", "--no-shrink", "--budget=1s"]).assert_code(0).out;
-    assert_in_order(&text, &["pauses for", "increment at race.c:", "Meanwhile"]);
+    for source in [include_str!("early_unlock.c"), include_str!("tight_loop.c")] {
+        let sandbox = &sandbox(&RACE.replace("ready: up", "done: done"));
+        sandbox.write("race.c", source);
+        sandbox.shell("cc -g -pthread race.c -o program").assert_code(0);
+        let small = shrink(sandbox);
+        assert_eq!(small.matches("thread:").count(), 1, "{small}");
+        let text = sandbox
+            .sim(&["explain", "small.yaml", "--no-shrink", "--budget=1s"])
+            .assert_code(0)
+            .out;
+        assert_in_order(&text, &["pauses for", "increment at race.c:", "Meanwhile"]);
+    }
 }

@@ -71,11 +71,12 @@ pub(crate) struct Pauses {
 
 impl Pauses {
     pub(crate) fn new(mode: PauseMode, salt: u64) -> Self {
+        let strategy = Strategy::draw(mode, salt);
         Self {
-            strategy: Strategy::draw(mode, salt),
+            strategy,
             decisions: PauseDecisions::default(),
             exempt_jobs: BTreeSet::new(),
-            budget: Budget::FULL,
+            budget: Budget::new(strategy.is_some_and(|it| it.searches_loops)),
             suspended: BTreeMap::new(),
             suspensions: 0,
             occasions: 0,
@@ -85,7 +86,9 @@ impl Pauses {
 
     /// Returns the strategy, unless traps have recently cost too much.
     fn affordable(&self) -> Option<Strategy> {
-        self.strategy.filter(|_| self.budget.allows_pause())
+        let mut strategy = self.strategy.filter(|_| self.budget.allows_pause())?;
+        strategy.searches_loops = self.budget.allows_loop_search();
+        Some(strategy)
     }
 
     /// Whether any thread has paused or yielded yet.
@@ -211,6 +214,10 @@ impl Guest {
         self.pauses.occasions += 1;
         let has_time = self.thread().pauses.repaid_at <= now + PAUSED_SHARE * PAUSED_BURST;
         let strategy = self.pauses.affordable().filter(|_| has_time)?;
+        let thread = self.thread();
+        if strategy.searches_loops && !thread.pauses.laps.contains_key(&thread.registers.rip) {
+            return None;
+        }
         let would_overlap =
             self.pauses.head_start > 0 && self.pauses.next_pause_end().is_some_and(|end| end > now);
         strategy.pause(now, self.pauses.occasions, kind, would_overlap)

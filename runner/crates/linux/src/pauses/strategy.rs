@@ -23,6 +23,9 @@ const OVERLAP_ODDS: u64 = 64;
 /// Each pause is shorter than one of these. A short one lets the ready threads run, and a long one spans a request.
 const PAUSE_LIMITS: [u64; 4] = [64 * MICROSECOND, MILLISECOND, 4 * MILLISECOND, 8 * MILLISECOND];
 
+/// One in this many machines with pauses begins with a [search for loops](Strategy::searches_loops).
+const LOOP_SEARCH_ODDS: usize = 3;
+
 /// Keeps the random streams of the decisions apart.
 enum Decision {
     Strategy,
@@ -37,6 +40,12 @@ pub(super) struct Strategy {
     key: RngKey,
     sample_size: usize,
     pause_odds: u64,
+    /// Whether traps stay armed for several visits, and a thread only pauses at one that it has already passed since its last
+    /// system call.
+    ///
+    /// Otherwise, a loop without calls only has one chance of a pause. Its threads may not even overlap, because the many pauses
+    /// in their start-up code delay them by different amounts.
+    pub(super) searches_loops: bool,
 }
 
 impl Strategy {
@@ -53,7 +62,7 @@ impl Strategy {
             Memory => SAMPLE_SIZES[index(SAMPLE_SIZES.len())],
             _ => return None,
         };
-        Some(Self { key, sample_size, pause_odds })
+        Some(Self { key, sample_size, pause_odds, searches_loops: index(LOOP_SEARCH_ODDS) == 0 })
     }
 
     /// Selects the sites of a file that get traps. They are the same in each process of the machine.
@@ -79,7 +88,8 @@ impl Strategy {
         would_overlap: bool,
     ) -> Option<u64> {
         let mut random = self.key.about(Decision::Pause as u64).about_both(now, occasion).draw();
-        let site_odds = if kind == SiteKind::Access { ACCESS_ODDS } else { 1 };
+        let site_odds =
+            if kind == SiteKind::Access && !self.searches_loops { ACCESS_ODDS } else { 1 };
         let overlap_odds = if would_overlap { OVERLAP_ODDS } else { 1 };
         (random.below(self.pause_odds * site_odds * overlap_odds) == 0).then(|| {
             let limit = PAUSE_LIMITS[random.below(PAUSE_LIMITS.len() as u64) as usize];

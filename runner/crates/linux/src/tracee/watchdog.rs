@@ -76,7 +76,7 @@ impl Watchdog {
         self.flags.is_overdue.load(Ordering::SeqCst).then(|| {
             format!(
                 "it computed for {} s without a system call; it is in an infinite loop, or spins \
-                 while it waits for another thread",
+                 while it waits for another thread (if so, let the loop sleep or call `sched_yield`)",
                 MAX_TIME.as_secs()
             )
         })
