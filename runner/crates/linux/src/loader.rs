@@ -187,6 +187,7 @@ impl Guest {
         thread.signals.mask = self.thread().signals.mask;
         thread.settings = self.thread().settings.clone();
         self.process.arguments = texts[0].into();
+        self.process.environment = texts[1].into();
         self.process.memory = Rc::default();
         self.process.memory.borrow_mut().origin = Origin::new(pid, self.clock.now, program.ino);
         self.shared_memory.may_be_unmapped = true;

@@ -35,6 +35,8 @@ pub(crate) struct Process {
     /// The path of the executable.
     pub(crate) executable: String,
     pub(crate) arguments: Vec<String>,
+    /// The variables with which the program was started.
+    pub(crate) environment: Rc<[String]>,
     pub(crate) tracee: Rc<Tracee>,
     pub(crate) memory: Rc<RefCell<AddressSpace>>,
     /// Whether the process shares its parent's memory and tracee (the traced host process). This is the case after
@@ -96,6 +98,7 @@ impl Process {
             job: JobId(pid),
             executable: String::new(),
             arguments: Vec::new(),
+            environment: Rc::default(),
             tracee,
             memory: Rc::default(),
             borrows_memory: false,
@@ -122,6 +125,7 @@ impl Process {
             parent: self.pid,
             executable: self.executable.clone(),
             arguments: self.arguments.clone(),
+            environment: self.environment.clone(),
             tracee: self.tracee.clone(),
             memory: self.memory.clone(),
             borrows_memory: true,

@@ -22,13 +22,12 @@ impl Guest {
         let only_descriptor = only.get(1).and_then(|it| it.parse::<u32>().ok());
         let threads: Vec<Tid> =
             self.threads.iter().filter(|it| it.1.pid == pid).map(|it| *it.0).collect();
+        let terminated =
+            |texts: &[String]| texts.iter().map(|it| format!("{it}\0")).collect::<String>();
         let mut entries = vec![
             ("exe".into(), BuiltinFsEntry::Symlink(process.executable.clone())),
             ("root".into(), BuiltinFsEntry::Symlink("/".into())),
-            file(
-                "cmdline",
-                process.arguments.iter().map(|it| format!("{it}\0")).collect::<String>(),
-            ),
+            file("cmdline", terminated(&process.arguments)),
             file("cgroup", "0::/\n"),
             file("coredump_filter", "00000033\n"),
             file("oom_score_adj", "0\n"),
@@ -43,6 +42,8 @@ impl Guest {
         ];
         if self.options.revision.has(Rule::MoreCalls) {
             entries.push(("net".into(), BuiltinFsEntry::Symlink("../net".into())));
+            // Sanitizers read their options from this file.
+            entries.push(file("environ", terminated(&process.environment)));
             let counters = [
                 "rchar",
                 "wchar",

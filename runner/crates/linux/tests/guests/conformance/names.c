@@ -98,4 +98,8 @@ int main(void) {
     SHOW(open("/proc/self/exe", O_RDONLY | O_NOFOLLOW));
     SHOW((lstat("/proc/self/exe", &s), stat("/proc/self/exe", &t), S_ISLNK(s.st_mode) && S_ISREG(t.st_mode)));
     CALL(readlinkat, AT_FDCWD, "/proc/self/exe", buffer, 1);
+
+    const char *variable = environ[0] ? environ[0] : "";
+    ssize_t length = read(open("/proc/self/environ", O_RDONLY), buffer, sizeof buffer);
+    SHOW(length >= 0 && strncmp(buffer, variable, length) == 0 && (length > 0) == (environ[0] != NULL));
 }
