@@ -186,7 +186,7 @@ impl Guest {
         let Some(watch) = &self.buffer_watch else { return false };
         self.processes().filter(|it| watch.covers(it.job) && watch.is_server(it)).any(|server| {
             !matches!(
-                self.search_process(watch, server, Depth::Everything, Discovery::AtKill),
+                self.search_process(watch, server, Depth::WithoutConstants, Discovery::AtKill),
                 Ok(None)
             )
         })

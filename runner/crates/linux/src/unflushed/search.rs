@@ -24,6 +24,8 @@ pub(super) enum Depth {
     Pending,
     /// Also the texts in any other place.
     Everything,
+    /// The same, but a copy of a constant, such as a help text, only counts if it is pending.
+    WithoutConstants,
 }
 
 /// Where a line was found. The earlier variants are stronger evidence that it is unflushed output.
@@ -77,7 +79,9 @@ impl Search<'_> {
                     line.iter().any(|it| b"\"'".contains(it)) && sources.contain_code(&line)
                 }
                 // Unlike an interpreter, a compiled program rarely copies a constant unless it is printing it.
-                Place::Buffer if memory.runtime == Runtime::Unknown => {
+                Place::Buffer
+                    if memory.runtime == Runtime::Unknown && depth == Depth::Everything =>
+                {
                     sources.contain_code(&line) || memory.is_argument(&line)
                 }
                 Place::Buffer | Place::Other => sources.contain_constant(&line),
@@ -107,7 +111,7 @@ impl Search<'_> {
             let place = if buffer.is_stream { Place::Stream } else { Place::Pending };
             pending.texts_with(&watch.keywords).flat_map(Span::lines).for_each(|it| add(it, place));
         }
-        if depth == Depth::Everything {
+        if depth != Depth::Pending {
             let whole = buffers.iter().map(|it| Span { start: it.address, bytes: &it.text });
             whole
                 .flat_map(Span::lines)
