@@ -131,7 +131,7 @@ pub struct FileSystem {
     last_change: Sequence,
     last_name: Sequence,
     committed: Sequence,
-    has_refused_space: bool,
+    refused_writes: u64,
     /// The directories whose files are not on the disk, such as `/dev/shm`.
     memory_mounts: BTreeSet<InodeId>,
     layer: Layer,
@@ -224,7 +224,7 @@ impl FileSystem {
             last_change: 0,
             last_name: 0,
             committed: 0,
-            has_refused_space: false,
+            refused_writes: 0,
             memory_mounts: BTreeSet::new(),
             layer: Layer::default(),
             caller: None,

@@ -48,9 +48,17 @@ pub enum State {
     /// It did not shut down properly when an action asked it to stop. A restart does not clear this state. The string
     /// describes the problem, and suggests a fix.
     FailedShutdown(String),
+    /// It failed in a way that an earlier error of its disk does not explain. Otherwise, this is like the previous state.
+    FailedOnBadDisk(String),
 }
 
 impl State {
+    /// Whether the program has failed in a way that no restart makes up for.
+    #[must_use]
+    pub const fn has_failed(&self) -> bool {
+        matches!(self, Self::Failed(_) | Self::FailedShutdown(_) | Self::FailedOnBadDisk(_))
+    }
+
     /// Whether the program may still finish or make progress.
     #[must_use]
     pub const fn is_running(&self) -> bool {
@@ -133,7 +141,7 @@ impl Programs {
         } else if has_progressed {
             program.last_progress = program.steps;
         }
-        if !matches!(program.state, State::Failed(_) | State::FailedShutdown(_)) {
+        if !program.state.has_failed() {
             program.state = state;
         }
         program

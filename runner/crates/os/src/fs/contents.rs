@@ -93,14 +93,20 @@ impl FileSystem {
         let [start, end] = [bytes.start, bytes.end].map(|it| checked_length(it).unwrap_or(0));
         let is_refused =
             self.disk.is_full() && self.model().has_journal() && self.needs_space(ino, start..end);
-        self.has_refused_space |= is_refused;
+        self.refused_writes += u64::from(is_refused);
         !is_refused
     }
 
     /// Whether [`claim_space`](Self::claim_space) has ever returned `false`.
     #[must_use]
     pub const fn has_refused_space(&self) -> bool {
-        self.has_refused_space
+        self.refused_writes > 0
+    }
+
+    /// Returns how often that has happened.
+    #[must_use]
+    pub const fn refused_writes(&self) -> u64 {
+        self.refused_writes
     }
 
     /// Returns the free space in bytes.

@@ -670,3 +670,31 @@ fn the_ending_makes_up_for_a_pause() {
         }
     }
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_disk_error_only_excuses_giving_up() {
+    let full = "{ disk_full: n0, at: 500ms, until: 1500ms }";
+    for (scenario, faults) in [
+        (PROGRAM, format!("faults=[{full}]")),
+        (CRASH_TEST, format!("faults=[{full}, {{ crash: n0, at: 6s, until: 7s }}]")),
+    ] {
+        for (reaction, reason) in [
+            ("sleep 1; exit 1", None),
+            ("kill -ABRT $$", None),
+            ("kill -SEGV $$", Some("crashed after an error of its disk")),
+            ("sleep 3; exit 1", Some("failed long after")),
+        ] {
+            let script =
+                format!("echo 1; sleep 1; seq 9999 >f || {{ {reaction}; }}; echo finished");
+            let overrides = [&*faults, "config.done=finished", "run.for=9s"];
+            let found = sweep_source(&source(scenario, &script, &overrides)).unwrap().conclusion();
+            assert_eq!(
+                found.kind().name(),
+                reason.map_or("passed", |_| "inconclusive"),
+                "{script}: {found:?}"
+            );
+            assert!(format!("{found:?}").contains(reason.unwrap_or("")), "{found:?}");
+        }
+    }
+}

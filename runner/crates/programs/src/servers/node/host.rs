@@ -7,6 +7,7 @@ mod client;
 mod crash_test;
 mod damage;
 mod deadlocks;
+mod disk_errors;
 mod effects;
 mod exits;
 mod inspection;
@@ -35,6 +36,7 @@ use sim_probe::unflushed::BufferCheck;
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
 use self::crash_test::CrashTestPhase;
+use self::disk_errors::DiskErrors;
 pub(super) use self::inspection::SharedHost;
 pub(super) use self::interface::{HostInput, HostOutput};
 use self::logs::LogLine;
@@ -150,7 +152,7 @@ pub(super) struct Host {
     service: ServiceState,
     tests: MachineTests,
     pending_syncs: u32,
-    has_failed_sync: bool,
+    disk_errors: DiskErrors,
     actions: RunningActions,
     pub(super) stalls: StallWatch<JobId>,
     crash_test: CrashTestPhase,
@@ -192,7 +194,7 @@ impl Host {
             service: ServiceState::default(),
             tests: MachineTests::default(),
             pending_syncs: 0,
-            has_failed_sync: false,
+            disk_errors: DiskErrors::default(),
             actions: RunningActions::default(),
             stalls: StallWatch::new(),
             crash_test: CrashTestPhase::Idle,
@@ -234,13 +236,10 @@ impl Host {
         self.progress.was_paused = self.was_paused(now) || self.now < self.actions.paused_until;
         self.excuse_delays_of_check(now);
         self.excuse_pause_of_shutdown(now);
+        self.excuse_delays_of_giving_up(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
-        let had_disk_error = self.has_disk_error();
         let result = self.advance(now, input);
-        if !had_disk_error && self.has_disk_error() {
-            self.note_first_disk_error();
-        }
         let events = std::mem::take(&mut self.events);
         // A program often exits right after a failed assertion, which must not turn the violation into an error.
         let has_failed = events.iter().any(|event| matches!(event, HostOutput::AssertionFailed(_)));
@@ -256,6 +255,7 @@ impl Host {
         self.kill_if_overdue(now)?;
         self.accept(now, input)?;
         let exit = self.guest.run();
+        self.count_disk_errors();
         let ended_job = exit.as_ref().ok().and_then(|it| Some(it.as_ref()?.job));
         let is_cut_short = matches!(&exit, Ok(Some(exit)) if self.is_cut_short(exit));
         if exit != Ok(None) && !is_cut_short || self.has_parked_server() {
@@ -354,18 +354,6 @@ impl Host {
         self.guest.machine().fs().to_snapshot()
     }
 
-    /// Whether a correct program may give up, because its disk has failed, was full, or holds damaged data.
-    pub(super) fn has_bad_disk(&mut self) -> bool {
-        self.has_disk_error()
-            || self.guest.machine().fs().disk().has_rotted()
-            || self.notes(|notes| notes.is_damaged)
-    }
-
-    /// Whether the disk has refused a write or a sync since the machine started.
-    fn has_disk_error(&mut self) -> bool {
-        self.has_failed_sync || self.guest.machine().fs().has_refused_space()
-    }
-
     pub(super) fn pause_only(&mut self, pauses: &[sim_probe::Pause]) {
         self.guest.pause_only(pauses);
     }
@@ -408,7 +396,7 @@ impl Host {
             }
             HostInput::Synced { ticket, is_durable } => {
                 self.pending_syncs = self.pending_syncs.saturating_sub(1);
-                self.has_failed_sync |= !is_durable;
+                self.disk_errors.failed_syncs += u64::from(!is_durable);
                 self.guest.machine().complete_sync(ticket, is_durable);
                 if self.phase == ServerPhase::SyncingPreparation(ticket) {
                     self.start_server()?;

@@ -51,13 +51,14 @@ impl Awaited {
         Self(with_programs(|programs| programs.iter().map(|(node, it)| (node, it.steps)).collect()))
     }
 
-    /// Leaves out the programs that have halted or left, or that the scenario ignores.
+    /// Leaves out the programs that have halted or left without a failure, or that the scenario ignores.
     pub(super) fn from_now(run: &dyn Continuation, rule: &EndingRule) -> Self {
         let mut awaited = Self::all_from_now();
         awaited.0.retain(|node, _| {
             let NodeView { status, readiness, .. } = run.node(*node);
-            status != ProcessStatus::Left
-                && readiness != Some(Readiness::Halted)
+            let has_failed =
+                with_programs(|it| it.get(*node).is_some_and(|it| it.state.has_failed()));
+            (has_failed || status != ProcessStatus::Left && readiness != Some(Readiness::Halted))
                 && !rule.ignored.contains(node)
         });
         awaited
@@ -253,7 +254,9 @@ impl Unfinished {
                 "the program on {node} failed: {how}; list `stays_up` under `expect.always` to \
                  make this a failure"
             ),
-            (State::FailedShutdown(how), _) => format!("the program on {node} {how}"),
+            (State::FailedShutdown(how) | State::FailedOnBadDisk(how), _) => {
+                format!("the program on {node} {how}")
+            }
             (State::Lingering, _) => {
                 let machine = with_programs(|programs| programs.machine(self.node));
                 format!(

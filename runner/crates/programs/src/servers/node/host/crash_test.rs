@@ -220,7 +220,7 @@ impl Host {
             // The run does not reach `checked`, so it is no evidence either.
             _ if has_met_disk_error && checks_completion => {}
             _ if is_check => self.fail_check("failed check", &format!("{end}{stack}")),
-            _ if self.has_bad_disk() => {}
+            _ if self.has_bad_disk() => self.note_failure_on_bad_disk(end),
             _ => self.fail("failed workload", failure + stack),
         }
         Ok(())

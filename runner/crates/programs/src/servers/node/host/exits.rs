@@ -130,7 +130,7 @@ impl Host {
                         "the server on {host} crashed during its shutdown: {end}{log}{stack}"
                     );
                     self.events.push(HostOutput::Exited(report));
-                    self.note_failure(&end.to_string());
+                    self.note_failed_exit(&end);
                 } else if let Termination::Exited(code @ 1..) = end
                     && !reports_stop_signal(&end)
                 {
@@ -170,7 +170,7 @@ impl Host {
                     "the server on {host} ended: {end}{log}{stack}{hint}"
                 )));
                 if end != Termination::Exited(0) {
-                    self.note_failure(&end.to_string());
+                    self.note_failed_exit(&end);
                 }
                 self.phase = ServerPhase::RestartsAt(now + RESTART_DELAY);
             }

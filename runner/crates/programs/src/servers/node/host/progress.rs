@@ -70,6 +70,21 @@ impl Host {
         }
     }
 
+    /// Like [`Self::note_failure`], for a `command` that has ended.
+    pub(super) fn note_failed_exit(&mut self, end: &Termination) {
+        if !self.has_bad_disk() {
+            self.note_failure(&end.to_string());
+        } else if self.is_command_the_test() && !self.plan.cluster.has_client {
+            self.note_failure_on_bad_disk(end);
+        }
+    }
+
+    pub(super) fn note_failure_on_bad_disk(&mut self, end: &Termination) {
+        if let Some(why) = self.why_not_given_up(end) {
+            self.progress.outcome = Some(State::FailedOnBadDisk(why));
+        }
+    }
+
     /// Clients show whether a server has survived a failed shutdown. A program that is the test may have hung in its last
     /// check, or failed it.
     pub(super) fn note_failed_shutdown(&mut self, how: String) {
