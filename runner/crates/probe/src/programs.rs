@@ -107,6 +107,8 @@ pub struct Programs {
     by_node: BTreeMap<NodeId, Program>,
     machines: BTreeMap<NodeId, Weak<dyn RunningMachine>>,
     interruptions: Vec<Interruption>,
+    /// Whether the interruptions of this run can get control runs. Only the runner changes this.
+    pub has_control_runs: bool,
     /// Whether this is the part of a control run in which no action may stop a program. Only the runner changes this.
     pub are_protected: bool,
     /// Whether the ending is waiting for the programs to finish. Only the runner changes this.

@@ -229,7 +229,11 @@ impl<'a> SeedRunner<'a> {
         let buffers = super::unflushed::new_check(self.runs);
         let ((), mut warnings) = watch::session(&mut *self.simulation, |simulation| {
             if self.runs.facts.runs_programs {
-                let with_stalls = || sim_probe::stalls::collect(|| run_and_check(simulation));
+                let run = || {
+                    interruptions::prepare(self.ending.as_deref());
+                    run_and_check(simulation);
+                };
+                let with_stalls = || sim_probe::stalls::collect(run);
                 let with_assertions = || sim_probe::assertions::collect(with_stalls);
                 let with_work = || sim_probe::work::collect(with_assertions);
                 of_programs = Some(BufferCheck::scope(buffers.as_ref(), with_work));

@@ -25,6 +25,11 @@ use crate::run::{unflushed, watch};
 /// Each control run can take as long as its run, so a greater number deserves a warning.
 const MANY_CONTROL_RUNS: usize = 20;
 
+/// Call this before the first event of a run. One without an ending has no control runs either.
+pub(in crate::run) fn prepare(rule: Option<&EndingRule>) {
+    with_programs(|programs| programs.has_control_runs = rule.is_some_and(|it| !it.may_be_stuck));
+}
+
 /// Call this after each event until the scheduled end.
 pub(in crate::run) fn record_time(now: Time) {
     with_programs(|programs| programs.finish_event(now));
@@ -37,16 +42,16 @@ pub(in crate::run) fn overrule(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) {
-    if !report.has_passed() || rule.may_be_stuck {
+    if !report.has_passed() || !programs.has_control_runs {
         return;
     }
     let mut suspected = Vec::from_iter(programs.suspected_interruptions().copied());
     suspected.retain(|it| it.may_hide_failure || !rule.ignored.contains(&it.node));
     let simultaneous = suspected.chunk_by(|first, second| first.time == second.time);
     let runs = Vec::from_iter(simultaneous.map(|interruptions| ControlRun {
-        original: programs,
         scenario,
         rule,
+        original: programs,
         interruptions,
     }));
     if runs.len() > MANY_CONTROL_RUNS {
@@ -90,7 +95,7 @@ impl ControlRun<'_> {
         })
     }
 
-    /// An interruption in the ending comes from an action that was already waiting at the scheduled end.
+    /// An interruption in the ending comes from an action or a fault of a disk that began before the scheduled end.
     fn time(&self) -> Time {
         self.interruptions[0].time.unwrap_or(self.rule.end)
     }
@@ -189,7 +194,8 @@ impl ControlRun<'_> {
     fn end_faults(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
         work::access(|run| {
             run.stage = Stage::Ending;
-            (run.programs.are_protected, run.programs.are_awaited) = (true, true);
+            run.programs.are_protected = true;
+            run.programs.are_awaited = true;
         });
         // An ending cancels all later faults, but the program may be waiting for a node that joins late.
         let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());

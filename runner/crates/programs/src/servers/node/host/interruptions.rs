@@ -21,8 +21,9 @@ impl Host {
 
     /// Call this while the programs are still running.
     pub(super) fn note_interruption(&mut self) {
-        // A host is also dropped after its run.
-        if self.is_installing || self.is_killed || work::access(|_| ()).is_none() {
+        // There is no current run if the host is dropped after its own.
+        let has_control_runs = work::access(|run| run.programs.has_control_runs) == Some(true);
+        if self.is_installing || self.is_killed || !has_control_runs {
             return;
         }
         let (jobs, suspects_all) = (self.tested_jobs(), self.suspects_every_interruption());
