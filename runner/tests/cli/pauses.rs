@@ -183,3 +183,13 @@ fn a_race_in_a_short_program_shrinks_to_one_pause_under_ptrace() {
         assert_in_order(&text, &["pauses for", "increment at race.c:", "Meanwhile"]);
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn threads_that_spin_get_a_verdict_from_every_seed_under_ptrace() {
+    let scenario = RACE.replace("ready: up", "done: done").replace("memory", "true");
+    let sandbox = sandbox(&scenario);
+    sandbox.write("race.c", include_str!("turns.c"));
+    sandbox.shell("cc -O2 -pthread race.c -o program").assert_code(0);
+    sandbox.sim(&["run", "a.yaml", "--seeds=12"]).assert_code(0);
+}

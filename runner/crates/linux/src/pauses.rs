@@ -21,11 +21,11 @@ use sim_os::PauseMode;
 use self::budget::Budget;
 use self::listed::PauseDecisions;
 use self::spinning::Laps;
-use self::strategy::Strategy;
+use self::strategy::{LOOP_VISITS, Strategy};
 pub(crate) use self::traps::PauseTraps;
+use self::traps::Trap;
 use crate::abi::MILLISECOND;
 use crate::address_space::MemoryBacking;
-use crate::code::SiteKind;
 use crate::guest::{Guest, JobId};
 use crate::scheduler::CALL_TIME;
 use crate::termination::Termination;
@@ -199,7 +199,7 @@ impl Guest {
         }
         let has_paused_here = self.thread_mut().pauses.paused_at.take() == Some(address);
         if !has_paused_here && !trap.kind.suggests_waiting() {
-            let drawn = self.draw_pause(trap.kind);
+            let drawn = self.draw_pause(trap);
             if self.offer_pause(drawn) {
                 self.thread_mut().pauses.paused_at = Some(address);
                 return Ok(Some(AfterTrap::Suspended));
@@ -209,18 +209,20 @@ impl Guest {
     }
 
     /// Returns for how many nanoseconds the seed pauses the current thread here, if it does.
-    fn draw_pause(&mut self, kind: SiteKind) -> Option<u64> {
+    fn draw_pause(&mut self, trap: Trap) -> Option<u64> {
         let now = self.clock.now;
         self.pauses.occasions += 1;
         let has_time = self.thread().pauses.repaid_at <= now + PAUSED_SHARE * PAUSED_BURST;
         let strategy = self.pauses.affordable().filter(|_| has_time)?;
         let thread = self.thread();
-        if strategy.searches_loops && !thread.pauses.laps.contains_key(&thread.registers.rip) {
+        let is_in_loop = trap.visits >= LOOP_VISITS.start
+            && thread.pauses.laps.contains_key(&thread.registers.rip);
+        if strategy.searches_loops && !is_in_loop {
             return None;
         }
         let would_overlap =
             self.pauses.head_start > 0 && self.pauses.next_pause_end().is_some_and(|end| end > now);
-        strategy.pause(now, self.pauses.occasions, kind, would_overlap)
+        strategy.pause(now, self.pauses.occasions, trap.kind, would_overlap)
     }
 
     /// Pauses the current thread if a pause was drawn, and returns whether its step has ended.

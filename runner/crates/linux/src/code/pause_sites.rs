@@ -110,18 +110,23 @@ fn loop_body<'a>(jump: &Instruction, earlier: &'a [Instruction]) -> Option<&'a [
     Some(&recent[start..])
 }
 
-/// Whether a loop reads memory, and either contains `pause` or does nothing but test fixed addresses.
+/// Whether a loop reads memory, and either contains `pause` or does nothing but test fixed addresses. A loop that tries to
+/// take a lock may also count its attempts.
 fn polls(body: &[Instruction]) -> bool {
-    use Mnemonic::{Bt, Bts, Call, Cmp, Cmpxchg, Pause, Ret, Test, Xchg};
+    use Mnemonic::{Add, Bt, Bts, Call, Cmp, Cmpxchg, Inc, Pause, Ret, Test, Xchg};
     let contains = |mnemonic| body.iter().any(|it| it.mnemonic() == mnemonic);
     let is_changed = |register: Register| {
         let mut writers = body.iter().filter(|it| !matches!(it.mnemonic(), Cmp | Test | Bt));
         number(register).is_some()
             && writers.any(|it| number(it.op0_register()) == number(register))
     };
+    let attempts =
+        body.iter().filter(|it| is_atomic(it) && matches!(it.mnemonic(), Bts | Xchg | Cmpxchg));
+    let takes_lock = attempts.count() == 1;
     let tests_fixed_address = |access: &Instruction| {
         let is_test = access.op0_kind() != OpKind::Memory
-            || matches!(access.mnemonic(), Cmp | Test | Bt | Bts | Xchg | Cmpxchg);
+            || matches!(access.mnemonic(), Cmp | Test | Bt | Bts | Xchg | Cmpxchg)
+            || takes_lock && matches!(access.mnemonic(), Add | Inc);
         is_test && !is_changed(access.memory_base()) && !is_changed(access.memory_index())
     };
     let mut accesses = body.iter().filter(|it| may_access_shared_memory(it)).peekable();
@@ -163,6 +168,13 @@ mod tests {
         assert_eq!(kinds(&[0x39, 0x07, 0x75, 0xfc]), [Access, PollingLoop]);
         // again: inc edi; cmp [rdi], eax; jne again
         assert_eq!(kinds(&[0xff, 0xc7, 0x39, 0x07, 0x75, 0xfa]), [Access]);
+        // again: inc dword [rsi]; xchg [rdi], eax; test eax, eax; jne again
+        assert_eq!(
+            kinds(&[0xff, 0x06, 0x87, 0x07, 0x85, 0xc0, 0x75, 0xf8]),
+            [Access, Atomic, Atomic, PollingLoop]
+        );
+        // again: inc dword [rsi]; jne again
+        assert_eq!(kinds(&[0xff, 0x06, 0x75, 0xfc]), [Access]);
         // again: pause; dec eax; jne again
         assert_eq!(kinds(&[0xf3, 0x90, 0xff, 0xc8, 0x75, 0xfa]), []);
         // pause; ret

@@ -6,6 +6,7 @@
 
 use sim_core::hash::content;
 
+use super::strategy::LOOP_VISITS;
 use super::traps::Trap;
 use super::{AfterTrap, Suspension};
 use crate::abi::MICROSECOND;
@@ -16,9 +17,6 @@ use crate::termination::Termination;
 use crate::tracee::Registers;
 
 const LAPS_PER_YIELD: u64 = 4;
-
-/// For how many visits a trap stays armed during the search for loops.
-const LOOP_VISITS: u32 = 4;
 
 /// A yield lasts a microsecond for each lap so far, up to this limit.
 const LONGEST_YIELD: u64 = 256 * MICROSECOND;
@@ -76,7 +74,7 @@ impl Guest {
         let strategy = self.pauses.affordable().filter(|_| !trap.is_new);
         let is_any_suspended = !self.pauses.suspended.is_empty();
         let stays_armed = trap.visits < watched_visits(trap, is_any_suspended)
-            || trap.visits < LOOP_VISITS && self.pauses.budget.allows_loop_search()
+            || trap.visits < LOOP_VISITS.end && self.pauses.budget.allows_loop_search()
             || self.pauses.decisions.is_due(self.current, address)
             || strategy.is_some_and(|it| it.stays_armed(now, address, trap.visits));
         let laps = if stays_armed { self.step_over(trap)? } else { None };

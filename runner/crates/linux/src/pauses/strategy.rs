@@ -1,5 +1,7 @@
 //! What a seed decides about pauses.
 
+use std::ops::Range;
+
 use sim_core::hash::content;
 use sim_core::rng::RngKey;
 use sim_os::PauseMode;
@@ -26,6 +28,9 @@ const PAUSE_LIMITS: [u64; 4] = [64 * MICROSECOND, MILLISECOND, 4 * MILLISECOND, 
 /// One in this many machines with pauses begins with a [search for loops](Strategy::searches_loops).
 const LOOP_SEARCH_ODDS: usize = 3;
 
+/// The visits of a trap at which that search offers a pause. Start-up code rarely repeats an instruction so often.
+pub(super) const LOOP_VISITS: Range<u32> = 16..20;
+
 /// Keeps the random streams of the decisions apart.
 enum Decision {
     Strategy,
@@ -39,9 +44,9 @@ enum Decision {
 pub(super) struct Strategy {
     key: RngKey,
     sample_size: usize,
-    pause_odds: u64,
-    /// Whether traps stay armed for several visits, and a thread only pauses at one that it has already passed since its last
-    /// system call.
+    /// `None` if the only traps are those that let a spinning thread yield.
+    pause_odds: Option<u64>,
+    /// Whether traps stay armed for several visits, and a thread only pauses at one that it repeats without a system call.
     ///
     /// Otherwise, a loop without calls only has one chance of a pause. Its threads may not even overlap, because the many pauses
     /// in their start-up code delay them by different amounts.
@@ -49,25 +54,35 @@ pub(super) struct Strategy {
 }
 
 impl Strategy {
-    /// Returns `None` if threads only switch at system calls.
+    /// Returns `None` if pauses are switched off. If the seed only happens to choose no pauses, threads still yield, so that a
+    /// program that spins gets a verdict from every seed.
     pub(super) fn draw(mode: PauseMode, salt: u64) -> Option<Self> {
         use PauseMode::{Atomics, Drawn, Memory, Off};
         let key = RngKey::new(salt).about(content("pauses"));
         let mut random = key.about(Decision::Strategy as u64).draw();
         let mut index = |length: usize| random.below(length as u64) as usize;
         let drawn = [Off, Atomics, Memory, Memory][index(4)];
-        let pause_odds = PAUSE_ODDS[index(PAUSE_ODDS.len())];
-        let sample_size = match if mode == Drawn { drawn } else { mode } {
+        let pause_odds = Some(PAUSE_ODDS[index(PAUSE_ODDS.len())]);
+        let mut sample_size = match if mode == Drawn { drawn } else { mode } {
             Atomics => 0,
             Memory => SAMPLE_SIZES[index(SAMPLE_SIZES.len())],
+            _ if mode == Drawn => {
+                return Some(Self { key, sample_size: 0, pause_odds: None, searches_loops: false });
+            }
             _ => return None,
         };
-        Some(Self { key, sample_size, pause_odds, searches_loops: index(LOOP_SEARCH_ODDS) == 0 })
+        let searches_loops = index(LOOP_SEARCH_ODDS) == 0;
+        if searches_loops && sample_size > 0 {
+            // A short loop has few sites, which a small sample would miss.
+            sample_size = SAMPLE_SIZES[SAMPLE_SIZES.len() - 1];
+        }
+        Some(Self { key, sample_size, pause_odds, searches_loops })
     }
 
     /// Selects the sites of a file that get traps. They are the same in each process of the machine.
     pub(super) fn select(self, sites: &PauseSites) -> Vec<(u64, SiteKind)> {
         let mut selected = sites.others.clone();
+        selected.retain(|(_, kind)| self.pause_odds.is_some() || kind.suggests_waiting());
         if let Some(stride) = sites.accesses.len().checked_div(self.sample_size) {
             let mut random = self.key.about(Decision::Sample as u64).draw();
             selected.extend(
@@ -91,7 +106,7 @@ impl Strategy {
         let site_odds =
             if kind == SiteKind::Access && !self.searches_loops { ACCESS_ODDS } else { 1 };
         let overlap_odds = if would_overlap { OVERLAP_ODDS } else { 1 };
-        (random.below(self.pause_odds * site_odds * overlap_odds) == 0).then(|| {
+        (random.below(self.pause_odds? * site_odds * overlap_odds) == 0).then(|| {
             let limit = PAUSE_LIMITS[random.below(PAUSE_LIMITS.len() as u64) as usize];
             (1 + random.below(limit / MICROSECOND)) * MICROSECOND
         })
