@@ -134,6 +134,15 @@ impl Guest {
         self.pauses.strategy = None;
     }
 
+    /// Saves the cost of the search for loops on a machine that serves requests, and so makes system calls between its
+    /// operations. Call this before any program runs.
+    pub const fn skip_search_for_loops(&mut self) {
+        if let Some(strategy) = &mut self.pauses.strategy {
+            strategy.searches_loops = false;
+        }
+        self.pauses.budget = Budget::new(false);
+    }
+
     /// Makes the threads of a job switch only at system calls. Call this before the job runs.
     pub fn exempt_from_pauses(&mut self, job: JobId) {
         self.pauses.exempt_jobs.insert(job.0);

@@ -63,7 +63,7 @@ impl Strategy {
         let mut index = |length: usize| random.below(length as u64) as usize;
         let drawn = [Off, Atomics, Memory, Memory][index(4)];
         let pause_odds = Some(PAUSE_ODDS[index(PAUSE_ODDS.len())]);
-        let mut sample_size = match if mode == Drawn { drawn } else { mode } {
+        let sample_size = match if mode == Drawn { drawn } else { mode } {
             Atomics => 0,
             Memory => SAMPLE_SIZES[index(SAMPLE_SIZES.len())],
             _ if mode == Drawn => {
@@ -72,10 +72,6 @@ impl Strategy {
             _ => return None,
         };
         let searches_loops = index(LOOP_SEARCH_ODDS) == 0;
-        if searches_loops && sample_size > 0 {
-            // A short loop has few sites, which a small sample would miss.
-            sample_size = SAMPLE_SIZES[SAMPLE_SIZES.len() - 1];
-        }
         Some(Self { key, sample_size, pause_odds, searches_loops })
     }
 
@@ -83,7 +79,11 @@ impl Strategy {
     pub(super) fn select(self, sites: &PauseSites) -> Vec<(u64, SiteKind)> {
         let mut selected = sites.others.clone();
         selected.retain(|(_, kind)| self.pause_odds.is_some() || kind.suggests_waiting());
-        if let Some(stride) = sites.accesses.len().checked_div(self.sample_size) {
+        // A short loop has few sites, which a small sample would miss.
+        let [.., largest] = SAMPLE_SIZES;
+        let size =
+            if self.searches_loops && self.sample_size > 0 { largest } else { self.sample_size };
+        if let Some(stride) = sites.accesses.len().checked_div(size) {
             let mut random = self.key.about(Decision::Sample as u64).draw();
             selected.extend(
                 sites.accesses.chunks(stride.max(1)).map(|group| {

@@ -202,6 +202,9 @@ impl Host {
             supervisor,
             plan,
         };
+        if host.plan.cluster.is_driven() {
+            host.guest.skip_search_for_loops();
+        }
         host.watch_buffers();
         if host.plan.has_sdk {
             host.listen_to_sdks()?;
