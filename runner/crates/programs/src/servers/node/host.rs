@@ -442,6 +442,7 @@ impl Host {
             self.progress = Progress::default();
         }
         self.end_outage();
+        self.allow_giving_up();
         self.supervisor().has_started = true;
         let upgrade = self.supervisor().upgrade;
         // A program with a `done` or `progress` line is the test itself, so the installation must not do its work.

@@ -30,12 +30,17 @@ impl Host {
         }
     }
 
+    /// Call this after each error, and at each start, because a program may refuse the files that an error has left behind.
+    pub(super) fn allow_giving_up(&mut self) {
+        self.disk_errors.excuses_until = self.now + GIVING_UP_LIMIT;
+    }
+
     /// Call this whenever the programs have run.
     pub(super) fn count_disk_errors(&mut self) {
         let count = self.disk_errors.failed_syncs + self.guest.machine().fs().refused_writes();
         let earlier = std::mem::replace(&mut self.disk_errors.count, count);
         if count > earlier {
-            self.disk_errors.excuses_until = self.now + GIVING_UP_LIMIT;
+            self.allow_giving_up();
             if earlier == 0 {
                 self.note_first_disk_error();
             }
