@@ -105,7 +105,7 @@ pub(crate) struct BufferWatch {
     logging_jobs: BTreeSet<JobId>,
     /// The jobs that have opened an output file of the SDKs.
     asserting_jobs: BTreeSet<JobId>,
-    /// The jobs that are only searched for pending lines when they are killed.
+    /// When one of these jobs is killed, only the filled parts of its buffers are searched.
     pending_only_jobs: BTreeSet<JobId>,
     transfers: Transfers,
     /// The first finding is enough to prevent a pass, so it ends the searches.

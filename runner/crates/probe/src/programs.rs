@@ -48,7 +48,8 @@ pub enum State {
     /// It did not shut down properly when an action asked it to stop. A restart does not clear this state. The string
     /// describes the problem, and suggests a fix.
     FailedShutdown(String),
-    /// It failed in a way that an earlier error of its disk does not explain. Otherwise, this is like the previous state.
+    /// It failed in a way that an earlier error of its disk does not explain. A restart does not clear this state. The
+    /// string describes the problem, and suggests a fix.
     FailedOnBadDisk(String),
 }
 

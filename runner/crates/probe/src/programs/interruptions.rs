@@ -10,7 +10,7 @@ use super::{Programs, Role};
 pub struct Interruption {
     /// The node of the machine.
     pub node: NodeId,
-    /// When it happened, unless that was after the scheduled end.
+    /// The time of the interruption, or `None` if it came after the scheduled end.
     pub time: Option<Time>,
     /// The number of the last step before it; see [`Program::steps`](super::Program::steps).
     pub last_step: u64,

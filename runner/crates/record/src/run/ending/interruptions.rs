@@ -1,6 +1,6 @@
 //! Finds out what a program would have shown if a crash, a kill or an action had not ended it.
 //!
-//! It may have hung, or may have known of a failure that it was going to report later. Neither need show after its restart. Each
+//! It may have hung, or may have known of a failure that it was going to report later. A restart can hide both. Each
 //! suspected interruption therefore gets a control run, which repeats the run until just before it, and has no further faults.
 
 use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
@@ -175,7 +175,7 @@ impl ControlRun<'_> {
         }))
     }
 
-    /// Returns the interrupted tests. A server has nothing to show by itself, so all tests stand in for it.
+    /// Returns the interrupted tests. If a server was interrupted, returns all tests, because only they can reveal its hang.
     fn awaited(&self, run: &dyn Continuation) -> Awaited {
         let has_server = !self.interruptions.iter().all(|it| is_test(it.node));
         let has_node_left =

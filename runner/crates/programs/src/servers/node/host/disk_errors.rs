@@ -6,7 +6,7 @@ use sim_os::Rule;
 
 use super::Host;
 
-/// How long a test may take to give up after an error, without the time of syncs and pauses.
+/// How long a test may take to exit after a disk error. Time spent in syncs and pauses does not count.
 const GIVING_UP_LIMIT: Duration = Duration::from_secs(2);
 
 const SIGSEGV: i32 = 11;
@@ -17,7 +17,7 @@ pub(super) struct DiskErrors {
     pub(super) failed_syncs: u64,
     /// The number of failed syncs and refused writes when the programs last ran.
     count: u64,
-    /// The time until which the latest error explains a failure.
+    /// A test that fails before this time is assumed to be giving up because of a disk error.
     excuses_until: Time,
 }
 
