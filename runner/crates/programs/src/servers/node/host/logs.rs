@@ -3,8 +3,10 @@
 use std::borrow::Cow;
 
 use regex_lite::Regex;
+use sim_core::report::{Warning, warn};
 use sim_linux::{JobExit, Termination};
 use sim_os::Rule;
+use sim_probe::unflushed::BufferCheck;
 
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
@@ -66,19 +68,21 @@ impl Host {
             self.fail(format!("forbidden line /{pattern}/"), text);
         } else if let Some(pattern) =
             self.plan.slashed_forbidden.iter().find(|it| line.shows(&it.inner))
-            && let Some(check) = self.buffer_check.upgrade()
         {
             // The line is neither a violation nor harmless until the user says what the slashes mean.
-            check.search(|| {
-                Some(format!(
-                    "the {program} on {} logged a line that only matches `{}` without its slashes; forbid `{}` or, if \
-                     you mean the slashes, `\\{1}`: {}",
-                    self.plan.host(),
-                    pattern.written,
-                    pattern.inner,
-                    clipped(&line.plain)
-                ))
-            });
+            let text = format!(
+                "the {program} on {} logged a line that only matches `{}` without its slashes; forbid `{}` or, if you \
+                 mean the slashes, `\\{1}`: {}",
+                self.plan.host(),
+                pattern.written,
+                pattern.inner,
+                clipped(&line.plain)
+            );
+            match BufferCheck::current() {
+                Some(check) => check.search(|| Some(text)),
+                // The scenario accepts a pass without evidence.
+                None => warn(Warning::new(pattern.inner.as_str(), text)),
+            }
         }
     }
 
