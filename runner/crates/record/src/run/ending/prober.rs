@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
+use sim_core::client::ErrorReply;
+use sim_core::engine::{Continuation, EndingStep, OperationView, ProbeRequest};
 use sim_core::events::EndingPhase;
 use sim_core::id::ClientId;
 use sim_core::rng::RngKey;
@@ -27,6 +28,9 @@ const TICKS: u64 = 128;
 /// The ending waits for queues to empty for at most this many times their length. A system's own heartbeats can be
 /// enough to overload it.
 pub(super) const BACKLOGS: u64 = 32;
+
+/// How much longer than a successful request a rejection may take.
+const REJECTION_MARGIN: Duration = Duration::from_millis(200);
 
 /// The run cannot continue, because a property was violated or the simulator reached a limit.
 pub(super) struct Stopped {
@@ -447,9 +451,7 @@ impl<'a> Prober<'a> {
                     || operation.is_some() && receivers.all(|to| to != node)
             }
             Route::PinnedRequest(node) => {
-                operation
-                    .map(|it| run.operation(it))
-                    .is_some_and(|it| it.is_answered() || it.error.is_some())
+                operation.is_some_and(|it| self.is_response(&run.operation(it)))
                     || receivers.any(|to| to != node)
             }
             // A client that does not retry cannot get a second reply.
@@ -463,6 +465,18 @@ impl<'a> Prober<'a> {
             self.close_clients();
         }
         is_satisfied
+    }
+
+    /// An adapter reports any exception as a failure to reach its server. Only the delay tells a timeout from a rejection, such as
+    /// that of a write by a replica.
+    fn is_response(&self, operation: &OperationView<'_>) -> bool {
+        match (operation.error, operation.ended) {
+            (Some(ErrorReply::Unreachable(_)), Some(ended)) => {
+                let limit = self.slowest_success().saturating_add(REJECTION_MARGIN);
+                ended.time.since(operation.invoked.time) < limit
+            }
+            (error, _) => operation.is_answered() || error.is_some(),
+        }
     }
 
     /// Returns the pause before the next attempt. It is random, so that probes do not keep aborting each other.
