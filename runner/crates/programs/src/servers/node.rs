@@ -285,7 +285,8 @@ impl Server {
         if host.is_starting_up {
             self.plan
                 .failed_startup(
-                    "every node must be up at time 0, and no request or fault may occur then",
+                    "with test commands or a compose file, every node must be up at time 0; remove `start: later`, and \
+                     move requests and faults after that time",
                 )
                 .end_run();
         }

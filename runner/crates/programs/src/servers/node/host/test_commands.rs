@@ -143,6 +143,12 @@ impl Host {
             .is_some_and(|it| it.kind == TestKind::Eventually);
         if test.kind.is_final() {
             self.fail_test(&test, format!("stuck {}", test.name), what)?;
+        } else if let Some(RunningTest { test, log, job, .. }) =
+            self.tests.running.values().find(|it| self.guest.is_deadlocked(it.job))
+        {
+            // Unlike a request without a timeout, no fault explains this.
+            let what = format!("{} deadlocked{log}{}", test.name, self.guest.stacks(*job));
+            return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Stuck));
         } else if kills_drivers {
             let text = format!("{} was killed because it did not end after the faults", test.name);
             warn(Warning::new(&text, &text));
