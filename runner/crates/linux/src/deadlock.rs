@@ -135,6 +135,18 @@ impl Guest {
         self.sockets.has_open_port()
     }
 
+    /// Returns whether any program has accepted a connection, or has chosen a UDP port.
+    #[must_use]
+    pub fn may_have_served(&self) -> bool {
+        self.sockets.network.has_accepted() || self.sockets.has_udp_port()
+    }
+
+    /// Returns whether a server has not read a request, or has not noticed that a client has left.
+    #[must_use]
+    pub fn has_neglected_connection(&self) -> bool {
+        self.sockets.network.has_neglected_connection()
+    }
+
     fn is_end_of_thread(
         &self,
         job: JobId,

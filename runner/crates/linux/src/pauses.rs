@@ -134,8 +134,8 @@ impl Guest {
         self.pauses.strategy = None;
     }
 
-    /// Saves the cost of the search for loops on a machine that serves requests, and so makes system calls between its
-    /// operations. Call this before any program runs.
+    /// Saves the cost of the search for loops, for example on a machine that serves requests, and so makes system calls
+    /// between its operations. Call this before any program runs.
     pub const fn skip_search_for_loops(&mut self) {
         if let Some(strategy) = &mut self.pauses.strategy {
             strategy.searches_loops = false;

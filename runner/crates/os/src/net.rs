@@ -77,6 +77,7 @@ pub struct NetworkStack {
     salt: u64,
     /// The number of sockets opened so far.
     opened: u64,
+    has_accepted: bool,
     connections: Slab<Connection>,
     routes: BTreeMap<ConnectionKey, StreamId>,
     listeners: PortTable<Listener>,
@@ -141,6 +142,7 @@ impl NetworkStack {
             addresses: Vec::new(),
             salt,
             opened: 0,
+            has_accepted: false,
             connections: Slab::new(),
             routes: BTreeMap::new(),
             listeners: PortTable::default(),

@@ -26,8 +26,7 @@ pub enum Role {
     LogsDone,
     /// A program whose config names the line with which it shows progress.
     LogsProgress,
-    /// A program that may be waiting for others. It has nothing to show if a program that has used the network finishes or makes
-    /// progress.
+    /// A program that may be waiting for others. A program that uses it can show on its behalf that it works.
     Server,
 }
 
@@ -90,6 +89,8 @@ pub struct Program {
     pub has_timer: bool,
     /// Whether the machine has sent anything to another node.
     pub has_sent: bool,
+    /// Whether it has accepted a connection, or has had a UDP port.
+    pub may_have_served: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,
     /// When it last started, or continued after a pause.
@@ -100,6 +101,20 @@ pub struct Program {
     pub last_progress: u64,
     /// The periods in which it showed none.
     pub silences: Silences,
+}
+
+impl Program {
+    /// Whether this is a test that has used the network, and so can show that servers work.
+    #[must_use]
+    pub fn tests_servers(&self) -> bool {
+        self.role != Role::Server && self.has_sent
+    }
+
+    /// Whether it has shown progress without serving anyone, as a worker with an unused port for its metrics does.
+    #[must_use]
+    pub const fn works_unasked(&self) -> bool {
+        self.last_progress > 0 && !self.may_have_served
+    }
 }
 
 /// The programs of a run, at most one for each node.
@@ -130,6 +145,7 @@ impl Programs {
             state: State::Unfinished,
             has_timer: false,
             has_sent: false,
+            may_have_served: false,
             log: String::new(),
             started: Time::ZERO,
             steps: 0,
@@ -159,6 +175,14 @@ impl Programs {
     #[must_use]
     pub fn machine(&self, node: NodeId) -> Option<Rc<dyn RunningMachine>> {
         self.machines.get(&node)?.upgrade()
+    }
+
+    /// Exempts the programs that are still working towards their `done` lines from the search of buffers.
+    pub fn forget_unfinished_machines(&mut self) {
+        self.machines.retain(|node, _| {
+            let program = self.by_node.get(node);
+            !program.is_some_and(|it| it.role == Role::LogsDone && it.state == State::Unfinished)
+        });
     }
 
     /// Iterates over the machines that are up.

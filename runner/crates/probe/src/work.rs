@@ -1,8 +1,9 @@
 //! Connects the ending and the verdict of a run to programs that do their work without getting requests.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
-use sim_core::Duration;
+use sim_core::{Duration, NodeId, Time};
 
 use crate::collector;
 use crate::programs::Programs;
@@ -46,6 +47,8 @@ pub struct RunWork {
     pub has_crash_test: bool,
     /// Whether the check of a crash test asked for the workload's output, and found none.
     pub has_check_without_input: bool,
+    /// The deadlines of the unfinished checks that may be waiting for another node. Their machines do not enforce them.
+    pub check_deadlines: BTreeMap<NodeId, Time>,
     /// Whether a program owes a `done` or `progress` line that a fault has excused, and no other has shown one.
     pub has_given_up: bool,
     has_worked: bool,

@@ -52,11 +52,14 @@ impl SocketTable {
     }
 
     pub(crate) fn has_open_port(&self) -> bool {
-        self.open.values().any(|it| match it.state {
-            SocketState::Listener(_) => true,
-            SocketState::Datagram(_) => it.requested.port() != 0,
-            _ => false,
-        })
+        self.open.values().any(|it| matches!(it.state, SocketState::Listener(_)))
+            || self.has_udp_port()
+    }
+
+    pub(crate) fn has_udp_port(&self) -> bool {
+        self.open
+            .values()
+            .any(|it| matches!(it.state, SocketState::Datagram(_)) && it.requested.port() != 0)
     }
 
     pub(crate) fn has_internet_socket(&self) -> bool {

@@ -175,6 +175,11 @@ impl Connection {
         self.is_closed && (self.is_broken || is_sent)
     }
 
+    /// Returns whether the program has yet to react to the peer's data, or to its departure.
+    pub(super) const fn awaits_program(&self) -> bool {
+        self.can_read() && !self.is_closed
+    }
+
     /// Marks the connection as failed with `error`. As on Linux, a reset that arrives after the peer's FIN is reported
     /// as `EPIPE`.
     pub(super) fn fail(&mut self, interface: &mut ConnectionContext, error: Errno) {

@@ -63,13 +63,28 @@ impl NetworkStack {
 
     /// Accepts the oldest pending connection that has completed its handshake.
     pub fn accept(&mut self, listener: PortBinding) -> Result<StreamId> {
-        Ok(self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?)
+        let stream = self.listeners.get_mut(listener).ready.pop_front().ok_or(Errno::Again)?;
+        self.has_accepted = true;
+        Ok(stream)
+    }
+
+    /// Whether the node has ever accepted a connection.
+    #[must_use]
+    pub const fn has_accepted(&self) -> bool {
+        self.has_accepted
     }
 
     /// Whether a connection is waiting to be accepted.
     #[must_use]
     pub fn can_accept(&self, listener: PortBinding) -> bool {
         !self.listeners.get(listener).ready.is_empty()
+    }
+
+    /// Whether a connection to a listener has unread data, or is still open although its client has left.
+    #[must_use]
+    pub fn has_neglected_connection(&self) -> bool {
+        let mut connections = self.connections.iter();
+        connections.any(|(_, it)| it.awaits_program() && self.listeners.has_port(it.route.local))
     }
 
     /// Closes a listener. As on Linux, any connections that are still waiting to be accepted are reset.

@@ -16,13 +16,15 @@ pub struct Interruption {
     pub last_step: u64,
     /// Whether a program may have known of a failure that it had not reported yet.
     pub may_hide_failure: bool,
+    /// Whether a server had left a connection waiting.
+    pub had_neglected_connection: bool,
     /// How long the pause in the program's progress would have lasted at least.
     silence: Duration,
 }
 
 impl Programs {
-    /// Records that the current event interrupts the programs of a node.
-    pub fn interrupt(&mut self, node: NodeId, may_hide_failure: bool) {
+    /// Records that the current event interrupts the programs of a node, and returns the record for the caller to complete.
+    pub fn interrupt(&mut self, node: NodeId, may_hide_failure: bool) -> &mut Interruption {
         let (last_step, silence) =
             self.get(node).map(|it| (it.steps, it.silences.projected())).unwrap_or_default();
         self.interruptions.push(Interruption {
@@ -30,8 +32,10 @@ impl Programs {
             time: None,
             last_step,
             may_hide_failure,
+            had_neglected_connection: false,
             silence,
         });
+        self.interruptions.last_mut().expect("it has just been added")
     }
 
     /// Sets the time of the interruptions of the latest event. A machine cannot do that, because it only knows its own clock, and
@@ -42,12 +46,18 @@ impl Programs {
         }
     }
 
-    /// Returns the interruptions that may have hidden a failure or a hang, in order.
-    pub fn suspected_interruptions(&self) -> impl Iterator<Item = &Interruption> {
-        self.interruptions.iter().filter(|it| {
-            let test = self.get(it.node).filter(|program| program.role != Role::Server);
-            it.may_hide_failure || test.is_some_and(|test| test.silences.is_unusual(it.silence))
-        })
+    /// Returns the interruptions of the run, in order.
+    #[must_use]
+    pub fn interruptions(&self) -> &[Interruption] {
+        &self.interruptions
+    }
+
+    /// Whether an interrupted server had left a connection waiting, or a test was in its longest pause without progress.
+    #[must_use]
+    pub fn looked_stuck(&self, interruption: &Interruption) -> bool {
+        let test = self.get(interruption.node).filter(|program| program.role != Role::Server);
+        interruption.had_neglected_connection
+            || test.is_some_and(|test| test.silences.is_unusual(interruption.silence))
     }
 }
 
@@ -64,14 +74,19 @@ mod tests {
         &mut programs.step(NodeId(0), Role::Driver, State::Unfinished, false).silences
     }
 
-    fn crash(programs: &mut Programs, seconds: u64, may_hide_failure: bool) {
-        programs.interrupt(NodeId(0), may_hide_failure);
+    fn crash(programs: &mut Programs, seconds: u64) {
+        programs.interrupt(NodeId(0), false);
         programs.finish_event(at(seconds));
         step(programs).discard();
     }
 
     fn suspected(programs: &Programs) -> Vec<Time> {
-        programs.suspected_interruptions().map(|it| it.time.unwrap()).collect()
+        programs
+            .interruptions()
+            .iter()
+            .filter(|it| programs.looked_stuck(it))
+            .map(|it| it.time.unwrap())
+            .collect()
     }
 
     #[test]
@@ -80,9 +95,9 @@ mod tests {
         // The program polls from 0 s to 8 s, and is blocked from 10 s until a crash at 12 s.
         step(programs).extend(at(0), Some(at(7)));
         step(programs).extend(at(7), Some(at(8)));
-        crash(programs, 7, false);
+        crash(programs, 7);
         step(programs).extend(at(10), None);
-        crash(programs, 12, false);
+        crash(programs, 12);
         assert_eq!(suspected(programs), [at(7), at(12)]);
         step(programs).extend(at(13), Some(at(22)));
         step(programs).end(at(22));
@@ -90,12 +105,11 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_has_finished_can_only_hide_a_failure() {
+    fn a_program_that_has_finished_is_not_silent() {
         let programs = &mut Programs::default();
         step(programs).extend(at(5), None);
         step(programs).discard();
-        crash(programs, 6, false);
-        crash(programs, 7, true);
-        assert_eq!(suspected(programs), [at(7)]);
+        crash(programs, 6);
+        assert_eq!(suspected(programs), []);
     }
 }

@@ -246,8 +246,9 @@ pub(super) enum StopSignal {
 #[serde(rename_all = "snake_case")]
 pub(super) enum ControlRuns {
     All,
-    /// Those at which a program was unusually silent, or had something like a failure in its memory.
+    /// Those before which something looked wrong, and a sample of the others.
     Suspected,
+    None,
 }
 
 /// The settings that an upgrade replaces.

@@ -27,10 +27,10 @@ run: { for: 3s, seeds: 0..1 }
 expect: { always: [assertions] }
 "#;
 
-const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
+pub(crate) const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
 pub(crate) const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
 pub(crate) const POLL: &str = "until [ -e never ]; do sleep 1; done";
-const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
+pub(crate) const ASSERT: &str = r#"echo {\"antithesis_assert\":{\"must_hit\":true,\"assert_type\":\"always\",\"message\":\"m\",\"hit\":true,\"condition\":true}} | tr -d '\n' >>$ANTITHESIS_OUTPUT_DIR/sdk.jsonl"#;
 
 pub(crate) fn source(scenario: &str, script: &str, overrides: &[&str]) -> ScenarioSource {
     let script = format!("config.env.RUN={}", serde_json::json!(script));
@@ -179,123 +179,6 @@ fn a_restarted_program_must_finish_again() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_crash_does_not_hide_a_workload_that_had_hung() {
-    let triggered =
-        "faults=[{ crash: it, when: { reached: printed, times: 1, after: 500ms }, lasting: 1s }]";
-    for faults in [&[][..], &[triggered], &["faults=[{ kill: n0, at: 1s, until: 2s }]"]] {
-        for (rest, verdict, text) in [
-            ("true", "passed", ""),
-            ("sleep 1000", "passed", ""),
-            ("sleep 5; while true; do echo 2; sleep 1; done", "passed", ""),
-            (POLL, "inconclusive", "even if it is not interrupted"),
-            (
-                "while true; do touch lock; sleep 1; done",
-                "inconclusive",
-                "even if it is not interrupted",
-            ),
-            ("sleep 2; exit 1", "inconclusive", "the workload on n0 failed"),
-        ] {
-            expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
-        }
-    }
-    let done = &["config.done=1"];
-    expect(CRASH_TEST, &format!("echo 1; {POLL}"), done, "inconclusive", "after its `done` line");
-    expect(CRASH_TEST, "echo 1; while sleep 1; do echo 2; done", done, "passed", "");
-    let at_once = "faults=[{ crash: it, when: { reached: printed, times: 1 }, lasting: 1s }]";
-    expect(
-        CRASH_TEST,
-        &format!("echo 1; {POLL}"),
-        &[done[0], at_once],
-        "inconclusive",
-        "`done` line",
-    );
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
-    let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
-    expect(CRASH_TEST, script, &[], "inconclusive", "from 1000.000ms on, at 2");
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_workload_must_reach_its_done_line_even_if_every_crash_comes_earlier() {
-    let (work, done) = ("for n in 1 2 3 4; do echo $n; sleep 0.6; done", &["config.done=finished"]);
-    expect(CRASH_TEST, &format!("{work}; echo finished; sleep 1000"), done, "passed", "");
-    expect(CRASH_TEST, &format!("{work}; {POLL}"), done, "inconclusive", "matches `done`");
-    expect(CRASH_TEST, work, done, "inconclusive", "it may only exit after");
-    expect(CRASH_TEST, "echo 1", done, "failed", "assertions");
-    expect(CRASH_TEST, "echo 1; printf finished", done, "passed", "");
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_restart_does_not_hide_a_command_that_had_hung() {
-    let crash = &["faults=[{ crash: n0, at: 20s, until: 21s }]"][..];
-    let action = &[
-        "config.actions={ bounce: { restart: 100ms } }",
-        "script=[{ at: 20s, through: n0, do: bounce }]",
-    ];
-    for interruption in [crash, action] {
-        for (key, rest) in [
-            ("config.done=right", "echo right; sleep 1000"),
-            ("config.progress=right", "while true; do echo right; sleep 1; done"),
-            ("config.strace=false", "echo right; exec sleep infinity"),
-        ] {
-            let overrides = [interruption, &[key, "run.for=25s"]].concat();
-            for (first, verdict) in [("sleep 30", "passed"), (POLL, "inconclusive")] {
-                // The installation ends the program during its first sleep.
-                let script =
-                    format!("sleep 1; [ -e again ] || {{ touch again; sync; {first}; }}; {rest}");
-                let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
-                expect(PROGRAM, &script, &overrides, verdict, text);
-            }
-        }
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn every_interrupted_start_is_examined() {
-    let overrides = [
-        "faults=[{ crash: n0, at: 10s, until: 11s }, { crash: n0, at: 19s, until: 20s }]",
-        "config.done=finished",
-        "run.for=25s",
-    ];
-    for (first, second, verdict) in [
-        ("sleep 12", "sleep 12", "passed"),
-        ("sleep 12", POLL, "inconclusive"),
-        (POLL, "sleep 12", "inconclusive"),
-    ] {
-        let script = format!(
-            "echo x >>n; sync; case $(wc -l <n) in 1) {first};; 2) {second};; esac; echo finished"
-        );
-        let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
-        expect(PROGRAM, &script, &overrides, verdict, text);
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_second_crash_hides_neither_a_hung_check_nor_a_hung_recovery() {
-    let crashes = [
-        "faults=[{ crash: n0, at: 1s, until: 2s }, { crash: n0, at: 9s, until: 10s }]",
-        "run.for=20s",
-    ];
-    for (wait, verdict) in [("sleep 12", "passed"), (POLL, "inconclusive")] {
-        let once = format!("[ -e again ] || {{ touch again; sync; {wait}; }}");
-        let check = format!("config.check={}", serde_json::json!(format!("sh -c '{once}'")));
-        expect(CRASH_TEST, "echo 1", &[crashes[0], crashes[1], &check], verdict, "");
-        let server = format!("sh -c '[ ! -e used ] || {once}; echo up; exec sleep infinity'");
-        let server = format!("config.command={}", serde_json::json!(server));
-        let overrides = [crashes[0], crashes[1], &server, "config.ready=up"];
-        expect(CRASH_TEST, "touch used; sync; echo 1", &overrides, verdict, "");
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
 fn one_line_after_a_late_restart_does_not_show_that_a_program_works() {
     let rounds = "while true; do echo round; sleep 1; done";
     for crash in ["{ crash: n0, at: 5s }", "{ crash: n0, at: 8s, until: 9500ms }"] {
@@ -435,45 +318,6 @@ fn a_program_whose_node_has_left_need_not_finish() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
-    let overrides = ["faults=[{ crash: n0, at: 1s, until: 1500ms }]", "config.done=finished"];
-    for (first, forbid, verdict) in [
-        (POLL, "wrong", "inconclusive"),
-        ("printf wrong; sleep 2; echo", "wrong", "failed"),
-        ("printf wrong; sleep 2; echo ' answers: 0'", "^wrong$", "inconclusive"),
-    ] {
-        let script =
-            format!("[ -e again ] || {{ touch again; sync; {first}; }}; sleep 5; echo finished");
-        let forbid = format!("config.forbid=[{forbid}]");
-        expect(PROGRAM, &script, &[overrides[0], overrides[1], &forbid], verdict, "");
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace and perl"]
-fn a_control_run_keeps_the_fault_that_caused_a_hang() {
-    let server =
-        r#"bind S, pack_sockaddr_in(80, INADDR_ANY); send S, "b", 0, recv(S, $_, 9, 0) while 1"#;
-    let client = r#"connect S, pack_sockaddr_in(80, inet_aton("10.0.0.1")); $| = 1;
-        while (1) { sleep 1; send S, "a", 0; vec($ready, fileno S, 1) = 1;
-        select $ready, undef, undef, TIMEOUT and recv S, $_, 9, 0; print "round\n" }"#;
-    let overrides = [
-        "nodes=[n0, { name: n1, config: { progress: round } }]",
-        TWO_NODES[1],
-        "run.for=10s",
-        "faults=[{ partition: n0 | n1, at: 1500ms, until: 2500ms }, { crash: n1, at: 8s, until: 9s }]",
-    ];
-    let perl =
-        |code: &str| format!("exec perl -MSocket -e 'socket S, AF_INET, SOCK_DGRAM, 0; {code}'");
-    for (timeout, verdict) in [("20", "passed"), ("undef", "inconclusive")] {
-        let client = perl(&client.replace("TIMEOUT", timeout));
-        let script = format!("[ $NODE = n1 ] || {}; {client}", perl(server));
-        expect(PROGRAM, &script, &overrides, verdict, "");
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
 fn a_program_can_still_fail_after_its_done_line() {
     for (rest, verdict, text) in [
         ("sleep 1", "passed", ""),
@@ -503,16 +347,6 @@ fn only_later_progress_excuses_a_program_that_continues_after_its_done_line() {
     {
         let script = format!("sleep 3; echo round; echo finished; {rest}");
         expect(PROGRAM, &script, &keys, verdict, "");
-    }
-}
-
-#[test]
-#[ignore = "needs ptrace"]
-fn a_crash_does_not_hide_a_hang_after_the_done_line() {
-    let overrides = ["config.done=finished", "faults=[{ crash: n0, at: 1s, until: 1500ms }]"];
-    for (first, verdict) in [("sleep 1000", "passed"), (POLL, "inconclusive")] {
-        let script = format!("echo finished; [ -e again ] || {{ touch again; sync; {first}; }}");
-        expect(PROGRAM, &script, &overrides, verdict, "");
     }
 }
 
@@ -611,6 +445,8 @@ fn slashes_around_a_forbidden_pattern_hide_no_line() {
         let overrides = [&*format!("config.forbid=['{pattern}']"), "config.done=finished"];
         expect(PROGRAM, &format!("echo {line}; echo finished"), &overrides, verdict, "");
     }
+    let old_kernel = ["config.forbid=[/wrong/]", "config.done=finished", "config.kernel=1"];
+    expect(PROGRAM, "echo wrong; echo finished", &old_kernel, "inconclusive", "slashes");
 }
 
 #[test]
@@ -630,7 +466,11 @@ fn a_check_is_not_blamed_for_a_slow_disk_or_a_partition() {
             "nodes=[{{ name: n0, config: {{ workload: echo 1, check: \"bash -c 'true </dev/tcp/10.0.0.2/9; {rest}'\" }} }}, \
              {{ name: n1, config: {{ command: sleep infinity }} }}]"
         );
-        expect(CRASH_TEST, "", &["config={}", &nodes, &partition, "run.for=90s"], verdict, "");
+        let overrides = ["config={}", &nodes, &partition, "run.for=90s"];
+        expect(CRASH_TEST, "", &overrides, verdict, "");
+        let without_ending = [&overrides[..], &["run.ending.enabled=false"]].concat();
+        let text = if rest == POLL { "did not end in time" } else { "" };
+        expect(CRASH_TEST, "", &without_ending, verdict, text);
     }
 }
 
@@ -695,6 +535,27 @@ fn a_disk_error_only_excuses_giving_up() {
                 "{script}: {found:?}"
             );
             assert!(format!("{found:?}").contains(reason.unwrap_or("")), "{found:?}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_port_does_not_excuse_a_program_that_has_stopped_asserting() {
+    let listen = "(perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9); sleep' &)";
+    let send = "bash -c 'echo >/dev/udp/10.0.0.3/9'";
+    let settings = [
+        "nodes=[n0, n1, { name: n2, config: { command: sleep infinity } }]",
+        TWO_NODES[1],
+        "config.antithesis=true",
+    ];
+    let peers = format!("{listen}; {send}");
+    let unused_port = format!("[ $NODE = n1 ] || {listen}; {send}");
+    for start in [peers, unused_port] {
+        for (rest, verdict, text) in [("true", "passed", ""), (POLL, "inconclusive", "on n0")] {
+            let script =
+                format!("{start}; while sleep 1; do {ASSERT}; [ $NODE = n1 ] || {rest}; done");
+            expect(PROGRAM, &script, &settings, verdict, text);
         }
     }
 }

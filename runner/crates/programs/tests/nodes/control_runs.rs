@@ -1,14 +1,14 @@
-//! Tests that an interruption does not hide a hung server, or a failure that a program was going to report later.
+//! Tests that an interruption does not hide a hang, or a failure that a program was going to report later.
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::completion::{CRASH_TEST, POLL, PROGRAM, expect, source};
+use crate::completion::{ASSERT, CRASH_TEST, POLL, PROGRAM, TWO_NODES, expect, source};
 use crate::sweep_source;
 
-const ACTION: &str = "config.actions={ bounce: { restart: 100ms } }";
-const RESTART: &str = "script=[{ at: 2500ms, through: n0, do: bounce }]";
-const CRASH: &str = "faults=[{ crash: n0, at: 2500ms, until: 3s }]";
-const KILL: &str = "faults=[{ kill: n0, at: 2500ms, until: 3s }]";
+pub(crate) const ACTION: &str = "config.actions={ bounce: { restart: 100ms } }";
+pub(crate) const RESTART: &str = "script=[{ at: 2500ms, through: n0, do: bounce }]";
+pub(crate) const CRASH: &str = "faults=[{ crash: n0, at: 2500ms, until: 3s }]";
+pub(crate) const KILL: &str = "faults=[{ kill: n0, at: 2500ms, until: 3s }]";
 const ENDLESS: &[&str] = &["config.progress=round", "run.for=6s"];
 const FINITE: &[&str] = &["config.progress=round", "config.done=finished", "run.for=3500ms"];
 const ROUNDS: &str = "while sleep 1; do echo round; done";
@@ -40,9 +40,9 @@ fn progress_does_not_excuse_a_later_report() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_workload_continues_to_its_next_line() {
+fn a_workload_continues_after_the_time_of_its_crash() {
     for (word, verdict) in [("right", "passed"), ("wrong", "inconclusive")] {
-        let script = format!("sleep 0.7; echo 1; sleep 0.5; echo {word}");
+        let script = format!("sleep 0.7; echo 1; sleep 0.5; echo 2; sleep 0.5; echo {word}");
         expect(CRASH_TEST, &script, &["config.forbid=[wrong]"], verdict, "");
     }
 }
@@ -61,8 +61,15 @@ fn a_key_chooses_the_interruptions() {
     );
     expect(PROGRAM, &waits_for_crash, &suspected, "passed", "");
     let fails_later = "sleep 0.7; echo 1; sleep 0.5; exit 1";
-    expect(CRASH_TEST, fails_later, &[], "passed", "");
-    expect(CRASH_TEST, fails_later, &["config.control_runs=all"], "inconclusive", "code 1");
+    for (choice, seeds, verdict) in [
+        ("suspected", "1..2", "passed"),
+        ("suspected", "8..9", "inconclusive"),
+        ("~", "1..2", "inconclusive"),
+        ("none", "8..9", "passed"),
+    ] {
+        let overrides = [&*format!("config.control_runs={choice}"), &format!("run.seeds={seeds}")];
+        expect(CRASH_TEST, fails_later, &overrides, verdict, "");
+    }
 }
 
 #[test]
@@ -131,40 +138,201 @@ fn a_program_that_leaves_after_another_need_not_make_progress() {
     }
 }
 
-/// Each request waits until the server has read it from a FIFO.
-const CLIENTS: &[&str] = &[
-    concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh"),
-    "config.env.ON_REQUEST=echo >/tmp/requests",
-    "config.operations=[ping]",
-    "config.ready=up",
-    "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }",
-    "run.for=5s",
-];
-
-fn server(on_request: &str) -> String {
-    format!(
-        "rm -f /tmp/requests; mkfifo /tmp/requests; echo up; while cat /tmp/requests; do {on_request}; done"
-    )
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_does_not_hide_a_workload_that_had_hung() {
+    let triggered =
+        "faults=[{ crash: it, when: { reached: printed, times: 1, after: 500ms }, lasting: 1s }]";
+    for faults in [&[][..], &[triggered], &["faults=[{ kill: n0, at: 1s, until: 2s }]"]] {
+        for (rest, verdict, text) in [
+            ("true", "passed", ""),
+            ("sleep 1000", "passed", ""),
+            ("sleep 5; while true; do echo 2; sleep 1; done", "passed", ""),
+            (POLL, "inconclusive", "even if it is not interrupted"),
+            (
+                "while true; do touch lock; sleep 1; done",
+                "inconclusive",
+                "even if it is not interrupted",
+            ),
+            ("sleep 2; exit 1", "inconclusive", "the workload on n0 failed"),
+        ] {
+            expect(CRASH_TEST, &format!("echo 1; {rest}"), faults, verdict, text);
+        }
+    }
+    let done = &["config.done=1"];
+    expect(CRASH_TEST, &format!("echo 1; {POLL}"), done, "inconclusive", "after its `done` line");
+    expect(CRASH_TEST, "echo 1; while sleep 1; do echo 2; done", done, "passed", "");
+    let at_once = "faults=[{ crash: it, when: { reached: printed, times: 1 }, lasting: 1s }]";
+    expect(
+        CRASH_TEST,
+        &format!("echo 1; {POLL}"),
+        &[done[0], at_once],
+        "inconclusive",
+        "`done` line",
+    );
 }
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_server_may_only_log_progress_when_it_gets_a_request() {
-    for faults in ["faults=[]", CRASH] {
-        let overrides = [CLIENTS, &["config.progress=served", faults]].concat();
-        expect(PROGRAM, &server("echo served"), &overrides, "passed", "");
-        expect(PROGRAM, &server("true"), &overrides, "inconclusive", "matches `progress`");
+fn a_control_run_that_cannot_be_simulated_excuses_nothing() {
+    let script = "echo 1; sleep 2; head -c 2G /dev/zero >&2";
+    expect(CRASH_TEST, script, &[], "inconclusive", "from 1000.000ms on, at 2");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_workload_must_reach_its_done_line_even_if_every_crash_comes_earlier() {
+    let (work, done) = ("for n in 1 2 3 4; do echo $n; sleep 0.6; done", &["config.done=finished"]);
+    expect(CRASH_TEST, &format!("{work}; echo finished; sleep 1000"), done, "passed", "");
+    expect(CRASH_TEST, &format!("{work}; {POLL}"), done, "inconclusive", "matches `done`");
+    expect(CRASH_TEST, work, done, "inconclusive", "it may only exit after");
+    expect(CRASH_TEST, "echo 1", done, "failed", "assertions");
+    expect(CRASH_TEST, "echo 1; printf finished", done, "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_restart_does_not_hide_a_command_that_had_hung() {
+    let crash = &["faults=[{ crash: n0, at: 20s, until: 21s }]"][..];
+    let action = &[
+        "config.actions={ bounce: { restart: 100ms } }",
+        "script=[{ at: 20s, through: n0, do: bounce }]",
+    ];
+    for interruption in [crash, action] {
+        for (key, rest) in [
+            ("config.done=right", "echo right; sleep 1000"),
+            ("config.progress=right", "while true; do echo right; sleep 1; done"),
+            ("config.strace=false", "echo right; exec sleep infinity"),
+        ] {
+            let overrides = [interruption, &[key, "run.for=25s"]].concat();
+            for (first, verdict) in [("sleep 30", "passed"), (POLL, "inconclusive")] {
+                // The installation ends the program during its first sleep.
+                let script =
+                    format!("sleep 1; [ -e again ] || {{ touch again; sync; {first}; }}; {rest}");
+                let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
+                expect(PROGRAM, &script, &overrides, verdict, text);
+            }
+        }
     }
 }
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_control_run_sends_requests() {
-    let overrides = [CLIENTS, &["config.control_runs=all", KILL]].concat();
-    for (delay, verdict, text) in [("2", "passed", ""), ("9d", "inconclusive", "in a control run")]
-    {
-        let script =
-            server(&format!("if [ $((n += 1)) = 4 ] && mkdir once; then sleep {delay}; fi"));
+fn every_interrupted_start_is_examined() {
+    let overrides = [
+        "faults=[{ crash: n0, at: 10s, until: 11s }, { crash: n0, at: 19s, until: 20s }]",
+        "config.done=finished",
+        "run.for=25s",
+    ];
+    for (first, second, verdict) in [
+        ("sleep 12", "sleep 12", "passed"),
+        ("sleep 12", POLL, "inconclusive"),
+        (POLL, "sleep 12", "inconclusive"),
+    ] {
+        let script = format!(
+            "echo x >>n; sync; case $(wc -l <n) in 1) {first};; 2) {second};; esac; echo finished"
+        );
+        let text = if verdict == "passed" { "" } else { "even if it is not interrupted" };
         expect(PROGRAM, &script, &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_second_crash_hides_neither_a_hung_check_nor_a_hung_recovery() {
+    let crashes = [
+        "faults=[{ crash: n0, at: 1s, until: 2s }, { crash: n0, at: 9s, until: 10s }]",
+        "run.for=20s",
+    ];
+    for (wait, verdict) in [("sleep 12", "passed"), (POLL, "inconclusive")] {
+        let once = format!("[ -e again ] || {{ touch again; sync; {wait}; }}");
+        let check = format!("config.check={}", serde_json::json!(format!("sh -c '{once}'")));
+        expect(CRASH_TEST, "echo 1", &[crashes[0], crashes[1], &check], verdict, "");
+        let server = format!("sh -c '[ ! -e used ] || {once}; echo up; exec sleep infinity'");
+        let server = format!("config.command={}", serde_json::json!(server));
+        let overrides = [crashes[0], crashes[1], &server, "config.ready=up"];
+        expect(CRASH_TEST, "touch used; sync; echo 1", &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_early_crash_hides_neither_a_hang_nor_an_incomplete_line() {
+    let overrides = ["faults=[{ crash: n0, at: 1s, until: 1500ms }]", "config.done=finished"];
+    for (first, forbid, verdict) in [
+        (POLL, "wrong", "inconclusive"),
+        ("printf wrong; sleep 2; echo", "wrong", "failed"),
+        ("printf wrong; sleep 2; echo ' answers: 0'", "^wrong$", "inconclusive"),
+    ] {
+        let script =
+            format!("[ -e again ] || {{ touch again; sync; {first}; }}; sleep 5; echo finished");
+        let forbid = format!("config.forbid=[{forbid}]");
+        expect(PROGRAM, &script, &[overrides[0], overrides[1], &forbid], verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_control_run_keeps_the_fault_that_caused_a_hang() {
+    let server =
+        r#"bind S, pack_sockaddr_in(80, INADDR_ANY); send S, "b", 0, recv(S, $_, 9, 0) while 1"#;
+    let client = r#"connect S, pack_sockaddr_in(80, inet_aton("10.0.0.1")); $| = 1;
+        while (1) { sleep 1; send S, "a", 0; vec($ready, fileno S, 1) = 1;
+        select $ready, undef, undef, TIMEOUT and recv S, $_, 9, 0; print "round\n" }"#;
+    let overrides = [
+        "nodes=[n0, { name: n1, config: { progress: round } }]",
+        TWO_NODES[1],
+        "run.for=10s",
+        "faults=[{ partition: n0 | n1, at: 1500ms, until: 2500ms }, { crash: n1, at: 8s, until: 9s }]",
+    ];
+    let perl =
+        |code: &str| format!("exec perl -MSocket -e 'socket S, AF_INET, SOCK_DGRAM, 0; {code}'");
+    for (timeout, verdict) in [("20", "passed"), ("undef", "inconclusive")] {
+        let client = perl(&client.replace("TIMEOUT", timeout));
+        let script = format!("[ $NODE = n1 ] || {}; {client}", perl(server));
+        expect(PROGRAM, &script, &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_does_not_hide_a_hang_after_the_done_line() {
+    let overrides = ["config.done=finished", "faults=[{ crash: n0, at: 1s, until: 1500ms }]"];
+    for (first, verdict) in [("sleep 1000", "passed"), (POLL, "inconclusive")] {
+        let script = format!("echo finished; [ -e again ] || {{ touch again; sync; {first}; }}");
+        expect(PROGRAM, &script, &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_crash_does_not_hide_a_later_assertion() {
+    let sdk = ["config.forbid=[]", "config.antithesis=true", CRASH, "run.for=6s", "run.seeds=1..2"];
+    let rounds = format!("while sleep 1; do {ASSERT}; done");
+    for (condition, verdict) in [("true}}", "passed"), ("false}}", "inconclusive")] {
+        let script =
+            script(&ASSERT.replace("true}}", condition), &rounds).replace("echo round", ASSERT);
+        // The installation ends during the first sleep.
+        expect(PROGRAM, &format!("sleep 1; {script}"), &sdk, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_control_run_sends_no_signal_to_a_program_before_its_done_line() {
+    let script =
+        "trap 'echo wrong' INT; for n in 1 2 3 4 5; do sleep 1; echo round; done; echo finished";
+    let overrides = [FINITE, &[CRASH, "config.control_runs=suspected"]].concat();
+    expect(PROGRAM, script, &overrides, "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_server_that_nothing_tests_must_show_progress_itself() {
+    let listen = "perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9); sleep' &";
+    for (first, verdict) in [("sleep 3", "passed"), (POLL, "inconclusive")] {
+        let script =
+            format!("{listen} sleep 1; mkdir started && {first}; while sleep 1; do {ASSERT}; done");
+        expect(PROGRAM, &script, &["config.antithesis=true", KILL, "run.for=6s"], verdict, "");
     }
 }

@@ -6,6 +6,7 @@ mod completion;
 mod control_runs;
 mod durability;
 mod files;
+mod hung_servers;
 mod limits;
 mod linux;
 mod messages;

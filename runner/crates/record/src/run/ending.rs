@@ -6,7 +6,8 @@
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
 //! - `final_check` lets health checks and test commands decide.
-//! - `completion` waits for the programs that get no requests, and `interruptions` looks for what a crash has hidden.
+//! - `completion` waits for the programs that get no requests.
+//! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
 //! - `problem` describes what went wrong.
 
 mod cluster;
@@ -22,6 +23,7 @@ mod results;
 mod rule;
 mod stored;
 mod survey;
+mod suspects;
 
 use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
 use sim_core::events::EndingPhase;

@@ -357,6 +357,9 @@ pub trait SimulationWorker {
     fn run_swapped(&mut self, seed: u64) -> (crate::released::RunOutcome, Option<String>) {
         (self.run(seed), None)
     }
+    /// Lets later runs skip the expensive checks that can only turn a pass into an inconclusive result.
+    #[doc(hidden)]
+    fn seek_only_violations(&mut self) {}
     /// Returns a time series of the requests and faults in the most recent run, or `None` if this worker does not
     /// record it.
     #[doc(hidden)]

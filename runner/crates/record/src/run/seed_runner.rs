@@ -44,6 +44,8 @@ pub(crate) struct SeedRunner<'a> {
     statistics: Statistics<'a>,
     /// The optional data to collect about each run.
     notes: WorkerOptions,
+    /// Whether a run that passes gets control runs for its interruptions.
+    examines_interruptions: bool,
     /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
     /// are added to every run.
     warnings: Vec<Warning>,
@@ -91,6 +93,10 @@ impl SimulationWorker for SeedRunner<'_> {
         outcome
     }
 
+    fn seek_only_violations(&mut self) {
+        self.examines_interruptions = false;
+    }
+
     fn over_time(&self) -> Option<RunTimeSeries> {
         Some(RunTimeSeries::of(&*self.simulation, self.ended))
     }
@@ -98,7 +104,11 @@ impl SimulationWorker for SeedRunner<'_> {
     fn report_variation(&mut self, seed: u64, variation: &RunVariation) -> RunReport {
         let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
-        self.finish(seed)
+        // A control run would repeat the seed without the variation.
+        let usual = std::mem::replace(&mut self.examines_interruptions, false);
+        let report = self.finish(seed);
+        self.examines_interruptions = usual;
+        report
     }
 
     fn report_swapped(&mut self, seed: u64) -> (RunReport, Option<String>) {
@@ -125,6 +135,7 @@ impl<'a> SeedRunner<'a> {
             statistics: Statistics::new(runs),
             place: None,
             notes: WorkerOptions::default(),
+            examines_interruptions: true,
             warnings: runs.warm_up(),
         }
     }
@@ -266,8 +277,10 @@ impl<'a> SeedRunner<'a> {
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
             super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
-            if let Some(rule) = self.ending.as_deref().filter(|_| is_ending_complete) {
-                interruptions::overrule(&mut report, &work.programs, self.runs, rule);
+            if let Some(rule) = self.ending.as_deref().filter(|_| is_ending_complete)
+                && self.examines_interruptions
+            {
+                interruptions::overrule(&mut report, simulation, &work, self.runs, rule);
             }
         } else {
             caveats::overrule(&mut report);

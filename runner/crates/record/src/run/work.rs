@@ -1,5 +1,6 @@
-//! Withdraws the claim that properties held if programs without clients did no work.
+//! Withdraws the claim that properties held if programs without clients did no work, or did not complete it.
 
+use sim_core::check::builtin::ASSERTIONS;
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_probe::work::RunWork;
 
@@ -13,6 +14,7 @@ const GAVE_UP: &str = "the program left, or gave up after a fault of a disk, wit
                        line; add runs without that fault";
 
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
+    overrule_overdue_check(report, work, runs);
     if runs.excuses_idleness(work) || report.violated().is_some() {
         return;
     }
@@ -25,5 +27,17 @@ pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableSc
         if matches!(result, PropertyResult::Held) {
             result.clone_from(&unchecked);
         }
+    }
+}
+
+/// An ending waits for such a check, but the run may have none, or may ignore the node.
+fn overrule_overdue_check(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
+    let overdue = work.check_deadlines.iter().find(|(_, deadline)| **deadline <= report.ended);
+    if let Some((node, _)) = overdue.filter(|_| report.has_passed()) {
+        let text = format!(
+            "the `check` on {} did not end in time, but may have been waiting for another node; let `run.ending` wait for it",
+            runs.names().node(*node)
+        );
+        report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
     }
 }

@@ -170,6 +170,7 @@ impl CandidateTester<'_> {
     ) -> Option<u64> {
         let Some(scenario) = self.load(draft) else { return Some(0) };
         let mut worker = scenario.worker();
+        worker.seek_only_violations();
         let mut fails = |seed| u64::from(self.violates_property(&worker.report(seed)));
         (0..of).map(|seed| deadline.run(|| fails(seed))).sum()
     }
@@ -320,7 +321,10 @@ impl CandidateTester<'_> {
     /// Creates a worker that records the data needed to compare a failure with the original.
     fn worker<'s>(&self, scenario: &'s dyn PreparedScenario) -> Box<dyn SimulationWorker + 's> {
         let signatures = self.signature.strictness == MatchStrictness::Moment;
-        scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() })
+        let mut worker =
+            scenario.worker_noting(WorkerOptions { signatures, ..WorkerOptions::default() });
+        worker.seek_only_violations();
+        worker
     }
 
     /// Requires failures to match the original more closely if a scripted request fails both with and without the

@@ -58,6 +58,9 @@ const RESTART_DELAY: Duration = Duration::from_secs(1);
 /// A timer of a drifting clock can fire slightly late.
 const CLOCK_TOLERANCE: Duration = Duration::from_millis(1);
 
+/// The search for loops is expensive. After the first start and the first recovery, it would mostly find the same ones.
+const BOOTS_WITH_LOOP_SEARCH: u32 = 2;
+
 /// How many lines of a server's log to include in an error message.
 const QUOTED_LINES: usize = 5;
 
@@ -108,6 +111,7 @@ pub(super) struct SupervisorState {
     has_sent: bool,
     /// Whether its programs have reported a true assertion in this run.
     has_asserted: bool,
+    boots: u32,
     client_starts: u32,
     service: ServiceHistory,
     /// Set during the start-up of a run that has one.
@@ -202,7 +206,8 @@ impl Host {
             supervisor,
             plan,
         };
-        if host.plan.cluster.is_driven() {
+        host.supervisor().boots += 1;
+        if host.plan.cluster.is_driven() || host.supervisor().boots > BOOTS_WITH_LOOP_SEARCH {
             host.guest.skip_search_for_loops();
         }
         host.watch_buffers();
@@ -236,9 +241,12 @@ impl Host {
         wall: Time,
         input: HostInput,
     ) -> Result<Vec<HostOutput>, ConfigError> {
-        self.progress.was_paused = self.was_paused(now) || self.now < self.actions.paused_until;
-        self.excuse_delays_of_check(now);
-        self.excuse_pause_of_shutdown(now);
+        let was_node_paused = self.was_paused(now);
+        self.progress.was_paused = was_node_paused || self.now < self.actions.paused_until;
+        if was_node_paused {
+            self.excuse_pause_of_shutdown(now);
+        }
+        self.excuse_delays_of_check(now, was_node_paused);
         self.excuse_delays_of_giving_up(now);
         self.now = now;
         self.guest.set_clocks(now, wall);

@@ -136,6 +136,11 @@ impl ClusterState {
     }
 }
 
+/// Returns a node whose clock is stopped. No repair ends that fault.
+pub(super) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
+    (0..run.world().nodes).map(NodeId).find(|node| run.node(*node).is_clock_stopped)
+}
+
 fn is_working(node: &NodeView) -> bool {
     node.status == ProcessStatus::Up
         && !(node.is_byzantine || node.is_disk_failing || node.is_clock_stopped)

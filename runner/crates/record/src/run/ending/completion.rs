@@ -76,10 +76,17 @@ impl Awaited {
                 let has_finished = it.state == State::Finished && it.role != Role::Server;
                 it.has_sent && (has_progressed || has_finished)
             };
-            let are_servers_excused = all().any(shows_that_system_works);
+            let does_system_work = all().any(shows_that_system_works);
+            let has_tester =
+                all().filter(|(_, it, _)| it.tests_servers()).any(shows_that_system_works);
+            // A listener with assertions may be a test itself, so its peers do not excuse it.
+            let is_excused = |server: &Program| match server.last_progress {
+                0 => does_system_work,
+                _ => has_tester && !server.works_unasked(),
+            };
             let pending = all().filter(|(_, it, has_progressed)| match it.state {
                 State::Finished => false,
-                State::Unfinished if it.role == Role::Server && are_servers_excused => false,
+                State::Unfinished if it.role == Role::Server && is_excused(it) => false,
                 State::Unfinished | State::Lingering => !has_progressed,
                 _ => true,
             });
@@ -209,16 +216,20 @@ impl Ending<'_> {
         Ok(())
     }
 
+    pub(super) fn record_stopped_clock(&mut self, node: NodeId) {
+        self.findings.unfinished = Some(format!(
+            "{} cannot show that it works, because its clock is still stopped; give that fault an end",
+            self.scenario.names().node(node)
+        ));
+    }
+
     fn record_unfinished(&mut self, program: &Unfinished) {
         let (cluster, node) = (ClusterState::of(self.prober.run, self.rule), program.node);
         let names = self.scenario.names();
         let lacks_progress =
             program.role == Role::LogsProgress && program.state == State::Unfinished;
         if self.prober.run.node(node).is_clock_stopped {
-            self.findings.unfinished = Some(format!(
-                "the program on {} cannot finish, because its clock is still stopped; give that fault an end",
-                names.node(node)
-            ));
+            self.record_stopped_clock(node);
         } else if lacks_progress && !self.scenario.scenario.ending.has_programs_without_requests {
             self.findings.unfinished = Some(format!(
                 "the server on {} logged no line that matches `progress` in the ending, which only has a few requests; \

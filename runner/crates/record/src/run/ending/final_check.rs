@@ -3,6 +3,7 @@
 use sim_probe::work::{self, POLL_INTERVAL, Stage};
 
 use super::Ending;
+use super::cluster::stopped_clock;
 use super::prober::Stopped;
 
 impl Ending<'_> {
@@ -16,6 +17,11 @@ impl Ending<'_> {
         }
         // Final commands are written for a system without faults.
         self.prober.end_all_faults(self.rule)?;
+        self.prober.wait_until(|run| stopped_clock(run).is_none())?;
+        if let Some(node) = stopped_clock(self.prober.run) {
+            self.record_stopped_clock(node);
+            return Ok(());
+        }
         work::access(|run| run.stage = Stage::Recovery);
         // One interval may be too short for a machine whose clock is slow.
         self.prober.pause(POLL_INTERVAL + POLL_INTERVAL)?;

@@ -1,29 +1,34 @@
 //! Finds out what a program would have shown if a crash, a kill or an action had not ended it.
 //!
-//! It may have hung, or may have known of a failure that it was going to report later. A restart can hide both. Each
-//! suspected interruption therefore gets a control run, which repeats the run until just before it, and has no further faults.
+//! It may have hung, or may have known of a failure that it was going to report later. A restart can hide both. A control
+//! run therefore repeats the run until just before the interruption, and has no further faults.
 
 use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
-use sim_core::engine::{Continuation, EndingStep};
+use sim_core::engine::{Continuation, EndingStep, Simulator};
 use sim_core::fault::FaultKind;
 use sim_core::report::{PropertyResult, ReasonKind, Warning};
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
-use sim_probe::programs::{Interruption, Programs, Role, State};
+use sim_probe::programs::{Interruption, Program, Programs, Role, State};
 use sim_probe::unflushed::BufferCheck;
-use sim_probe::work::{self, Stage};
+use sim_probe::work::{self, RunWork, Stage};
 
-use super::cluster::ClusterState;
+use super::cluster::{ClusterState, Sufficiency, stopped_clock};
 use super::completion::{Awaited, with_programs};
 use super::control::{self, NoResults};
 use super::prober::{Prober, Stopped};
 use super::problem::Problem;
-use super::{Ending, EndingRule};
+use super::survey::Survey;
+use super::{Ending, EndingRemark, EndingRule, suspects};
 use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
 use crate::run::{unflushed, watch};
 
 /// Each control run can take as long as its run, so a greater number deserves a warning.
 const MANY_CONTROL_RUNS: usize = 20;
+
+/// The workload of a crash test is often endless, and relies on its crash to keep the run short. It only continues for this many
+/// events, or until its next line.
+const WORKLOAD_EVENTS: u64 = 256;
 
 /// Call this before the first event of a run. One without an ending has no control runs either.
 pub(in crate::run) fn prepare(rule: Option<&EndingRule>) {
@@ -38,26 +43,28 @@ pub(in crate::run) fn record_time(now: Time) {
 /// Makes a run inconclusive if one of its control runs does not pass. This must not be called during a run.
 pub(in crate::run) fn overrule(
     report: &mut RunReport,
-    programs: &Programs,
+    run: &dyn Simulator,
+    work: &RunWork,
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) {
+    let programs = &work.programs;
     if !report.has_passed() || !programs.has_control_runs {
         return;
     }
-    let mut suspected = Vec::from_iter(programs.suspected_interruptions().copied());
-    suspected.retain(|it| it.may_hide_failure || !rule.ignored.contains(&it.node));
-    let simultaneous = suspected.chunk_by(|first, second| first.time == second.time);
-    let runs = Vec::from_iter(simultaneous.map(|interruptions| ControlRun {
+    let chosen = suspects::choose(run, work, rule, scenario.outline().swarm.is_some());
+    let was_available = !report.ending.remarks.contains(&EndingRemark::UnavailableUnderFault);
+    let runs = Vec::from_iter(chosen.iter().map(|interruptions| ControlRun {
         scenario,
         rule,
         original: programs,
+        was_available,
         interruptions,
     }));
     if runs.len() > MANY_CONTROL_RUNS {
         let text = format!(
-            "a run needed more than {MANY_CONTROL_RUNS} control runs, which is slow; prefer more seeds to longer runs or, if \
-             the programs log each failure at once, set `config.progress` and `config.control_runs: suspected`"
+            "a run needed more than {MANY_CONTROL_RUNS} control runs, which is slow; prefer more seeds to longer runs, or see \
+             `config.control_runs`"
         );
         report.warnings.push(Warning::new("control runs", text));
     }
@@ -65,6 +72,12 @@ pub(in crate::run) fn overrule(
         report.set(property, PropertyResult::not_checked(ReasonKind::Undecided, text));
         report.ending.has_failed = true;
     }
+}
+
+/// Returns when a control run parts from its run. It must not be any earlier, because a fault after the program's last step may
+/// have caused a hang.
+pub(super) const fn just_before(interruption: Time) -> Time {
+    Time::from_nanos(interruption.as_nanos().saturating_sub(1))
 }
 
 /// Why a control run does not pass.
@@ -79,18 +92,20 @@ struct ControlRun<'a> {
     rule: &'a EndingRule,
     /// The programs at the end of the original run.
     original: &'a Programs,
+    /// Whether the nodes that remained at the end of the original run were enough to serve requests.
+    was_available: bool,
     interruptions: &'a [Interruption],
 }
 
 impl ControlRun<'_> {
     fn execute(&self) -> Option<Doubt> {
-        // The runs must not part any earlier, because a fault after the program's last step may have caused a hang.
-        let just_before = Time::from_nanos(self.time().as_nanos().saturating_sub(1));
         let may_hide_failure = self.interruptions.iter().any(|it| it.may_hide_failure);
         let buffers = unflushed::new_check(self.scenario).filter(|_| may_hide_failure);
-        control::repeat(self.scenario, self.rule, just_before, |run| {
-            let (doubt, work) =
+        control::repeat(self.scenario, self.rule, just_before(self.time()), |run| {
+            let (doubt, mut work) =
                 BufferCheck::scope(buffers.as_ref(), || work::collect(|| self.drive(run)));
+            // The search sends a signal, which a program that always runs to its end need not expect.
+            work.programs.forget_unfinished_machines();
             doubt.or_else(|| Some(self.doubt(ASSERTIONS, &buffers?.finish(&work.programs)?)))
         })
     }
@@ -101,15 +116,13 @@ impl ControlRun<'_> {
     }
 
     fn doubt(&self, property: &'static str, problem: &str) -> Doubt {
-        let mut text = format!(
-            "in a control run without the faults and actions from {} on, {problem}\nremove those faults and actions to \
-             see this in the run itself",
-            self.time()
+        let text = format!(
+            "in a control run without the faults and actions from {} on, {problem}\nto see this in the run itself, remove \
+             them or end the run before them; if the system or its test needs them by design, set \
+             `config.control_runs: none` for {}",
+            self.time(),
+            self.scenario.names().node(self.interruptions[0].node)
         );
-        if property == STILL_WORKS {
-            text += "; if the program is meant to wait for them, let it log `config.progress` meanwhile, and set \
-                     `config.control_runs: suspected`";
-        }
         Doubt { property, text }
     }
 
@@ -131,29 +144,52 @@ impl ControlRun<'_> {
     fn find_hang(&self, ending: &mut Ending<'_>) -> Result<Option<String>, Stopped> {
         let (rule, prober) = (self.rule, &mut ending.prober);
         self.end_faults(prober)?;
-        let rest = rule.end.max(prober.run.now()).since(prober.run.now());
-        prober.run_while(rest, |_| self.interruptions.iter().any(may_report_at_any_time))?;
+        self.continue_programs(prober)?;
+        work::access(|run| run.stage = Stage::Ending);
         // However late a program has started, it gets as long as in a run without faults.
         let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
         let awaited = self.awaited(prober.run);
-        match self.find_failed_request(ending, limit)? {
+        self.send_requests(ending, limit)?;
+        ending.run_final_check()?;
+        match &ending.findings.stuck {
+            Some(stuck) => Ok(Some(stuck.evidence(self.scenario.names()).text)),
             None => self.find_unfinished(&awaited, &mut ending.prober, limit),
-            failure => Ok(failure),
         }
     }
 
-    fn find_failed_request(
-        &self,
-        ending: &mut Ending<'_>,
-        limit: Duration,
-    ) -> Result<Option<String>, Stopped> {
+    /// Continues up to the scheduled end, for as long as that can make a difference.
+    fn continue_programs(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
+        let (now, first_event) = (prober.run.now(), prober.run.counters().events);
+        // A final command may expect that the drivers have had the whole run for their work.
+        let has_final_check = work::access(|run| run.final_check_limit).flatten().is_some();
+        prober.run_while(self.rule.end.max(now).since(now), |run| {
+            let events = run.counters().events - first_event;
+            has_final_check
+                || stopped_clock(run).is_some()
+                || self.interruptions.iter().any(|it| may_still_report(it, events))
+        })
+    }
+
+    fn send_requests(&self, ending: &mut Ending<'_>, limit: Duration) -> Result<(), Stopped> {
+        if self.rule.kinds.is_empty() {
+            return Ok(());
+        }
+        // The pending requests have ended by now. No earlier success counts, and the original run has checked the data.
+        ending.survey = Survey::of(ending.prober.run, self.rule, false);
+        ending.survey.recent = ending.prober.run.now();
+        ending.survey.unproven_kinds.clone_from(&self.rule.kinds);
+        ending.survey.unread.clear();
         let cluster = ClusterState::of(ending.prober.run, self.rule);
-        if !self.rule.kinds.is_empty()
-            && let Some(Problem::Symptom(symptom)) = ending.attempt(&cluster, limit)?
-        {
+        if let Some(Problem::Symptom(symptom)) = ending.attempt(&cluster, limit)? {
+            // A node may have halted meanwhile.
+            let mut cluster = ClusterState::of(ending.prober.run, self.rule);
+            // The original run has shown that the system does not need the nodes that have left.
+            if self.was_available && has_node_left(ending.prober.run) && !cluster.is_damaged() {
+                cluster.sufficiency = Sufficiency::Sufficient;
+            }
             ending.blame(symptom, &cluster);
         }
-        Ok(ending.findings.stuck.as_ref().map(|it| it.evidence(self.scenario.names()).text))
+        Ok(())
     }
 
     fn find_unfinished(
@@ -165,7 +201,7 @@ impl ControlRun<'_> {
         let unfinished = awaited.wait(prober, limit)?;
         let is_excused = ClusterState::of(prober.run, self.rule).has_lost_node_to_damage();
         let names = self.scenario.names();
-        Ok(unfinished.filter(|it| !is_excused && it.role != Role::Server).map(|it| {
+        Ok(unfinished.filter(|it| !is_excused && self.must_show_progress(it.node)).map(|it| {
             match &it.state {
                 State::Failed(how) => {
                     format!("the program on {} failed: {how}", names.node(it.node))
@@ -177,26 +213,31 @@ impl ControlRun<'_> {
 
     /// Returns the interrupted tests. If a server was interrupted, returns all tests, because only they can reveal its hang.
     fn awaited(&self, run: &dyn Continuation) -> Awaited {
-        let has_server = !self.interruptions.iter().all(|it| is_test(it.node));
-        let has_node_left =
-            (0..run.world().nodes).any(|it| run.node(NodeId(it)).status == ProcessStatus::Left);
+        // A server counts as a test until it listens.
+        let listens_later =
+            |node| self.original.get(node).is_some_and(|it| it.role == Role::Server);
+        let has_server =
+            self.interruptions.iter().any(|it| !is_test(it.node) || listens_later(it.node));
         Awaited::from_now(run, self.rule).select(|node, current_step| {
             let Some(interruption) = self.interruptions.iter().find(|it| it.node == node) else {
-                return (has_server && is_test(node)).then_some(current_step);
+                return (has_server && self.must_show_progress(node)).then_some(current_step);
             };
             // A client that is retired after its server cannot make progress in between.
             let is_retired =
-                has_node_left && self.original.get(node)?.steps == interruption.last_step;
-            (is_test(node) && !is_retired).then_some(interruption.last_step)
+                has_node_left(run) && self.original.get(node)?.steps == interruption.last_step;
+            (self.must_show_progress(node) && !is_retired).then_some(interruption.last_step)
         })
     }
 
+    /// Whether the program must show progress itself, because no other can do that on its behalf.
+    fn must_show_progress(&self, node: NodeId) -> bool {
+        is_test(node)
+            || !self.original.iter().any(|(_, it)| it.tests_servers())
+            || self.original.get(node).is_some_and(Program::works_unasked)
+    }
+
     fn end_faults(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
-        work::access(|run| {
-            run.stage = Stage::Ending;
-            run.programs.are_protected = true;
-            run.programs.are_awaited = true;
-        });
+        with_programs(|programs| (programs.are_protected, programs.are_awaited) = (true, true));
         // An ending cancels all later faults, but the program may be waiting for a node that joins late.
         let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
         let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
@@ -208,17 +249,23 @@ impl ControlRun<'_> {
     }
 }
 
+fn has_node_left(run: &dyn Continuation) -> bool {
+    (0..run.world().nodes).any(|it| run.node(NodeId(it)).status == ProcessStatus::Left)
+}
+
 fn is_test(node: NodeId) -> bool {
     with_programs(|programs| programs.get(node).is_some_and(|it| it.role != Role::Server))
 }
 
-/// Whether the program must continue until the scheduled end. Others have reported their failures by a line that the control run
-/// waits for anyway, which is either their `done` line or the next line of a workload.
-fn may_report_at_any_time(interruption: &Interruption) -> bool {
+/// Whether the program may still report a failure, `events` after the time of its interruption.
+fn may_still_report(interruption: &Interruption, events: u64) -> bool {
     interruption.may_hide_failure
         && with_programs(|programs| {
-            programs.get(interruption.node).is_none_or(|it| {
-                it.state.is_running() && !matches!(it.role, Role::LogsDone | Role::Workload)
+            programs.get(interruption.node).is_none_or(|it| match it.role {
+                // The control run waits for its last line anyway.
+                Role::LogsDone => false,
+                Role::Workload if events >= WORKLOAD_EVENTS => false,
+                _ => it.state.is_running(),
             })
         })
 }

@@ -146,7 +146,7 @@ fn has_timeout_under_loss(run: &dyn Continuation) -> bool {
             .any(|(_, it)| it.ended.is_some() && matches!(it.outcome, Outcome::Unknown))
 }
 
-fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
+pub(super) fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
     operation.kind.is_some_and(|kind| rule.kinds.contains(&kind))
 }
 

@@ -140,7 +140,6 @@ impl Host {
     /// A program that is the test must shut down in time, so its `grace` begins again after a pause of its node.
     pub(super) fn excuse_pause_of_shutdown(&mut self, now: Time) {
         if self.actions.shutdown.is_some()
-            && self.was_paused(now)
             && self.is_command_the_test()
             && let Some(shutdown) = &mut self.actions.shutdown
         {

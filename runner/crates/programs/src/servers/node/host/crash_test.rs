@@ -115,10 +115,10 @@ impl Host {
     }
 
     /// The time of the check begins again after a fault has paused its node. It stops during a sync, which a fault can slow down.
-    pub(super) fn excuse_delays_of_check(&mut self, now: Time) {
+    pub(super) fn excuse_delays_of_check(&mut self, now: Time, was_paused: bool) {
         let Some(deadline) = self.crash_test.deadline() else { return };
         let is_syncing = self.pending_syncs > 0;
-        if self.was_paused(now) || is_syncing && deadline <= now {
+        if was_paused || is_syncing && deadline <= now {
             self.move_deadline_of_check(Some(now + CHECK_LIMIT));
         } else if is_syncing {
             self.move_deadline_of_check(Some(deadline + now.max(self.now).since(self.now)));
@@ -127,7 +127,16 @@ impl Host {
 
     /// A check may wait for another node for as long as a fault lasts, so only the ending can tell whether it is stuck.
     pub(super) fn excuse_network_of_check(&mut self) {
-        self.move_deadline_of_check(None);
+        if let Some(deadline) = self.crash_test.deadline() {
+            work::access(|run| {
+                run.check_deadlines.insert(self.plan.node(), deadline - self.head_start)
+            });
+            self.move_deadline_of_check(None);
+        }
+    }
+
+    pub(super) fn forget_deadline_of_check(&self) {
+        work::access(|run| run.check_deadlines.remove(&self.plan.node()));
     }
 
     fn move_deadline_of_check(&mut self, to: Option<Time>) {
@@ -197,6 +206,7 @@ impl Host {
         let failure = format!("the {key} on {} failed: {end}{}", self.plan.host(), self.client_log);
         let lacks_done_line = self.awaits_done_line_of_workload();
         self.crash_test = CrashTestPhase::Idle;
+        self.forget_deadline_of_check();
         if let Some(leftover) =
             leftover.filter(|_| checks_completion && *end == Termination::Exited(0))
         {

@@ -22,13 +22,21 @@ impl Host {
     /// Call this while the programs are still running.
     pub(super) fn note_interruption(&mut self) {
         // There is no current run if the host is dropped after its own.
-        let has_control_runs = work::access(|run| run.programs.has_control_runs) == Some(true);
+        let has_control_runs = work::access(|run| run.programs.has_control_runs) == Some(true)
+            && self.plan.control_runs != Some(ControlRuns::None);
         if self.is_installing || self.is_killed || !has_control_runs {
             return;
         }
         let (jobs, suspects_all) = (self.tested_jobs(), self.suspects_every_interruption());
-        let may_hide_failure = !jobs.is_empty() && (suspects_all || self.guest.may_hold_failure());
-        work::access(|run| run.programs.interrupt(self.plan.node(), may_hide_failure));
+        let has_programs = !jobs.is_empty() || !self.plan.tests.is_empty();
+        let may_hide_failure = has_programs && (suspects_all || self.guest.may_hold_failure());
+        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
+        let has_neglected_connection =
+            self.pending_syncs == 0 && self.guest.has_neglected_connection();
+        work::access(|run| {
+            let interruption = run.programs.interrupt(self.plan.node(), may_hide_failure);
+            interruption.had_neglected_connection = has_neglected_connection;
+        });
         // The control run reaches the end of such a program, so there is no need to guess what it would have printed.
         if suspects_all && self.role() == Some(Role::LogsDone) {
             jobs.into_iter().for_each(|job| self.guest.search_only_pending_lines_of(job));
@@ -38,7 +46,9 @@ impl Host {
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
     pub(super) fn note_first_disk_error(&self) {
         if self.suspects_every_interruption() && !self.is_installing {
-            work::access(|run| run.programs.interrupt(self.plan.node(), true));
+            work::access(|run| {
+                run.programs.interrupt(self.plan.node(), true);
+            });
         }
     }
 
@@ -48,11 +58,11 @@ impl Host {
         jobs.into_iter().flatten().collect()
     }
 
-    /// A test can keep a failure in any form until it logs it, so no search of its memory can rule one out. Clients, SDKs and the
-    /// check of a crash test report theirs at once.
+    /// A test can keep a failure in any form until it reports it, so no search of its memory can rule one out. Clients and test
+    /// commands look at the system from outside.
     pub(super) fn suspects_every_interruption(&self) -> bool {
         let (plan, cluster) = (&self.plan, &self.plan.cluster);
-        let by_default = cluster.checks_logs
+        let by_default = (cluster.checks_logs || !cluster.is_project)
             && !(cluster.has_client || cluster.has_test_commands)
             && plan.machine.revision.has(Rule::Completion);
         plan.control_runs.map_or(by_default, |it| it == ControlRuns::All)
@@ -66,6 +76,7 @@ impl Drop for Host {
         if !std::thread::panicking() {
             self.note_interruption();
             self.search_lost_buffers();
+            self.forget_deadline_of_check();
         }
     }
 }

@@ -1,0 +1,192 @@
+//! Tests that a server with clients or test commands cannot pass after it has hung, even if a restart cures that.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::completion::{PROGRAM, expect};
+use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
+
+/// With clients, only suspected interruptions get a control run in this seed.
+const UNSAMPLED: &str = "run.seeds=1..2";
+
+const CLIENT: &str =
+    concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh");
+
+/// Each request waits until the server has read it from a FIFO.
+const CLIENTS: &[&str] = &[
+    CLIENT,
+    "config.env.ON_REQUEST=echo >/tmp/requests",
+    "config.operations=[ping]",
+    "config.ready=up",
+    "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }",
+    "run.for=5s",
+];
+
+fn server(on_request: &str) -> String {
+    format!(
+        "[ -p /tmp/requests ] || mkfifo /tmp/requests; echo up; while cat /tmp/requests; do {on_request}; done"
+    )
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_server_may_only_log_progress_when_it_gets_a_request() {
+    for faults in ["faults=[]", CRASH] {
+        let overrides = [CLIENTS, &["config.progress=served", faults]].concat();
+        expect(PROGRAM, &server("echo served"), &overrides, "passed", "");
+        expect(PROGRAM, &server("true"), &overrides, "inconclusive", "matches `progress`");
+    }
+}
+
+/// Returns a server whose first start executes `command` after it has served `count` requests.
+fn server_that_once(count: u32, command: &str) -> String {
+    server(&format!("if [ $((n += 1)) = {count} ] && mkdir once; then sync; {command}; fi"))
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn failed_requests_make_an_interruption_suspected() {
+    for fault in [&[KILL][..], &[CRASH], &[ACTION, RESTART], &[KILL, "clients.timeout=4s"]] {
+        let overrides = [CLIENTS, fault, &[UNSAMPLED]].concat();
+        expect(PROGRAM, &server_that_once(4, "sleep 2"), &overrides, "passed", "");
+        expect(
+            PROGRAM,
+            &server_that_once(4, "sleep 9d"),
+            &overrides,
+            "inconclusive",
+            "in a control run",
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_sample_finds_what_no_request_has_shown() {
+    let overrides = [
+        CLIENTS,
+        &[
+            "config.points={ busy: busy }",
+            "faults=[{ kill: n0, when: { reached: busy, after: 100ms }, lasting: 1s }]",
+        ],
+    ]
+    .concat();
+    for (rest, verdict) in [
+        ("sleep 1", "passed"),
+        ("sleep 9d", "inconclusive"),
+        ("sleep 1; echo wrong", "inconclusive"),
+    ] {
+        expect(
+            PROGRAM,
+            &server_that_once(4, &format!("echo busy; {rest}")),
+            &overrides,
+            verdict,
+            "",
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_control_run_has_the_final_test_command() {
+    let tests =
+        "config.tests={ eventually_ping: { on: n0, run: timeout 5 sh -c 'echo >/tmp/requests' } }";
+    let overrides = [tests, "config.ready=up", "run.for=5s", KILL, UNSAMPLED];
+    for (delay, verdict, text) in
+        [("3", "passed", ""), ("9d", "inconclusive", "eventually_ping on n0 failed")]
+    {
+        let hang = format!("echo up; sleep 1; mkdir once && sleep {delay};");
+        expect(PROGRAM, &server("true").replace("echo up;", &hang), &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn an_outage_of_another_node_does_not_excuse_a_hang() {
+    let nodes = "nodes=[n0, { name: n1, config: { client: ~ } }]";
+    for outage in ["pause: n1, until: 4s", "leave: n1"] {
+        let faults =
+            format!("faults=[{{ {outage}, at: 100ms }}, {{ kill: n0, at: 2500ms, until: 3s }}]");
+        let overrides = [CLIENTS, &[nodes, &faults, UNSAMPLED]].concat();
+        expect(PROGRAM, &server_that_once(4, "sleep 2"), &overrides, "passed", "");
+        expect(
+            PROGRAM,
+            &server_that_once(4, "sleep 9d"),
+            &overrides,
+            "inconclusive",
+            "control run",
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_waiting_connection_makes_a_crash_of_a_swarm_suspected() {
+    let overrides = [
+        "config.tests={ eventually_ping: { on: n0, run: timeout 5 bash -c 'cat </dev/tcp/127.0.0.1/80' } }",
+        "config.ready=up",
+        "swarm={ enable_chance: 100%, faults: { crash: { every: 3s..4s, lasting: 100ms, at_most: any } } }",
+        "run={ chaos: 5s, calm: 3s, seeds: 1..2 }",
+    ];
+    for (first, verdict, text) in
+        [("sleep 4", "passed", ""), ("sleep", "inconclusive", "in a control run")]
+    {
+        let script = format!(
+            "echo up; exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9, LocalPort => 80); \
+             IO::Socket::INET->new(q(127.0.0.1:80)); sleep 1; mkdir q(once) and !system q(sync) and {first}; $s->accept while 1'"
+        );
+        expect(PROGRAM, &script, &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_node_may_reject_a_kind_of_request_but_must_not_let_it_time_out() {
+    let error = r#"printf '{"dest":"%s","body":{"type":"error","code":13,"in_reply_to":%s}}\n' $(field src) $(field msg_id)"#;
+    for (delay, verdict) in [("0", "passed"), ("0.5", "failed")] {
+        let client = format!(
+            "if [ {{{{ name }}}}$(field type) = n1poke ]; then sleep {delay}; {error}; continue; fi"
+        );
+        let settings = [
+            &*format!("config.env.ON_REQUEST={}", serde_json::json!(client)),
+            CLIENT,
+            "nodes=[n0, n1]",
+            "config.ready=up",
+            "config.operations=[ping, poke]",
+            "clients={ count: 2, think: 500ms, timeout: 1s, mix: { ping: 1, poke: 1 } }",
+        ];
+        expect(PROGRAM, &server("true"), &settings, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_final_command_waits_for_a_stopped_clock() {
+    let tests = "config.tests={ eventually_sleep: { on: n0, run: sleep 1 } }";
+    for (until, verdict, text) in
+        [(", until: 4s", "passed", ""), ("", "inconclusive", "clock is still stopped")]
+    {
+        let faults = format!(
+            "faults=[{{ clock_stops: n0, at: 1s{until} }}, {{ kill: n0, at: 2s, until: 3s }}]"
+        );
+        expect(
+            PROGRAM,
+            &server("true"),
+            &[tests, "config.ready=up", "run.for=5s", &faults],
+            verdict,
+            text,
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_driver_that_is_killed_in_the_ending_must_not_have_deadlocked() {
+    let tests = r#"config.tests={ parallel_driver_a: { on: n0, run: sh -c 'mkdir once || exit 0; eval "$ONCE"' }, eventually_b: { on: n0, run: "true" } }"#;
+    let waits_on_futex = "perl -e 'syscall 202, $word = pack(q(l), 0), 128, 0, 0'";
+    for (once, verdict, text) in
+        [("true", "passed", ""), (waits_on_futex, "inconclusive", "deadlocked")]
+    {
+        let overrides =
+            [tests, "config.ready=up", "run.for=6s", &format!("config.env.ONCE={once}")];
+        expect(PROGRAM, &server("true"), &overrides, verdict, text);
+    }
+}
