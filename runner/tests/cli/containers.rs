@@ -89,9 +89,11 @@ fn the_writable_layer_keeps_only_what_was_synced_under_ptrace() {
         )
     };
     let strict = "config.fsync=ext4-strict";
+    // The final command expects the loss, so it would fail in a control run.
+    let needs_crash = "config.control_runs=none";
     expect(
         sandbox,
-        &[CRASH, strict, &script("first_a", change), &has("yes old a0 b0 c0")],
+        &[CRASH, strict, needs_crash, &script("first_a", change), &has("yes old a0 b0 c0")],
         0,
         "PASSED",
     );
