@@ -1,5 +1,7 @@
 //! Detects jobs that can never run again.
 
+mod mutexes;
+
 use std::collections::BTreeSet;
 
 use sim_core::Time;
@@ -52,7 +54,8 @@ impl Guest {
     /// Returns whether a thread of a job waits for another thread to end, as in `pthread_join`.
     #[must_use]
     pub fn awaits_own_thread(&self, job: JobId) -> bool {
-        self.awaited_futexes(job).any(|futex| self.is_end_of_thread(job, futex))
+        self.awaited_futexes(job)
+            .any(|futex| self.threads_of(job).any(|it| it.wakes_on_exit(futex)))
     }
 
     /// Returns whether a signal from outside could wake a thread of a job that waits on a futex, because its process has a
@@ -145,15 +148,6 @@ impl Guest {
     #[must_use]
     pub fn has_neglected_connection(&self) -> bool {
         self.sockets.network.has_neglected_connection()
-    }
-
-    fn is_end_of_thread(
-        &self,
-        job: JobId,
-        MemoryLocation { backing, offset }: MemoryLocation,
-    ) -> bool {
-        self.threads_of(job)
-            .any(|it| backing == MemoryBacking::Private(it.pid) && offset == it.exit_futex)
     }
 
     fn awaited_futexes(&self, job: JobId) -> impl Iterator<Item = MemoryLocation> {

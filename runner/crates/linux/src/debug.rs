@@ -43,7 +43,14 @@ impl StoppedProcess<'_> {
 
     /// Returns a label and the frames for each of the first `count` threads.
     fn frames(&self, count: usize) -> Vec<(String, Vec<Frame>)> {
-        let (labels, threads): (Vec<_>, Vec<_>) = (self.threads().into_iter().take(count))
+        self.frames_of(self.threads().into_iter().take(count))
+    }
+
+    fn frames_of<'t>(
+        &self,
+        threads: impl Iterator<Item = (Tid, &'t Thread)>,
+    ) -> Vec<(String, Vec<Frame>)> {
+        let (labels, threads): (Vec<_>, Vec<_>) = threads
             .map(|(tid, thread)| (format!("thread {tid} ({})", thread.name), thread))
             .unzip();
         labels.into_iter().zip(unwind::stacks(&self.process.tracee, &threads)).collect()
@@ -160,6 +167,16 @@ impl Guest {
     #[must_use]
     pub fn stacks(&self, job: JobId) -> String {
         summarise(self.members(job).flat_map(|it| self.stopped(it).frames(usize::MAX)).collect())
+    }
+
+    /// Like [`stacks`](Self::stacks), for threads of any jobs.
+    pub(crate) fn stacks_of_threads(&self, tids: &[Tid]) -> String {
+        let stacks = tids.iter().filter_map(|tid| {
+            let thread = &self.threads[tid];
+            let process = self.stopped(self.find_process(thread.pid)?);
+            process.frames_of(std::iter::once((*tid, thread))).pop()
+        });
+        summarise(stacks.collect())
     }
 
     /// Returns the address of the code that has called the library function in which the current thread is.

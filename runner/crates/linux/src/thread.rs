@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use sim_os::{DescriptorTable, FileHandle, Machine, SyncTicket};
 
-use crate::address_space::MemoryLocation;
+use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::calls::settings::ThreadSettings;
 use crate::calls::signals::ThreadSignals;
 use crate::pauses::ThreadPauses;
@@ -37,6 +37,8 @@ pub(crate) struct Thread {
     pub(crate) exit_futex: u64,
     /// The address of the list of robust mutexes that the thread holds, or 0.
     pub(crate) robust_list: u64,
+    /// Whether the thread has waited for a mutex that it held itself, until another thread unlocked it.
+    pub(crate) has_relocked_mutex: bool,
     pub(crate) settings: ThreadSettings,
     pub(crate) pauses: ThreadPauses,
     pub(crate) name: String,
@@ -58,11 +60,17 @@ impl Thread {
             cpu_time: 0,
             exit_futex: 0,
             robust_list: 0,
+            has_relocked_mutex: false,
             settings: ThreadSettings::default(),
             pauses: ThreadPauses::default(),
             name,
             signals: ThreadSignals::default(),
         }
+    }
+
+    /// Whether `pthread_join` waits for this thread on `futex`.
+    pub(crate) fn wakes_on_exit(&self, futex: MemoryLocation) -> bool {
+        futex.backing == MemoryBacking::Private(self.pid) && futex.offset == self.exit_futex
     }
 }
 
@@ -79,6 +87,8 @@ pub(crate) struct SyscallState {
     pub(crate) written: u64,
     /// Identifies the disk sync that this call has started, if any.
     pub(crate) ticket: Option<SyncTicket>,
+    /// Whether the call waits for a mutex that its own thread holds.
+    pub(crate) awaits_own_mutex: bool,
     /// The thread or process that the call has created.
     pub(crate) child: Option<Tid>,
     /// The call's path arguments, if tracing is enabled.

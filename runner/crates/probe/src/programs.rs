@@ -1,6 +1,7 @@
 //! How far the programs that get no requests have got, so that the ending of a run can wait for them.
 
 mod interruptions;
+mod mutex_deadlock;
 mod silences;
 
 use std::collections::BTreeMap;
@@ -8,7 +9,8 @@ use std::rc::{Rc, Weak};
 
 use sim_core::{Duration, NodeId, Time};
 
-pub use self::interruptions::Interruption;
+pub use self::interruptions::{Interruption, Suspicion};
+pub use self::mutex_deadlock::{MutexDeadlock, MutexDeadlockKind};
 pub use self::silences::Silences;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
@@ -71,6 +73,9 @@ pub trait RunningMachine {
     /// Returns the stack traces of the program, as lines to append to a message.
     fn stacks(&self) -> String;
 
+    /// Looks for threads that wait forever for a mutex.
+    fn find_mutex_deadlock(&self) -> Option<MutexDeadlock>;
+
     /// Looks for a forbidden line or a false assertion in the buffers of the programs, and describes the first that it finds.
     ///
     /// This terminates the programs, so call it only after the run.
@@ -89,7 +94,7 @@ pub struct Program {
     pub has_timer: bool,
     /// Whether the machine has sent anything to another node.
     pub has_sent: bool,
-    /// Whether it has accepted a connection, or has had a UDP port.
+    /// Whether it is a server that has accepted a connection, or has had a UDP port.
     pub may_have_served: bool,
     /// The end of its log, to be appended to a message. It is only kept for [`Role::LogsProgress`].
     pub log: String,

@@ -56,6 +56,12 @@ pub struct RunWork {
 }
 
 impl RunWork {
+    /// Whether the run has test commands or services, which the ending checks last.
+    #[must_use]
+    pub const fn has_final_check(&self) -> bool {
+        self.final_check_limit.is_some()
+    }
+
     /// Records that a program has done something that could have violated a property.
     pub const fn note_work(&mut self) {
         self.has_worked = true;

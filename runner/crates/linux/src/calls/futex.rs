@@ -68,6 +68,8 @@ impl Guest {
             arrival: self.scheduler.futex_waits,
         };
         if timeout.is_none() {
+            self.thread_mut().call.awaits_own_mutex =
+                self.owner_of_awaited_mutex(self.thread()) == Some(self.current);
             return Err(self.block(wait));
         }
         self.sleep(wait, timeout).and(fail(libc::ETIMEDOUT))
@@ -80,7 +82,11 @@ impl Guest {
             (Some(wait @ WaitCondition::Futex { .. }), Some(_)) => {
                 self.sleep(wait, None).and(fail(libc::ETIMEDOUT))
             }
-            _ => Ok(0),
+            _ => {
+                let thread = self.thread_mut();
+                thread.has_relocked_mutex |= thread.call.awaits_own_mutex;
+                Ok(0)
+            }
         }
     }
 

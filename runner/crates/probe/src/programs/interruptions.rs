@@ -14,28 +14,30 @@ pub struct Interruption {
     pub time: Option<Time>,
     /// The number of the last step before it; see [`Program::steps`](super::Program::steps).
     pub last_step: u64,
-    /// Whether a program may have known of a failure that it had not reported yet.
-    pub may_hide_failure: bool,
-    /// Whether a server had left a connection waiting.
-    pub had_neglected_connection: bool,
+    /// What a control run has to look for.
+    pub suspicion: Suspicion,
     /// How long the pause in the program's progress would have lasted at least.
     silence: Duration,
 }
 
+/// What an interruption may have hidden. Each variant includes the earlier ones.
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Suspicion {
+    /// Nothing looked wrong.
+    None,
+    /// A program may have hung.
+    Hang,
+    /// A program may have known of a failure that it had not reported yet.
+    UnreportedFailure,
+}
+
 impl Programs {
-    /// Records that the current event interrupts the programs of a node, and returns the record for the caller to complete.
-    pub fn interrupt(&mut self, node: NodeId, may_hide_failure: bool) -> &mut Interruption {
+    /// Records that the current event interrupts the programs of a node.
+    pub fn interrupt(&mut self, node: NodeId, suspicion: Suspicion) {
         let (last_step, silence) =
             self.get(node).map(|it| (it.steps, it.silences.projected())).unwrap_or_default();
-        self.interruptions.push(Interruption {
-            node,
-            time: None,
-            last_step,
-            may_hide_failure,
-            had_neglected_connection: false,
-            silence,
-        });
-        self.interruptions.last_mut().expect("it has just been added")
+        self.interruptions.push(Interruption { node, time: None, last_step, suspicion, silence });
     }
 
     /// Sets the time of the interruptions of the latest event. A machine cannot do that, because it only knows its own clock, and
@@ -52,12 +54,11 @@ impl Programs {
         &self.interruptions
     }
 
-    /// Whether an interrupted server had left a connection waiting, or a test was in its longest pause without progress.
+    /// Whether an interrupted test was in its longest pause without progress.
     #[must_use]
     pub fn looked_stuck(&self, interruption: &Interruption) -> bool {
         let test = self.get(interruption.node).filter(|program| program.role != Role::Server);
-        interruption.had_neglected_connection
-            || test.is_some_and(|test| test.silences.is_unusual(interruption.silence))
+        test.is_some_and(|test| test.silences.is_unusual(interruption.silence))
     }
 }
 
@@ -75,7 +76,7 @@ mod tests {
     }
 
     fn crash(programs: &mut Programs, seconds: u64) {
-        programs.interrupt(NodeId(0), false);
+        programs.interrupt(NodeId(0), Suspicion::None);
         programs.finish_event(at(seconds));
         step(programs).discard();
     }

@@ -246,7 +246,7 @@ pub(super) enum StopSignal {
 #[serde(rename_all = "snake_case")]
 pub(super) enum ControlRuns {
     All,
-    /// Those before which something looked wrong, and a sample of the others.
+    /// Every interruption that follows a sign of a hang or a failure, and a sample of the others.
     Suspected,
     None,
 }

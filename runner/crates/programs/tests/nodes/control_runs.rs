@@ -336,3 +336,13 @@ fn a_server_that_nothing_tests_must_show_progress_itself() {
         expect(PROGRAM, &script, &["config.antithesis=true", KILL, "run.for=6s"], verdict, "");
     }
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_control_run_makes_up_for_a_pause() {
+    let faults =
+        "faults=[{ pause: n0, at: 500ms, until: 5s }, { crash: n0, at: 5500ms, until: 5600ms }]";
+    for (report, verdict) in [("echo right", "passed"), ("echo wrong", "inconclusive")] {
+        expect(PROGRAM, &script(report, ROUNDS), &[ENDLESS, &[faults]].concat(), verdict, "");
+    }
+}

@@ -10,6 +10,7 @@ mod hung_servers;
 mod limits;
 mod linux;
 mod messages;
+mod mutexes;
 mod published;
 mod runtimes;
 mod servers;

@@ -6,13 +6,14 @@
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
 //! - `final_check` lets health checks and test commands decide.
-//! - `completion` waits for the programs that get no requests.
+//! - `completion` waits for the programs that get no requests, and `deadlocks` examines their threads.
 //! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
 //! - `problem` describes what went wrong.
 
 mod cluster;
 mod completion;
 mod control;
+mod deadlocks;
 mod final_check;
 pub(super) mod interruptions;
 mod prober;
@@ -130,6 +131,7 @@ impl<'a> Ending<'a> {
         if self.rule.runs_programs {
             self.run_final_check()?;
             self.await_completion()?;
+            self.check_mutexes();
         }
         if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {
             self.check_again()?;

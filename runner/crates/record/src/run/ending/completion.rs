@@ -197,7 +197,7 @@ impl Ending<'_> {
 
     /// A program may hang soon after its recovery, so its first sign of progress does not count if it has only just restarted.
     /// Likewise, a pause may have left it hardly any time to run.
-    fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
+    pub(super) fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         let last_start = || {
             with_programs(|programs| {

@@ -8,7 +8,7 @@ use sim_core::engine::{Continuation, EndingStep, Simulator};
 use sim_core::fault::FaultKind;
 use sim_core::report::{PropertyResult, ReasonKind, Warning};
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
-use sim_probe::programs::{Interruption, Program, Programs, Role, State};
+use sim_probe::programs::{Interruption, Program, Programs, Role, State, Suspicion};
 use sim_probe::unflushed::BufferCheck;
 use sim_probe::work::{self, RunWork, Stage};
 
@@ -49,7 +49,7 @@ pub(in crate::run) fn overrule(
     rule: &EndingRule,
 ) {
     let programs = &work.programs;
-    if !report.has_passed() || !programs.has_control_runs {
+    if !report.has_passed() || !programs.has_control_runs || programs.interruptions().is_empty() {
         return;
     }
     let chosen = suspects::choose(run, work, rule, scenario.outline().swarm.is_some());
@@ -74,8 +74,8 @@ pub(in crate::run) fn overrule(
     }
 }
 
-/// Returns when a control run parts from its run. It must not be any earlier, because a fault after the program's last step may
-/// have caused a hang.
+/// Returns the last instant that a control run shares with the original run. An earlier one could leave out the fault that has
+/// caused a hang.
 pub(super) const fn just_before(interruption: Time) -> Time {
     Time::from_nanos(interruption.as_nanos().saturating_sub(1))
 }
@@ -99,8 +99,7 @@ struct ControlRun<'a> {
 
 impl ControlRun<'_> {
     fn execute(&self) -> Option<Doubt> {
-        let may_hide_failure = self.interruptions.iter().any(|it| it.may_hide_failure);
-        let buffers = unflushed::new_check(self.scenario).filter(|_| may_hide_failure);
+        let buffers = unflushed::new_check(self.scenario);
         control::repeat(self.scenario, self.rule, just_before(self.time()), |run| {
             let (doubt, mut work) =
                 BufferCheck::scope(buffers.as_ref(), || work::collect(|| self.drive(run)));
@@ -148,20 +147,27 @@ impl ControlRun<'_> {
         work::access(|run| run.stage = Stage::Ending);
         // However late a program has started, it gets as long as in a run without faults.
         let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
-        let awaited = self.awaited(prober.run);
+        if self.interruptions.iter().any(|it| it.suspicion == Suspicion::UnreportedFailure) {
+            ending.watch_restarted_programs()?;
+        }
+        let awaited = self.awaited(ending.prober.run);
         self.send_requests(ending, limit)?;
         ending.run_final_check()?;
-        match &ending.findings.stuck {
-            Some(stuck) => Ok(Some(stuck.evidence(self.scenario.names()).text)),
-            None => self.find_unfinished(&awaited, &mut ending.prober, limit),
+        if ending.findings.stuck.is_none() && ending.findings.unfinished.is_none() {
+            ending.findings.unfinished =
+                self.find_unfinished(&awaited, &mut ending.prober, limit)?;
         }
+        ending.check_mutexes();
+        let stuck = ending.findings.stuck.as_ref();
+        let stuck = stuck.map(|it| it.evidence(self.scenario.names()).text);
+        Ok(stuck.or_else(|| ending.findings.unfinished.take()))
     }
 
     /// Continues up to the scheduled end, for as long as that can make a difference.
     fn continue_programs(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
         let (now, first_event) = (prober.run.now(), prober.run.counters().events);
         // A final command may expect that the drivers have had the whole run for their work.
-        let has_final_check = work::access(|run| run.final_check_limit).flatten().is_some();
+        let has_final_check = work::access(|run| run.has_final_check()) == Some(true);
         prober.run_while(self.rule.end.max(now).since(now), |run| {
             let events = run.counters().events - first_event;
             has_final_check
@@ -259,7 +265,7 @@ fn is_test(node: NodeId) -> bool {
 
 /// Whether the program may still report a failure, `events` after the time of its interruption.
 fn may_still_report(interruption: &Interruption, events: u64) -> bool {
-    interruption.may_hide_failure
+    interruption.suspicion == Suspicion::UnreportedFailure
         && with_programs(|programs| {
             programs.get(interruption.node).is_none_or(|it| match it.role {
                 // The control run waits for its last line anyway.

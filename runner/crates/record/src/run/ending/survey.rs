@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use sim_core::engine::{Continuation, OperationView, ProbeRequest};
+use sim_core::engine::{Continuation, OperationView, ProbeRequest, Simulator};
 use sim_core::history::Outcome;
 use sim_core::subject::{DataAccess, DataEffect};
 use sim_core::world::RequestPacing;
@@ -196,18 +196,24 @@ pub(super) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Durat
     if !matches!(run.world().clients.pace, RequestPacing::Open { .. }) || rule.runs_programs {
         return Duration::ZERO;
     }
-    let (mut latencies, mut abandoned) = (Vec::new(), 0);
-    for (_, operation) in newest_first(run).filter(|(_, it)| is_required(it, rule)) {
-        match operation.ended.filter(|_| operation.is_success()) {
-            Some(ended) => latencies.push(ended.time.since(operation.invoked.time)),
-            None => abandoned += 1,
-        }
-    }
-    latencies.sort_unstable();
-    let each = latencies.get(latencies.len() / 2).unwrap_or(&rule.timeout).as_nanos();
+    let required = newest_first(run).filter(|(_, it)| is_required(it, rule));
+    let abandoned = required.filter(|(_, it)| !it.is_success()).count() as u64;
+    let each = median_latency(run, rule).unwrap_or(rule.timeout).as_nanos();
     Duration::from_nanos(
         each.saturating_mul(abandoned).min(rule.end.as_nanos().saturating_mul(BACKLOGS)),
     )
+}
+
+/// Returns the median latency of the workload's successful requests.
+pub(super) fn median_latency(run: &dyn Simulator, rule: &EndingRule) -> Option<Duration> {
+    let mut latencies = Vec::new();
+    run.operations(&mut |operation| {
+        if is_required(operation, rule) && operation.is_success() {
+            latencies.extend(operation.ended.map(|it| it.time.since(operation.invoked.time)));
+        }
+    });
+    latencies.sort_unstable();
+    latencies.get(latencies.len() / 2).copied()
 }
 
 /// Whether the workload, after the last fault, ended with nothing but failures for longer than a recovery may take.

@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use sim_core::engine::Simulator;
 use sim_core::id::ClientId;
 use sim_core::{Duration, Time};
-use sim_probe::programs::Interruption;
+use sim_probe::programs::{Interruption, Suspicion};
 use sim_probe::work::RunWork;
 
 use super::EndingRule;
 use super::interruptions::just_before;
-use super::survey::is_required;
+use super::survey::{is_required, median_latency};
 
 /// How many interruptions are examined without a suspicion. This finds a bug that the scenario's faults hide in every seed.
 #[derive(Clone, Copy)]
@@ -26,7 +26,7 @@ struct Sampling {
 
 impl Sampling {
     const DEFAULT: Self = Self { interval: 8, size: 4 };
-    /// Each seed of a swarm has other faults, so another seed shows more than a control run does, at the same cost.
+    /// The faults of a swarm differ between seeds, so the time is better spent on more seeds than on a large sample.
     const SWARM: Self = Self { interval: 8, size: 1 };
     /// Test commands and services do not show their failed requests, so those raise no suspicion.
     const HIDDEN_REQUESTS: Self = Self { interval: 1, size: 4 };
@@ -52,7 +52,7 @@ pub(super) fn choose(
     let requests = Requests::of(run, rule);
     let sampling = if is_swarm {
         Sampling::SWARM
-    } else if work.final_check_limit.is_some() && rule.kinds.is_empty() {
+    } else if work.has_final_check() && rule.kinds.is_empty() {
         Sampling::HIDDEN_REQUESTS
     } else {
         Sampling::DEFAULT
@@ -65,9 +65,14 @@ pub(super) fn choose(
         let were_failing = !requests.latest_failures(time).all(is_explained);
         let mut chosen = instant.to_vec();
         chosen.retain_mut(|it| {
-            let must_work = !rule.ignored.contains(&it.node);
-            it.may_hide_failure |= is_sampled && must_work;
-            it.may_hide_failure || must_work && (were_failing || programs.looked_stuck(it))
+            // An ignored node may hang, but must not fail.
+            if rule.ignored.contains(&it.node) {
+                return it.suspicion == Suspicion::UnreportedFailure;
+            }
+            if is_sampled {
+                it.suspicion = Suspicion::UnreportedFailure;
+            }
+            it.suspicion != Suspicion::None || were_failing || programs.looked_stuck(it)
         });
         chosen
     });
@@ -107,10 +112,7 @@ impl Requests {
                 });
             }
         });
-        let successes = series.values().flatten().filter(|it| it.is_success);
-        let mut latencies = Vec::from_iter(successes.map(|it| it.ended.since(it.sent)));
-        latencies.sort_unstable();
-        let median = latencies.get(latencies.len() / 2).copied().unwrap_or_default();
+        let median = median_latency(run, rule).unwrap_or_default();
         Self { series, patience: median.saturating_add(median) }
     }
 

@@ -1,8 +1,9 @@
-//! Decides whether a program whose threads all wait forever has deadlocked, or has merely parked them.
+//! Decides whether a program whose threads wait forever has deadlocked, or has merely parked them.
 
 use sim_core::Time;
 use sim_linux::JobId;
 use sim_os::Rule;
+use sim_probe::programs::MutexDeadlock;
 
 use super::{ConfigError, CrashTestPhase, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::linux::DEADLOCKED;
@@ -35,6 +36,11 @@ impl Host {
             self.crash_test = CrashTestPhase::Idle;
         }
         Ok(())
+    }
+
+    pub(super) fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+        let is_checked = self.plan.machine.revision.has(Rule::DeadlocksWithoutRequests);
+        is_checked.then(|| self.guest.find_mutex_deadlock())?
     }
 
     /// Given a server whose threads all wait forever, returns why that is a failure, if it is one.

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::ops::Deref;
 
-use sim_probe::programs::RunningMachine;
+use sim_probe::programs::{MutexDeadlock, RunningMachine};
 use tracing::Dispatch;
 
 use super::Host;
@@ -30,6 +30,10 @@ impl RunningMachine for SharedHost {
         let host = self.borrow();
         let job = host.crash_test.job().or_else(|| host.phase.job());
         job.map(|job| host.guest.stacks(job)).unwrap_or_default()
+    }
+
+    fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+        self.borrow().find_mutex_deadlock()
     }
 
     fn find_unflushed_line(&self) -> Option<String> {

@@ -4,7 +4,7 @@ use sim_core::NodeId;
 use sim_linux::JobId;
 use sim_os::Rule;
 use sim_os::net::Packet;
-use sim_probe::programs::Role;
+use sim_probe::programs::{Role, Suspicion};
 use sim_probe::work;
 
 use super::Host;
@@ -29,25 +29,31 @@ impl Host {
         }
         let (jobs, suspects_all) = (self.tested_jobs(), self.suspects_every_interruption());
         let has_programs = !jobs.is_empty() || !self.plan.tests.is_empty();
-        let may_hide_failure = has_programs && (suspects_all || self.guest.may_hold_failure());
-        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
-        let has_neglected_connection =
-            self.pending_syncs == 0 && self.guest.has_neglected_connection();
-        work::access(|run| {
-            let interruption = run.programs.interrupt(self.plan.node(), may_hide_failure);
-            interruption.had_neglected_connection = has_neglected_connection;
-        });
+        let suspicion = if has_programs && (suspects_all || self.guest.may_hold_failure()) {
+            Suspicion::UnreportedFailure
+        } else if self.looks_hung() {
+            Suspicion::Hang
+        } else {
+            Suspicion::None
+        };
+        work::access(|run| run.programs.interrupt(self.plan.node(), suspicion));
         // The control run reaches the end of such a program, so there is no need to guess what it would have printed.
         if suspects_all && self.role() == Some(Role::LogsDone) {
             jobs.into_iter().for_each(|job| self.guest.search_only_pending_lines_of(job));
         }
     }
 
+    fn looks_hung(&self) -> bool {
+        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
+        self.pending_syncs == 0 && self.guest.has_neglected_connection()
+            || self.find_mutex_deadlock().is_some()
+    }
+
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
     pub(super) fn note_first_disk_error(&self) {
         if self.suspects_every_interruption() && !self.is_installing {
             work::access(|run| {
-                run.programs.interrupt(self.plan.node(), true);
+                run.programs.interrupt(self.plan.node(), Suspicion::UnreportedFailure)
             });
         }
     }

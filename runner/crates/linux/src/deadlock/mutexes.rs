@@ -1,0 +1,105 @@
+//! Finds threads that wait forever for glibc's mutexes, even while other threads keep running.
+//!
+//! A futex does not say who will wake it, but these mutexes record their owner beside it.
+
+use std::collections::BTreeMap;
+
+use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind};
+
+use crate::abi::int;
+use crate::address_space::MemoryBacking;
+use crate::guest::Guest;
+use crate::thread::{Thread, Tid, WaitCondition};
+
+/// The value of a mutex's futex while threads may be waiting for it.
+const CONTENDED: u32 = 2;
+
+/// The bits of `__kind` for the type, sharing between processes, and lock elision. Any other bit means a robust mutex or a
+/// priority protocol, which use their futex differently.
+const ORDINARY_KINDS: u64 = 3 | 128 | 256 | 512;
+
+/// Returns the owner of a contended mutex, or `None` if the words are anything else. `<bits/struct_mutex.h>` has the layout.
+fn owner(words: [u64; 5]) -> Option<Tid> {
+    let [lock_and_count, owner_and_users, kind_and_spins, 0, 0] = words else { return None };
+    let is_mutex = lock_and_count as u32 == CONTENDED
+        && owner_and_users >> 32 > 0
+        && (kind_and_spins & !ORDINARY_KINDS) as u32 == 0;
+    Some(owner_and_users as Tid).filter(|owner| is_mutex && *owner != 0)
+}
+
+/// Returns the members of a cycle, in a graph that maps each thread to the one that it waits for.
+fn find_cycle(mut waits: BTreeMap<Tid, Tid>) -> Option<Vec<Tid>> {
+    while let Some((first, mut next)) = waits.pop_first() {
+        let mut path = vec![first];
+        while let Some(after) = waits.remove(&next) {
+            path.push(std::mem::replace(&mut next, after));
+        }
+        if let Some(start) = path.iter().position(|tid| *tid == next) {
+            return Some(path.split_off(start));
+        }
+    }
+    None
+}
+
+impl Guest {
+    /// Returns threads that can never get the mutex that they are waiting for.
+    #[must_use]
+    pub fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+        let (mut waits, mut orphan) = (BTreeMap::new(), None);
+        for (&tid, thread) in self.threads.iter().filter(|(_, it)| it.call.deadline.is_none()) {
+            let Some(WaitCondition::Futex { location, .. }) = thread.call.wait else { continue };
+            let is_private = matches!(location.backing, MemoryBacking::Private(_));
+            // After `fork`, a copy of a mutex can name a thread of the parent.
+            let can_unlock = |owner: &Thread| !is_private || owner.pid == thread.pid;
+            match self.owner_of_awaited_mutex(thread) {
+                Some(_) if self.passes_mutexes_on(thread.pid) => {}
+                Some(owner) if owner == tid => orphan = Some((MutexDeadlockKind::Relocked, tid)),
+                Some(owner) if self.threads.get(&owner).is_some_and(can_unlock) => {
+                    waits.insert(tid, owner);
+                    waits.extend(self.joined_by(owner).map(|joined| (owner, joined)));
+                }
+                Some(_) => orphan = Some((MutexDeadlockKind::Abandoned, tid)),
+                None => {}
+            }
+        }
+        let cycle = find_cycle(waits).map(|threads| (MutexDeadlockKind::Cycle, threads));
+        let (kind, threads) = cycle.or_else(|| orphan.map(|(kind, tid)| (kind, vec![tid])))?;
+        Some(MutexDeadlock::new(kind, self.stacks_of_threads(&threads)))
+    }
+
+    /// Given a thread that is in the call `futex`, returns the owner of the mutex that it is trying to lock.
+    pub(crate) fn owner_of_awaited_mutex(&self, thread: &Thread) -> Option<Tid> {
+        let registers = &thread.registers;
+        // Condition variables, semaphores and Rust's locks use `FUTEX_WAIT_BITSET`.
+        let operation = int(registers.rsi) & !libc::FUTEX_PRIVATE_FLAG;
+        if operation != libc::FUTEX_WAIT || registers.rdx as u32 != CONTENDED {
+            return None;
+        }
+        owner(self.find_process(thread.pid)?.tracee.read_words(registers.rdi).ok()?)
+    }
+
+    /// Whether a process uses mutexes as semaphores. POSIX leaves that undefined, but it works, and then the owner means nothing.
+    fn passes_mutexes_on(&self, pid: Tid) -> bool {
+        self.threads.values().any(|it| it.pid == pid && it.has_relocked_mutex)
+    }
+
+    /// Returns the thread whose end `waiter` is awaiting without a timeout.
+    fn joined_by(&self, waiter: Tid) -> Option<Tid> {
+        let call = &self.threads[&waiter].call;
+        let (Some(WaitCondition::Futex { location, .. }), None) = (call.wait, call.deadline) else {
+            return None;
+        };
+        self.threads.iter().find(|(_, it)| it.wakes_on_exit(location)).map(|(tid, _)| *tid)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cycle_excludes_the_threads_that_only_wait_for_it() {
+        assert_eq!(find_cycle([(1, 2), (2, 3), (4, 2)].into()), None);
+        assert_eq!(find_cycle([(1, 2), (3, 5), (4, 5), (5, 4)].into()), Some(vec![5, 4]));
+    }
+}
