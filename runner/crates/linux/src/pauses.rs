@@ -8,6 +8,7 @@
 //! pauses, and a site in a hot loop does not crowd out the rare ones.
 
 mod budget;
+mod jumps;
 mod listed;
 mod spinning;
 mod strategy;
@@ -173,12 +174,14 @@ impl Guest {
             return Ok(());
         }
         let (table, pauses) = (&mut self.process.memory.borrow_mut().traps, &mut self.pauses);
+        let mut new_sites = Vec::new();
         for code in table.code.iter_mut().filter(|it| !it.has_pause_traps && !it.was_writable) {
             code.has_pause_traps = true;
             let sites = strategy.select(code.file.pause_sites()).into_iter();
             let mapped = sites.filter_map(|(offset, kind)| Some((code.address_of(offset)?, kind)));
-            table.pauses.add(&self.tracee, mapped.collect())?;
+            new_sites.extend(mapped);
         }
+        table.pauses.add(&self.tracee, new_sites)?;
         if !pauses.suspended.is_empty() {
             table.pauses.watch(&self.tracee, pauses.suspensions)?;
         }

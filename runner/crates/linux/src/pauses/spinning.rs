@@ -8,13 +8,13 @@ use sim_core::hash::content;
 
 use super::strategy::LOOP_VISITS;
 use super::traps::Trap;
-use super::{AfterTrap, Suspension};
+use super::{AfterTrap, Suspension, jumps};
 use crate::abi::MICROSECOND;
 use crate::code::SiteKind;
 use crate::guest::Guest;
 use crate::rewriting::HALT;
 use crate::termination::Termination;
-use crate::tracee::Registers;
+use crate::tracee::{Registers, Tracee};
 
 const LAPS_PER_YIELD: u64 = 4;
 
@@ -27,6 +27,7 @@ pub(super) struct Laps {
     count: u64,
     /// A hash of the registers at the last visit.
     registers: u64,
+    stack_pointer: u64,
 }
 
 impl Laps {
@@ -37,10 +38,18 @@ impl Laps {
         let hash = content(&[rax, rcx, rdx, rsi, rdi, rsp]);
         let is_lap = match kind {
             SiteKind::Access | SiteKind::Atomic => self.registers == hash,
-            SiteKind::PollingLoop => rip < address,
+            // Compiled code often jumps backwards once in each call of a function. Another stack frame shows that the thread has
+            // left the loop in between.
+            SiteKind::PollingLoop => {
+                rip < address && (self.count == 0 || self.stack_pointer == rsp)
+            }
             SiteKind::SpinHint => true,
         };
-        *self = Self { count: if is_lap { self.count + 1 } else { 0 }, registers: hash };
+        *self = Self {
+            count: if is_lap { self.count + 1 } else { 0 },
+            registers: hash,
+            stack_pointer: rsp,
+        };
         self.count
     }
 }
@@ -65,6 +74,25 @@ const fn patience(kind: SiteKind, is_any_suspended: bool) -> u64 {
         // A yield here would act like a pause that is not recorded.
         SiteKind::Access | SiteKind::Atomic => 0,
     }
+}
+
+/// Executes the instruction under a trap, which stays armed. Returns `false` if the instruction could not complete.
+fn execute_original(
+    tracee: &Tracee,
+    trap: Trap,
+    registers: &mut Registers,
+) -> Result<bool, Termination> {
+    let address = registers.rip;
+    if let Some(is_taken) = jumps::is_taken(trap.original, registers.eflags)
+        && let Ok(displacement) = tracee.read(address + 1, 1)
+    {
+        registers.rip = jumps::target(address, if is_taken { displacement[0] } else { 0 });
+        return Ok(true);
+    }
+    tracee.patch_code(address, trap.original)?;
+    let is_done = tracee.execute_one(registers)?;
+    tracee.patch_code(address, HALT)?;
+    Ok(is_done)
 }
 
 impl Guest {
@@ -108,9 +136,7 @@ impl Guest {
         let thread = self.threads.get_mut(&self.current).expect("the current thread exists");
         let address = thread.registers.rip;
         self.pauses.budget.count_stop(trap.kind);
-        self.tracee.patch_code(address, trap.original)?;
-        let is_done = self.tracee.execute_one(&mut thread.registers)?;
-        self.tracee.patch_code(address, HALT)?;
+        let is_done = execute_original(&self.tracee, trap, &mut thread.registers)?;
         let laps = thread.pauses.laps.entry(address).or_default();
         Ok(is_done.then(|| laps.record(trap.kind, address, &thread.registers)))
     }

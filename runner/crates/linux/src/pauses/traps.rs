@@ -46,7 +46,7 @@ pub(crate) struct PauseTraps {
 }
 
 impl PauseTraps {
-    /// Sets traps at those of the sites that have none.
+    /// Sets traps at those of the sites that have none. This rebuilds the table, so add many at once.
     pub(super) fn add(
         &mut self,
         tracee: &Tracee,
@@ -55,6 +55,9 @@ impl PauseTraps {
         sites.sort();
         sites.dedup_by_key(|(address, _)| *address);
         sites.retain(|(address, _)| !self.by_address.contains_key(address));
+        if sites.is_empty() {
+            return Ok(());
+        }
         let addresses: Vec<u64> = sites.iter().map(|(address, _)| *address).collect();
         let originals = tracee.patch_all(&addresses, HALT)?;
         let traps = sites.into_iter().zip(originals).map(|((address, kind), original)| {

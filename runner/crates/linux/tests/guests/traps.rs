@@ -44,6 +44,13 @@ fn correct_locks_and_queues_pass_with_pauses() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
+fn repeated_calls_are_not_taken_for_a_polling_loop() {
+    let program = TestProgram::compile("laps.c", &[]);
+    assert_eq!(program.simulate(with("", Atomics), 0).1, Termination::Exited(0));
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
 fn traps_are_not_confused_with_the_faults_of_a_program() {
     let program = TestProgram::compile("traps.c", &[]);
     let end = |action, mode| program.simulate(with(action, mode), 0).1;
