@@ -77,6 +77,8 @@ impl Guest {
 
     /// Separates the jobs from everything that the run has left behind.
     fn isolate(&mut self, jobs: &[JobId]) {
+        // Otherwise, the probe would take the processes for the victims of a crash.
+        self.probe.iter().for_each(|probe| probe.report(sim_probe::Observation::End));
         self.release_probe();
         self.machine.fs().disk().ignore_requests();
         self.pause_only(&[]);
