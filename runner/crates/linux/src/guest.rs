@@ -15,6 +15,7 @@ use sim_os::{
     DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine, Owner,
 };
 use sim_probe::Probe;
+use sim_probe::programs::MutexDeadlock;
 
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
@@ -151,6 +152,8 @@ pub struct Guest {
     pub(crate) probe: Option<Probe>,
     /// See [`Self::take_stack`].
     pub(crate) last_stack: String,
+    /// A deadlock that existed when a process ended.
+    pub(crate) earlier_deadlock: Option<MutexDeadlock>,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -243,6 +246,7 @@ impl Guest {
             sdk_records: RecordAssembler::default(),
             probe: Probe::current(),
             last_stack: String::new(),
+            earlier_deadlock: None,
             other_processes: BTreeMap::new(),
             zombies: BTreeMap::new(),
             threads: ThreadTable::default(),

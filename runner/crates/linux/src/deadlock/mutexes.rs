@@ -1,6 +1,7 @@
 //! Finds threads that wait forever for glibc's mutexes, even while other threads keep running.
 //!
-//! A futex does not say who will wake it, but these mutexes record their owner beside it.
+//! A futex does not say who will wake it, but these mutexes record their owner beside it. So does a read-write lock
+//! while a writer holds it, which then counts as a mutex here.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +11,16 @@ use crate::abi::int;
 use crate::address_space::MemoryBacking;
 use crate::guest::Guest;
 use crate::thread::{Thread, Tid, WaitCondition};
+use crate::tracee::Registers;
 
 /// The value of a mutex's futex while threads may be waiting for it.
 const CONTENDED: u32 = 2;
+
+/// The value of either futex of a read-write lock while threads wait for its writer.
+const AWAITS_WRITER: u32 = 3;
+
+/// The bits `PTHREAD_RWLOCK_WRPHASE` and `PTHREAD_RWLOCK_WRLOCKED` of `__readers`.
+const WRITE_LOCKED: u64 = 3;
 
 /// The bits of `__kind` for the type, sharing between processes, and lock elision. Any other bit means a robust mutex or a
 /// priority protocol, which use their futex differently.
@@ -25,6 +33,14 @@ fn owner(words: [u64; 5]) -> Option<Tid> {
         && owner_and_users >> 32 > 0
         && (kind_and_spins & !ORDINARY_KINDS) as u32 == 0;
     Some(owner_and_users as Tid).filter(|owner| is_mutex && *owner != 0)
+}
+
+/// Like [`owner`], for a read-write lock. `<bits/struct_rwlock.h>` has the layout.
+fn writer(words: [u64; 6]) -> Option<Tid> {
+    let [readers_and_writers, _futexes, 0, writer_and_shared, 0, 0] = words else { return None };
+    let is_locked =
+        readers_and_writers & WRITE_LOCKED == WRITE_LOCKED && writer_and_shared >> 32 <= 1;
+    Some(writer_and_shared as Tid).filter(|writer| is_locked && *writer != 0)
 }
 
 /// Returns the members of a cycle, in a graph that maps each thread to the one that it waits for.
@@ -42,10 +58,20 @@ fn find_cycle(mut waits: BTreeMap<Tid, Tid>) -> Option<Vec<Tid>> {
 }
 
 impl Guest {
-    /// Returns threads that can never get the mutex that they are waiting for.
+    /// Returns threads that can never get the mutex that they are waiting for, or that waited for each other when they ended.
     #[must_use]
     pub fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
-        let (mut waits, mut orphan) = (BTreeMap::new(), None);
+        self.earlier_deadlock.clone().or_else(|| self.current_mutex_deadlock())
+    }
+
+    /// Call this before a process ends. Only a cycle counts, because a program may block its other threads while it shuts down.
+    pub(crate) fn remember_mutex_deadlock(&mut self) {
+        self.earlier_deadlock =
+            self.find_mutex_deadlock().filter(|it| it.kind == MutexDeadlockKind::Cycle);
+    }
+
+    fn current_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+        let (mut waits, mut single) = (BTreeMap::new(), None);
         for (&tid, thread) in self.threads.iter().filter(|(_, it)| it.call.deadline.is_none()) {
             let Some(WaitCondition::Futex { location, .. }) = thread.call.wait else { continue };
             let is_private = matches!(location.backing, MemoryBacking::Private(_));
@@ -53,29 +79,33 @@ impl Guest {
             let can_unlock = |owner: &Thread| !is_private || owner.pid == thread.pid;
             match self.owner_of_awaited_mutex(thread) {
                 Some(_) if self.passes_mutexes_on(thread.pid) => {}
-                Some(owner) if owner == tid => orphan = Some((MutexDeadlockKind::Relocked, tid)),
+                Some(owner) if owner == tid => single = Some((MutexDeadlockKind::Relocked, tid)),
                 Some(owner) if self.threads.get(&owner).is_some_and(can_unlock) => {
                     waits.insert(tid, owner);
                     waits.extend(self.joined_by(owner).map(|joined| (owner, joined)));
                 }
-                Some(_) => orphan = Some((MutexDeadlockKind::Abandoned, tid)),
+                Some(_) => single = Some((MutexDeadlockKind::Abandoned, tid)),
                 None => {}
             }
         }
         let cycle = find_cycle(waits).map(|threads| (MutexDeadlockKind::Cycle, threads));
-        let (kind, threads) = cycle.or_else(|| orphan.map(|(kind, tid)| (kind, vec![tid])))?;
+        let (kind, threads) = cycle.or_else(|| single.map(|(kind, tid)| (kind, vec![tid])))?;
         Some(MutexDeadlock::new(kind, self.stacks_of_threads(&threads)))
     }
 
     /// Given a thread that is in the call `futex`, returns the owner of the mutex that it is trying to lock.
     pub(crate) fn owner_of_awaited_mutex(&self, thread: &Thread) -> Option<Tid> {
-        let registers = &thread.registers;
-        // Condition variables, semaphores and Rust's locks use `FUTEX_WAIT_BITSET`.
-        let operation = int(registers.rsi) & !libc::FUTEX_PRIVATE_FLAG;
-        if operation != libc::FUTEX_WAIT || registers.rdx as u32 != CONTENDED {
-            return None;
+        const ABSOLUTE_WAIT: i32 = libc::FUTEX_WAIT_BITSET | libc::FUTEX_CLOCK_REALTIME;
+        let Registers { rdi: futex, rsi: operation, rdx: expected, .. } = thread.registers;
+        let tracee = &self.find_process(thread.pid)?.tracee;
+        match (int(operation) & !libc::FUTEX_PRIVATE_FLAG, expected as u32) {
+            (libc::FUTEX_WAIT, CONTENDED) => owner(tracee.read_words(futex).ok()?),
+            // Both futexes are in the second word.
+            (ABSOLUTE_WAIT, AWAITS_WRITER) => {
+                writer(tracee.read_words((futex & !7).checked_sub(8)?).ok()?)
+            }
+            _ => None,
         }
-        owner(self.find_process(thread.pid)?.tracee.read_words(registers.rdi).ok()?)
     }
 
     /// Whether a process uses mutexes as semaphores. POSIX leaves that undefined, but it works, and then the owner means nothing.

@@ -10,17 +10,21 @@
 
 static const char *mode;
 static pthread_mutex_t *locks;
+static pthread_rwlock_t table = PTHREAD_RWLOCK_INITIALIZER;
 static pthread_t workers[2];
 
 static int is(const char *name) { return strcmp(mode, name) == 0; }
 
 static void *work(void *argument) {
     long me = (long)argument;
-    int is_crossed = is("cycle") || is("recursive") || is("processes") || is("timed");
+    int is_crossed = is("cycle") || is("recursive") || is("processes") || is("timed") || is("exits");
     pthread_mutex_t *first = &locks[is_crossed ? me : 0], *second = &locks[is_crossed ? !me : 1];
+    if (me == 1) pthread_rwlock_wrlock(&table);
     for (;;) {
         pthread_mutex_lock(first);
         usleep(50000);
+        if (me == 0 && is("reader")) pthread_rwlock_rdlock(&table);
+        if (me == 0 && is("writer")) pthread_rwlock_wrlock(&table);
         if (is("abandoned")) return NULL;
         if (is("relocked") || is("semaphore")) continue;
         if (is("join")) pthread_join(workers[!me], NULL);
@@ -34,6 +38,7 @@ static void *work(void *argument) {
         }
         pthread_mutex_unlock(second);
         pthread_mutex_unlock(first);
+        usleep(10000);
     }
 }
 
@@ -59,5 +64,6 @@ int main(int count, char **arguments) {
         if (is("semaphore")) pthread_mutex_unlock(locks);
         usleep(200000);
         puts("round");
+        if (is("exits")) return 0;
     }
 }

@@ -35,7 +35,7 @@ impl Ending<'_> {
         } else if self.findings.stuck.is_none() {
             let which = match kind {
                 MutexDeadlockKind::Relocked => "that it holds itself",
-                _ => "whose owner no longer exists",
+                _ => "whose owner has exited, or held it during a `fork`",
             };
             self.findings.unfinished.get_or_insert(format!(
                 "a thread on {} waits for a mutex {which}; if that is not a deadlock, use a semaphore instead, or list \
