@@ -32,12 +32,12 @@ impl Ending<'_> {
             let symptom = Symptom::NotReady { node, state };
             self.findings.stuck = Some(Stuck { symptom, among: None, is_declared: true });
             self.findings.unfinished = None;
-        } else if self.findings.stuck.is_none() {
+        } else if self.findings.stuck.is_none() && self.findings.unfinished.is_none() {
             let which = match kind {
                 MutexDeadlockKind::Relocked => "that it holds itself",
                 _ => "whose owner has exited, or held it during a `fork`",
             };
-            self.findings.unfinished.get_or_insert(format!(
+            self.findings.unfinished = Some(format!(
                 "a thread on {} waits for a mutex {which}; if that is not a deadlock, use a semaphore instead, or list \
                  the node under `run.ending.ignore`{stacks}",
                 self.scenario.names().node(node)
