@@ -3,7 +3,7 @@
 //! A futex does not say who will wake it, but these mutexes record their owner beside it. So does a read-write lock
 //! while a writer holds it, which then counts as a mutex here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind};
 
@@ -71,6 +71,9 @@ impl Guest {
     }
 
     fn current_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+        // POSIX does not define the use of a mutex as a semaphore, but it works, and then the owner means nothing.
+        let relockers = self.threads.values().filter(|it| it.has_relocked_mutex);
+        let exempt_processes = BTreeSet::from_iter(relockers.map(|it| it.pid));
         let (mut waits, mut single) = (BTreeMap::new(), None);
         for (&tid, thread) in self.threads.iter().filter(|(_, it)| it.call.deadline.is_none()) {
             let Some(WaitCondition::Futex { location, .. }) = thread.call.wait else { continue };
@@ -78,7 +81,7 @@ impl Guest {
             // After `fork`, a copy of a mutex can name a thread of the parent.
             let can_unlock = |owner: &Thread| !is_private || owner.pid == thread.pid;
             match self.owner_of_awaited_mutex(thread) {
-                Some(_) if self.passes_mutexes_on(thread.pid) => {}
+                Some(_) if exempt_processes.contains(&thread.pid) => {}
                 Some(owner) if owner == tid => single = Some((MutexDeadlockKind::Relocked, tid)),
                 Some(owner) if self.threads.get(&owner).is_some_and(can_unlock) => {
                     waits.insert(tid, owner);
@@ -106,11 +109,6 @@ impl Guest {
             }
             _ => None,
         }
-    }
-
-    /// Whether a process uses mutexes as semaphores. POSIX leaves that undefined, but it works, and then the owner means nothing.
-    fn passes_mutexes_on(&self, pid: Tid) -> bool {
-        self.threads.values().any(|it| it.pid == pid && it.has_relocked_mutex)
     }
 
     /// Returns the thread whose end `waiter` is awaiting without a timeout.
