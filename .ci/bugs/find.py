@@ -38,6 +38,8 @@ class Bug:
     is_missed: bool = False
     # Whether it takes too long for `--sample`.
     is_slow: bool = False
+    # Whether the fix has other timing, so that the shrunk run alone would check nothing.
+    needs_variations: bool = False
 
 
 def mix(*operations: str) -> str:
@@ -154,6 +156,7 @@ BUGS = {
         "pip:duckdb==0.8.1",
         "pip:duckdb==1.4.1",
         "WAL playback|items does not exist",
+        needs_variations=True,
     ),
     "postgres-reindex": Bug(
         "sql/maintenance.yaml",
@@ -391,7 +394,8 @@ class Search:
         fix = self.select(self.bug.library, self.bug.release, self.bug.fix)
         first = self.options.first[0]
         seeds = range(first, max(first + self.bug.control_seeds, seed_of(self.failure()) + 1))
-        self.sim({0}, "run", "shrunk.yaml", "--jobs=1", "--set=regression=~", *fix)
+        variations = [] if self.bug.needs_variations else ["--set=regression=~"]
+        self.sim({0}, "run", "shrunk.yaml", "--jobs=1", *variations, *fix)
         self.sweep({0}, fix, seeds, "fixed")
         self.say(f"{self.bug.fix} passes the shrunk scenario and {len(seeds)} seeds")
 
