@@ -27,7 +27,6 @@ pub enum Outcome<R> {
 
 impl<R: fmt::Debug> Outcome<R> {
     /// Returns the result, if the operation has one.
-    #[cfg(feature = "serde")]
     pub(crate) const fn result(&self) -> Option<&R> {
         match self {
             Self::Ok(result) => Some(result),
