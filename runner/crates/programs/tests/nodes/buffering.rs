@@ -2,8 +2,6 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
-
 use serde_json::json;
 use sim_runner_lib::scenario::ScenarioSource;
 
@@ -46,11 +44,7 @@ fn expect_every_stream(program: &str) {
 }
 
 fn compile(compiler: &str, option: &str) -> String {
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/buffering.c");
-    let program = format!("{}/buffering-{compiler}{option}", env!("CARGO_TARGET_TMPDIR"));
-    let status = Command::new(compiler).args([source, option, "-o", &program]).status();
-    assert!(status.expect("the compiler is installed").success());
-    program
+    crate::compilers::compile(&format!("{compiler} {option}"), "buffering.c")
 }
 
 #[test]

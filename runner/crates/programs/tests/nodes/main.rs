@@ -2,6 +2,7 @@
 
 mod assertions;
 mod buffering;
+mod compilers;
 mod completion;
 mod control_runs;
 mod durability;

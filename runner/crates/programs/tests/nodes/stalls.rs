@@ -2,20 +2,14 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
 use std::sync::LazyLock;
 
 use sim_runner_lib::scenario::ScenarioSource;
 
+use crate::compilers::compile;
 use crate::sweep_source;
 
-static PROGRAM: LazyLock<&str> = LazyLock::new(|| {
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/stalls.c");
-    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/stalls");
-    let status = Command::new("cc").args([source, "-pthread", "-o", program]).status();
-    assert!(status.expect("`cc` is installed").success());
-    program
-});
+static PROGRAM: LazyLock<String> = LazyLock::new(|| compile("cc -pthread", "stalls.c"));
 
 const NODE: &str = "protocol: maelstrom\nnodes: [n0]\nconfig: { program: 'PROGRAM', args: [MODE] }";
 const SERVER: &str = "protocol: linux\nnodes: [n0]\n\
@@ -35,7 +29,7 @@ const EXCUSE: &str = "keeps declining: `socket` with AF_INET6 (EAFNOSUPPORT) in 
 fn verdict(lines: &[&str], mode: &str) -> String {
     let faults = if mode.contains("recovery") { CRASH } else { "" };
     let text = format!("{}\n{faults}\nrun: {{ for: 8s, seeds: 0..1 }}", lines.join("\n"));
-    let text = text.replace("MODE", mode).replace("PROGRAM", *PROGRAM);
+    let text = text.replace("MODE", mode).replace("PROGRAM", &PROGRAM);
     match sweep_source(&ScenarioSource::new("test.yaml", text)) {
         Ok(summary) => format!("{:?}", summary.verdict()),
         Err(errors) => errors.to_string(),

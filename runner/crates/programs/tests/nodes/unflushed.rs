@@ -2,12 +2,12 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
 use std::sync::LazyLock;
 
 use serde_json::json;
 use sim_runner_lib::scenario::ScenarioSource;
 
+use crate::compilers::compile;
 use crate::sweep_source;
 
 const WRITTEN: &str = "wrote a failure when it was interrupted";
@@ -27,13 +27,7 @@ const RESTART: &[&str] = &[
     "script=[{ at: 1500ms, through: n0, do: again }]",
 ];
 
-static PROGRAM: LazyLock<&str> = LazyLock::new(|| {
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/unflushed.c");
-    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/unflushed");
-    let status = Command::new("cc").args([source, "-static", "-s", "-o", program]).status();
-    assert!(status.expect("the compiler is installed").success());
-    program
-});
+static PROGRAM: LazyLock<String> = LazyLock::new(|| compile("cc -static -s", "unflushed.c"));
 
 /// Returns a script that runs `command` on its first start only, so that nothing of it is left after the run.
 fn once(command: &str) -> String {
@@ -84,7 +78,7 @@ fn expect_with(script: &str, code: &str, overrides: &[&str], reason: &str) {
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn a_compiled_program_does_not_keep_a_line() {
-    let program = *PROGRAM;
+    let program = &*PROGRAM;
     for (mode, reason) in
         [("kills", IN_MEMORY), ("raises", IN_MEMORY), ("abandons", IN_MEMORY), ("exits", WRITTEN)]
     {
