@@ -2,21 +2,15 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
 use std::sync::LazyLock;
 
 use sim_runner_lib::scenario::ScenarioSource;
 use sim_runner_lib::summary::SweepSummary;
 
+use crate::compilers::compile;
 use crate::{sweep_source, violation};
 
-static PROGRAM: LazyLock<&str> = LazyLock::new(|| {
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/stuck.c");
-    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/stuck");
-    let status = Command::new("cc").args([source, "-pthread", "-o", program]).status();
-    assert!(status.expect("`cc` is installed").success());
-    program
-});
+static PROGRAM: LazyLock<String> = LazyLock::new(|| compile("cc -pthread", "stuck.c"));
 
 fn sweep(protocol: &str, config: &str, property: &str) -> SweepSummary {
     let text = format!(
@@ -92,7 +86,7 @@ fn a_stuck_program_does_not_pass_for_lack_of_a_request() {
     let kinds =
         ["done: finished, command", "forbid: [wrong], command", "check: /bin/true, workload"];
     for (mode, verdicts) in [
-        ("finishes", ["passed", "passed", "passed"]),
+        ("finishes", ["passed", "passed", "inconclusive"]),
         ("finishes-and-joins", ["failed", "failed", "failed"]),
         ("finishes-and-waits", ["inconclusive", "inconclusive", "inconclusive"]),
         ("finishes-and-parks", ["inconclusive", "inconclusive", "inconclusive"]),

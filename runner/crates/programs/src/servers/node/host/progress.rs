@@ -228,6 +228,8 @@ impl Host {
             (None, Role::LogsDone) if job.is_none() => State::Finished,
             (None, Role::LogsDone) if job.is_some_and(is_idle) => State::Finished,
             (None, Role::LogsDone) => State::Lingering,
+            // Unlike a `command`, a workload is free to exit when it has finished.
+            (None, Role::Workload) => State::Unfinished,
             _ if job.is_some_and(|job| self.is_parked(job)) => State::Finished,
             _ => State::Unfinished,
         }
