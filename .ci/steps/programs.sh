@@ -137,10 +137,15 @@ step_linux() {
     fi
     local left_out=()
     if ! has_packages musl-tools ruby; then
-        skip "the output of musl and Ruby: they cannot be installed"
-        left_out=(--skip musl_and_ruby)
+        skip "musl and Ruby: they cannot be installed"
+        left_out=(--skip musl)
+    fi
+    if ! has_go; then
+        skip "deadlocks in Go: Go cannot be installed"
+        left_out+=(--skip goroutines)
     fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
+    lint_python runner/crates/programs/tests/nodes/mutexes/workers.py
     sabotage_linux_program
     SIM=$sim with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
     if grep -q '^SKIPPED' "$scratch/ptrace.log"; then

@@ -19,6 +19,7 @@ use object::{LittleEndian, ReadCache};
 use sim_core::hash::content;
 use sim_os::KernelRevision;
 
+use self::go::GoFunctions;
 use self::host_instructions::HostInstruction;
 pub(crate) use self::pause_sites::{PauseSites, SiteKind};
 
@@ -29,6 +30,7 @@ pub(crate) struct CodeFile {
     pub(crate) host_instructions: Vec<HostInstruction>,
     /// Finding these means decoding the whole file, so for a host file it is put off until they are needed.
     pause_sites: OnceLock<PauseSites>,
+    go_functions: OnceLock<GoFunctions>,
     host_path: Option<PathBuf>,
 }
 
@@ -51,6 +53,7 @@ impl CodeFile {
         Some(Self::cached(version, || Self {
             host_instructions: host_instructions::find(&ReadCache::new(file), revision),
             pause_sites: OnceLock::new(),
+            go_functions: OnceLock::new(),
             host_path: Some(path.into()),
         }))
     }
@@ -59,6 +62,7 @@ impl CodeFile {
         Self::cached(FileVersion::Simulated { hash: content(contents) }, || Self {
             host_instructions: host_instructions::find(contents, KernelRevision::LATEST),
             pause_sites: PauseSites::find(contents).into(),
+            go_functions: OnceLock::new(),
             host_path: None,
         })
     }
@@ -70,9 +74,16 @@ impl CodeFile {
     }
 
     pub(crate) fn pause_sites(&self) -> &PauseSites {
-        self.pause_sites.get_or_init(|| {
-            let file = self.host_path.as_ref().and_then(|path| File::open(path).ok());
-            file.map(|file| PauseSites::find(&ReadCache::new(file))).unwrap_or_default()
-        })
+        self.pause_sites
+            .get_or_init(|| self.open().map(|it| PauseSites::find(&it)).unwrap_or_default())
+    }
+
+    pub(crate) fn go_functions(&self) -> &GoFunctions {
+        self.go_functions
+            .get_or_init(|| self.open().and_then(|it| GoFunctions::find(&it)).unwrap_or_default())
+    }
+
+    fn open(&self) -> Option<ReadCache<File>> {
+        File::open(self.host_path.as_ref()?).ok().map(ReadCache::new)
     }
 }

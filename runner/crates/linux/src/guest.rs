@@ -15,7 +15,6 @@ use sim_os::{
     DescriptorTable, Disk, FileHandle, FileSystem, FileSystemSettings, InodeId, Machine, Owner,
 };
 use sim_probe::Probe;
-use sim_probe::programs::MutexDeadlock;
 
 use crate::calls::event_files::SignalOrTimerFd;
 use crate::calls::io_signals::IoSignal;
@@ -23,6 +22,7 @@ use crate::calls::semaphores::Semaphores;
 use crate::calls::time::GuestClock;
 use crate::children::{ChildWait, Leftover};
 use crate::container;
+use crate::deadlock::LockWatch;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
 use crate::notices::Notices;
@@ -152,8 +152,7 @@ pub struct Guest {
     pub(crate) probe: Option<Probe>,
     /// See [`Self::take_stack`].
     pub(crate) last_stack: String,
-    /// A deadlock that existed when a process ended.
-    pub(crate) earlier_deadlock: Option<MutexDeadlock>,
+    pub(crate) lock_watch: LockWatch,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -246,7 +245,7 @@ impl Guest {
             sdk_records: RecordAssembler::default(),
             probe: Probe::current(),
             last_stack: String::new(),
-            earlier_deadlock: None,
+            lock_watch: LockWatch::default(),
             other_processes: BTreeMap::new(),
             zombies: BTreeMap::new(),
             threads: ThreadTable::default(),

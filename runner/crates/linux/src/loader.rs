@@ -180,6 +180,7 @@ impl Guest {
     ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
         self.search_before_exec();
+        self.remember_deadlock();
         self.release_robust_mutexes_of_process();
         self.stop_borrowing_memory()?;
         let pid = self.process.pid;

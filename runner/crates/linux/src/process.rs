@@ -203,7 +203,7 @@ impl Guest {
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
         self.search_before_end(&end);
-        self.remember_mutex_deadlock();
+        self.remember_deadlock();
         let Process { pid, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
             let (executable, stack) = (self.process.executable.clone(), self.take_stack());

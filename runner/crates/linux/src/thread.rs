@@ -39,6 +39,8 @@ pub(crate) struct Thread {
     pub(crate) robust_list: u64,
     /// Whether the thread has waited for a mutex that it held itself, until another thread unlocked it.
     pub(crate) has_relocked_mutex: bool,
+    /// The number of its waits on futexes that have ended without a timeout or a signal.
+    pub(crate) futex_wake_ups: u64,
     pub(crate) settings: ThreadSettings,
     pub(crate) pauses: ThreadPauses,
     pub(crate) name: String,
@@ -61,6 +63,7 @@ impl Thread {
             exit_futex: 0,
             robust_list: 0,
             has_relocked_mutex: false,
+            futex_wake_ups: 0,
             settings: ThreadSettings::default(),
             pauses: ThreadPauses::default(),
             name,

@@ -35,6 +35,7 @@ use sim_os::FileHandle;
 pub(crate) use self::experiment::InterruptedProcesses;
 use self::keywords::Keywords;
 use self::memory::ProcessMemory;
+pub(crate) use self::memory::{Reader, read_word};
 use self::search::{Depth, Search};
 pub(crate) use self::sources::Origin;
 use self::transfers::Transfers;

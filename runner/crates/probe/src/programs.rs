@@ -73,7 +73,16 @@ pub trait RunningMachine {
     /// Returns the stack traces of the program, as lines to append to a message.
     fn stacks(&self) -> String;
 
-    /// Looks for threads that wait forever for a mutex.
+    /// Begins to follow the threads that are now waiting for a lock.
+    fn watch_lock_waits(&self);
+
+    /// Whether one of those threads is still waiting.
+    fn has_lock_waits(&self) -> bool;
+
+    /// Returns the stack traces of those threads, as lines to append to a message.
+    fn stacks_of_lock_waits(&self) -> String;
+
+    /// Looks for a deadlock that no further waiting can resolve.
     fn find_mutex_deadlock(&self) -> Option<MutexDeadlock>;
 
     /// Looks for a forbidden line or a false assertion in the buffers of the programs, and describes the first that it finds.
@@ -106,6 +115,8 @@ pub struct Program {
     pub last_progress: u64,
     /// The periods in which it showed none.
     pub silences: Silences,
+    /// The time of the latest scheduled event after which it was still running.
+    last_running: Time,
 }
 
 impl Program {
@@ -156,6 +167,7 @@ impl Programs {
             steps: 0,
             last_progress: 0,
             silences: Silences::default(),
+            last_running: Time::ZERO,
         });
         program.role = role;
         program.steps += 1;
@@ -180,6 +192,22 @@ impl Programs {
     #[must_use]
     pub fn machine(&self, node: NodeId) -> Option<Rc<dyn RunningMachine>> {
         self.machines.get(&node)?.upgrade()
+    }
+
+    /// Whether the nodes are Linux machines, and one has booted.
+    #[must_use]
+    pub fn has_machines(&self) -> bool {
+        !self.machines.is_empty()
+    }
+
+    /// Whether there are servers that only other programs test, all of which had finished before `time`.
+    #[must_use]
+    pub fn were_servers_untested_from(&self, time: Time) -> bool {
+        let (servers, tests): (Vec<&Program>, Vec<&Program>) =
+            self.by_node.values().partition(|it| it.role == Role::Server);
+        servers.iter().any(|it| !it.works_unasked())
+            && tests.iter().any(|it| it.tests_servers())
+            && tests.iter().all(|it| it.last_running < time)
     }
 
     /// Exempts the programs that are still working towards their `done` lines from the search of buffers.

@@ -51,6 +51,10 @@ pub struct RunWork {
     pub check_deadlines: BTreeMap<NodeId, Time>,
     /// Whether a program owes a `done` or `progress` line that a fault has excused, and no other has shown one.
     pub has_given_up: bool,
+    /// Whether the programs that test the servers had finished before the first fault.
+    pub has_only_late_faults: bool,
+    /// The description of a test command that had to be killed so that the final one could run.
+    pub overdue_test: Option<String>,
     has_worked: bool,
     why_idle: Option<&'static str>,
 }

@@ -2,13 +2,53 @@
 //!
 //! The formats are those of `debug/gosym/pclntab.go` and `runtime/symtab.go` in Go's sources.
 
+use std::ffi::CStr;
+use std::ops::Range;
+
 use object::{Object as _, ObjectSection as _, ReadRef};
 
 use super::Elf;
 use crate::abi::field;
 
+/// The names of the functions of a Go program, in the order of their positions in the file.
+#[derive(Default)]
+pub(crate) struct GoFunctions(Vec<(Range<u64>, String)>);
+
+impl GoFunctions {
+    pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Option<Self> {
+        let elf = Elf::parse(file).ok()?;
+        let code = elf.section_by_name(".text")?;
+        let bias = code.address().wrapping_sub(code.file_range()?.0);
+        let functions = entries(&elf)?.into_iter().filter_map(|entry| {
+            let start = entry.address.wrapping_sub(bias);
+            Some((start..start.checked_add(entry.size)?, entry.name?.to_string_lossy().into()))
+        });
+        Some(Self(functions.collect()))
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn name_at(&self, offset: u64) -> Option<&str> {
+        let (range, name) = self.0.get(self.0.partition_point(|(it, _)| it.end <= offset))?;
+        range.contains(&offset).then_some(name)
+    }
+}
+
+/// One function of the table.
+struct Entry<'a> {
+    address: u64,
+    size: u64,
+    name: Option<&'a CStr>,
+}
+
 /// Returns the address and size of each function, or `None` if the file has no table of a known format.
 pub(super) fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<(u64, u64)>> {
+    Some(entries(elf)?.iter().map(|it| (it.address, it.size)).collect())
+}
+
+fn entries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<Entry<'a>>> {
     let names = [".gopclntab", ".data.rel.ro.gopclntab"];
     let table = names.iter().find_map(|name| elf.section_by_name(name))?;
     let module = elf.section_by_name(".go.module").and_then(|it| it.data().ok());
@@ -26,7 +66,7 @@ fn start_of_code(module: &[u8], table_address: u64) -> Option<u64> {
     (header == table_address && first_function == text).then_some(text)
 }
 
-fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<(u64, u64)>> {
+fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry<'_>>> {
     const GO_1_2: u8 = 0xfb;
     const GO_1_16: u8 = 0xfa;
     const GO_1_18: u8 = 0xf0;
@@ -40,17 +80,38 @@ fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<(u64, u64)>> {
         }
         _ => return None,
     };
-    // Each entry has an address and one other field. The end of the last function follows them.
+    let (records, names) = match version {
+        GO_1_2 => (0, 0),
+        GO_1_16 => (first_entry, word(table, 3)?),
+        _ => (first_entry, word(table, 4)?),
+    };
+    // A record begins with the function's address, and the position of its name.
+    let name = |record: u64| {
+        let fields = table.get(records.checked_add(record)? as usize..)?.get(..width + 4)?;
+        let position = names.checked_add(field(fields, width, 4))?;
+        CStr::from_bytes_until_nul(table.get(position as usize..)?).ok()
+    };
+    // Each entry has an address and the position of a record. The end of the last function follows them.
     let length = (word(table, 1)? as usize).checked_mul(2 * width)?.checked_add(width)?;
     let entries = table.get(first_entry as usize..)?.get(..length)?;
-    let starts: Vec<u64> = entries.chunks(2 * width).map(|it| field(it, 0, width)).collect();
-    starts.windows(2).map(|it| base.checked_add(it[0]).zip(it[1].checked_sub(it[0]))).collect()
+    let entry = |fields: &[u8]| {
+        let [start, record, end] = [0, 1, 2].map(|index| field(fields, index * width, width));
+        Some(Entry {
+            address: base.checked_add(start)?,
+            size: end.checked_sub(start)?,
+            name: name(record),
+        })
+    };
+    entries.windows(3 * width).step_by(2 * width).map(entry).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::abi::CStructBuilder;
+
+    fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<(u64, u64)>> {
+        Some(super::parse(table, start_of_code)?.iter().map(|it| (it.address, it.size)).collect())
+    }
 
     fn table(version: u8, start_of_code: u64) -> Vec<u8> {
         let header = CStructBuilder::default().bytes(&[version, 0xff, 0xff, 0xff, 0, 0, 1, 8]);

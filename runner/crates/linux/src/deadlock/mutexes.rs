@@ -1,4 +1,4 @@
-//! Finds threads that wait forever for glibc's mutexes, even while other threads keep running.
+//! Finds threads that wait for each other's mutexes of glibc, even while other threads keep running.
 //!
 //! A futex does not say who will wake it, but these mutexes record their owner beside it. So does a read-write lock
 //! while a writer holds it, which then counts as a mutex here.
@@ -7,14 +7,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind};
 
+use super::futex_locks::FutexWait;
 use crate::abi::int;
 use crate::address_space::MemoryBacking;
+use crate::debug::StackOwner;
 use crate::guest::Guest;
-use crate::thread::{Thread, Tid, WaitCondition};
+use crate::thread::{Thread, Tid};
 use crate::tracee::Registers;
 
+/// The operation with which glibc waits for anything but an ordinary mutex.
+pub(super) const ABSOLUTE_WAIT: i32 = libc::FUTEX_WAIT_BITSET | libc::FUTEX_CLOCK_REALTIME;
+
 /// The value of a mutex's futex while threads may be waiting for it.
-const CONTENDED: u32 = 2;
+pub(super) const CONTENDED: u32 = 2;
 
 /// The value of either futex of a read-write lock while threads wait for its writer.
 const AWAITS_WRITER: u32 = 3;
@@ -58,47 +63,31 @@ fn find_cycle(mut waits: BTreeMap<Tid, Tid>) -> Option<Vec<Tid>> {
 }
 
 impl Guest {
-    /// Returns threads that can never get the mutex that they are waiting for, or that waited for each other when they ended.
-    #[must_use]
-    pub fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
-        self.earlier_deadlock.clone().or_else(|| self.current_mutex_deadlock())
-    }
-
-    /// Call this before a process ends. Only a cycle counts, because a program may block its other threads while it shuts down.
-    pub(crate) fn remember_mutex_deadlock(&mut self) {
-        self.earlier_deadlock =
-            self.find_mutex_deadlock().filter(|it| it.kind == MutexDeadlockKind::Cycle);
-    }
-
-    fn current_mutex_deadlock(&self) -> Option<MutexDeadlock> {
+    pub(super) fn find_mutex_cycle(&self) -> Option<MutexDeadlock> {
         // POSIX does not define the use of a mutex as a semaphore, but it works, and then the owner means nothing.
         let relockers = self.threads.values().filter(|it| it.has_relocked_mutex);
         let exempt_processes = BTreeSet::from_iter(relockers.map(|it| it.pid));
-        let (mut waits, mut single) = (BTreeMap::new(), None);
-        for (&tid, thread) in self.threads.iter().filter(|(_, it)| it.call.deadline.is_none()) {
-            let Some(WaitCondition::Futex { location, .. }) = thread.call.wait else { continue };
-            let is_private = matches!(location.backing, MemoryBacking::Private(_));
-            // After `fork`, a copy of a mutex can name a thread of the parent.
+        let mut waits = BTreeMap::new();
+        let threads = self.threads.iter().filter(|(_, it)| !exempt_processes.contains(&it.pid));
+        for FutexWait { tid, thread, futex } in
+            threads.filter_map(|(tid, it)| FutexWait::of(*tid, it))
+        {
+            let is_private = matches!(futex.backing, MemoryBacking::Private(_));
+            // After `fork`, the child's copy of a mutex can name a thread of the parent, which cannot unlock that copy.
             let can_unlock = |owner: &Thread| !is_private || owner.pid == thread.pid;
-            match self.owner_of_awaited_mutex(thread) {
-                Some(_) if exempt_processes.contains(&thread.pid) => {}
-                Some(owner) if owner == tid => single = Some((MutexDeadlockKind::Relocked, tid)),
-                Some(owner) if self.threads.get(&owner).is_some_and(can_unlock) => {
-                    waits.insert(tid, owner);
-                    waits.extend(self.joined_by(owner).map(|joined| (owner, joined)));
-                }
-                Some(_) => single = Some((MutexDeadlockKind::Abandoned, tid)),
-                None => {}
+            if let Some(owner) = self.owner_of_awaited_mutex(thread).filter(|owner| *owner != tid)
+                && self.threads.get(&owner).is_some_and(can_unlock)
+            {
+                waits.insert(tid, owner);
+                waits.extend(self.joined_by(owner).map(|joined| (owner, joined)));
             }
         }
-        let cycle = find_cycle(waits).map(|threads| (MutexDeadlockKind::Cycle, threads));
-        let (kind, threads) = cycle.or_else(|| single.map(|(kind, tid)| (kind, vec![tid])))?;
-        Some(MutexDeadlock::new(kind, self.stacks_of_threads(&threads)))
+        let cycle = Vec::from_iter(find_cycle(waits)?.into_iter().map(StackOwner::Thread));
+        Some(MutexDeadlock::new(MutexDeadlockKind::Cycle, self.stacks_of(cycle.iter())))
     }
 
     /// Given a thread that is in the call `futex`, returns the owner of the mutex that it is trying to lock.
     pub(crate) fn owner_of_awaited_mutex(&self, thread: &Thread) -> Option<Tid> {
-        const ABSOLUTE_WAIT: i32 = libc::FUTEX_WAIT_BITSET | libc::FUTEX_CLOCK_REALTIME;
         let Registers { rdi: futex, rsi: operation, rdx: expected, .. } = thread.registers;
         let tracee = &self.find_process(thread.pid)?.tracee;
         match (int(operation) & !libc::FUTEX_PRIVATE_FLAG, expected as u32) {
@@ -111,13 +100,10 @@ impl Guest {
         }
     }
 
-    /// Returns the thread whose end `waiter` is awaiting without a timeout.
+    /// If `waiter` is in `pthread_join`, returns the thread that it is joining.
     fn joined_by(&self, waiter: Tid) -> Option<Tid> {
-        let call = &self.threads[&waiter].call;
-        let (Some(WaitCondition::Futex { location, .. }), None) = (call.wait, call.deadline) else {
-            return None;
-        };
-        self.threads.iter().find(|(_, it)| it.wakes_on_exit(location)).map(|(tid, _)| *tid)
+        let FutexWait { futex, .. } = FutexWait::of(waiter, &self.threads[&waiter])?;
+        self.threads.iter().find(|(_, it)| it.wakes_on_exit(futex)).map(|(tid, _)| *tid)
     }
 }
 

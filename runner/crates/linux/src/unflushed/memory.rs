@@ -17,9 +17,9 @@ const SANITIZER_SHADOW: Range<u64> = 0x0200_8fff_7000..0x1000_7fff_8000;
 
 /// Reads bytes from any address of a process. Its [contents](ProcessMemory::contents) are not enough, because they only have
 /// modified pages, and type objects and one-character strings may be in unmodified ones.
-pub(super) type Reader<'a> = &'a dyn Fn(u64, usize) -> Option<Vec<u8>>;
+pub(crate) type Reader<'a> = &'a dyn Fn(u64, usize) -> Option<Vec<u8>>;
 
-pub(super) fn read_word(address: u64, read: Reader<'_>) -> Option<u64> {
+pub(crate) fn read_word(address: u64, read: Reader<'_>) -> Option<u64> {
     Some(u64::from_le_bytes(read(address, 8)?.try_into().ok()?))
 }
 

@@ -4,18 +4,12 @@
 //! their total length (see `Modules/_io/textio.c`). Other memory hardly ever has such a pair soon after the chunk size.
 
 use super::buffers::Buffer;
-use super::memory::{Reader, read_word};
+use super::memory::Reader;
 use super::texts::{Span, bytes_at, word_at};
+use crate::python_objects::{LENGTH, contents, has_type};
 
-/// The offsets of `ob_type` and of the length in an object, of `ob_item` in a list, and of `tp_name` in a type.
-const TYPE: u64 = 8;
-const LENGTH: u64 = 16;
+/// The offset of `ob_item` in a list.
 const ITEMS: u64 = 24;
-const TYPE_NAME: u64 = 24;
-
-/// Where the contents of a `bytes` and of an ASCII string begin. Before Python 3.12, a null pointer precedes the latter.
-const BYTES_CONTENTS: u64 = 32;
-const STRING_CONTENTS: u64 = 40;
 
 /// A wrapper passes its text on once it has this much. The value is in its field `chunk_size`.
 const CHUNK_SIZE: u64 = 8_192;
@@ -81,26 +75,4 @@ fn items(regions: &[Span<'_>], list: u64, count: u64) -> Option<Vec<u64>> {
     (0..count)
         .map(|index| word_at(regions, first.checked_add(8 * index)?).filter(|it| *it != 0))
         .collect()
-}
-
-fn contents(object: u64, read: Reader<'_>) -> Option<Vec<u8>> {
-    let offset = if has_type(object, "bytes", read) {
-        BYTES_CONTENTS
-    } else if has_type(object, "str", read) {
-        STRING_CONTENTS + if field(object, STRING_CONTENTS, read)? == 0 { 8 } else { 0 }
-    } else {
-        return None;
-    };
-    let length = field(object, LENGTH, read).filter(|it| *it <= CHUNK_SIZE)?;
-    read(object + offset, length as usize)
-}
-
-fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {
-    let address = field(object, TYPE, read).and_then(|it| field(it, TYPE_NAME, read));
-    let found = address.and_then(|it| read(it, name.len() + 1));
-    found.is_some_and(|it| it.strip_suffix(b"\0") == Some(name.as_bytes()))
-}
-
-fn field(object: u64, offset: u64, read: Reader<'_>) -> Option<u64> {
-    read_word(object.checked_add(offset)?, read)
 }

@@ -40,11 +40,14 @@ impl Programs {
         self.interruptions.push(Interruption { node, time: None, last_step, suspicion, silence });
     }
 
-    /// Sets the time of the interruptions of the latest event. A machine cannot do that, because it only knows its own clock, and
+    /// Records the time of the latest event and of its interruptions. A machine cannot do that, because it only knows its own clock, and
     /// executes no step when it crashes.
     pub fn finish_event(&mut self, now: Time) {
         for interruption in self.interruptions.iter_mut().rev().take_while(|it| it.time.is_none()) {
             interruption.time = Some(now);
+        }
+        for program in self.by_node.values_mut().filter(|it| it.state.is_running()) {
+            program.last_running = now;
         }
     }
 
@@ -54,7 +57,7 @@ impl Programs {
         &self.interruptions
     }
 
-    /// Whether an interrupted test was in its longest pause without progress.
+    /// Whether an interrupted test had gone without progress for longer than it ever did otherwise.
     #[must_use]
     pub fn looked_stuck(&self, interruption: &Interruption) -> bool {
         let test = self.get(interruption.node).filter(|program| program.role != Role::Server);

@@ -1,10 +1,10 @@
 //! A deadlock that may involve only some threads of a machine.
 
-/// Threads that can never get the mutex that they are waiting for.
+/// Threads that did not get the lock that they were waiting for.
 #[non_exhaustive]
 #[derive(Clone, Debug)]
 pub struct MutexDeadlock {
-    /// Why the mutex is not released.
+    /// What is known about them.
     pub kind: MutexDeadlockKind,
     /// The stack traces of the threads, as lines to append to a message.
     pub stacks: String,
@@ -18,14 +18,14 @@ impl MutexDeadlock {
     }
 }
 
-/// Why a mutex is not released.
+/// What is known about a possible deadlock.
 #[non_exhaustive]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MutexDeadlockKind {
     /// Several threads wait for each other.
     Cycle,
-    /// A thread waits for a mutex that it holds itself.
-    Relocked,
-    /// The owner has exited, or only exists in the parent of a forked process.
+    /// A process ended while one of its threads had long been waiting for a lock.
     Abandoned,
+    /// The memory of a process could not be read. The error takes the place of the stack traces.
+    Unreadable,
 }

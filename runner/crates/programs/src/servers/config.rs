@@ -87,6 +87,8 @@ pub(crate) struct Config {
     pub(super) antithesis: Option<bool>,
     /// Regular expressions for the messages of those assertions that a sweep need not reach.
     pub(super) optional_assertions: Vec<String>,
+    /// Regular expressions for the functions or threads that may wait for a lock forever.
+    pub(super) allowed_lock_waits: Vec<String>,
     /// The command line that a crash test interrupts.
     pub(super) workload: Option<String>,
     /// The command line that runs after each crash, with the workload's output as its input.

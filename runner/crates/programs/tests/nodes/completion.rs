@@ -136,6 +136,15 @@ fn a_server_needs_another_program_to_show_that_it_works() {
         let script = format!("echo up; [ $NODE = n1 ] || {listen}; {driver}");
         expect(PROGRAM, &script, &TWO_NODES, verdict, text);
     }
+    let script =
+        format!("echo up; [ $NODE = n1 ] || {listen}; sleep 1; {connect}; exec sleep infinity");
+    for (at, verdict, text) in [
+        ("500ms, until: 600ms", "passed", ""),
+        ("1500ms, until: 1600ms", "inconclusive", "before the first fault"),
+    ] {
+        let crash = format!("faults=[{{ crash: n0, at: {at} }}]");
+        expect(PROGRAM, &script, &[TWO_NODES[0], TWO_NODES[1], &crash], verdict, text);
+    }
     // After its `done` line, a program may be hanging in its shutdown, however well it has served others.
     let done = [TWO_NODES[0], TWO_NODES[1], "config.done=up"];
     let script = format!("echo up; [ $NODE = n1 ] || {listen}; sleep 1; {connect}");
@@ -558,4 +567,12 @@ fn a_port_does_not_excuse_a_program_that_has_stopped_asserting() {
             expect(PROGRAM, &script, &settings, verdict, text);
         }
     }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_workload_that_sleeps_forever_needs_a_done_line() {
+    let script = "echo saved; exec sleep infinity";
+    expect(CRASH_TEST, script, &[], "inconclusive", "may have hung");
+    expect(CRASH_TEST, script, &["config.done=saved"], "passed", "");
 }

@@ -11,15 +11,16 @@ const UNSAMPLED: &str = "run.seeds=1..2";
 const CLIENT: &str =
     concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh");
 
+const PING: &str = "config.operations=[ping]";
+const READY: &str = "config.ready=up";
+
 /// Each request waits until the server has read it from a FIFO.
-const CLIENTS: &[&str] = &[
-    CLIENT,
-    "config.env.ON_REQUEST=echo >/tmp/requests",
-    "config.operations=[ping]",
-    "config.ready=up",
-    "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }",
-    "run.for=5s",
-];
+const THROUGH_FIFO: &str = "config.env.ON_REQUEST=echo >/tmp/requests";
+const LOAD: &str = "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }";
+const CLIENTS: &[&str] = &[CLIENT, THROUGH_FIFO, PING, READY, LOAD, "run.for=5s"];
+
+/// Makes the client report the error in the variable `code`.
+const ERROR: &str = r#"printf '{"dest":"%s","body":{"type":"error","code":%s,"in_reply_to":%s}}\n' $(field src) $code $(field msg_id)"#;
 
 fn server(on_request: &str) -> String {
     format!(
@@ -140,10 +141,9 @@ fn a_waiting_connection_makes_a_crash_of_a_swarm_suspected() {
 #[test]
 #[ignore = "needs ptrace"]
 fn a_node_may_reject_a_kind_of_request_but_must_not_let_it_time_out() {
-    let error = r#"printf '{"dest":"%s","body":{"type":"error","code":13,"in_reply_to":%s}}\n' $(field src) $(field msg_id)"#;
     for (delay, verdict) in [("0", "passed"), ("0.5", "failed")] {
         let client = format!(
-            "if [ {{{{ name }}}}$(field type) = n1poke ]; then sleep {delay}; {error}; continue; fi"
+            "if [ {{{{ name }}}}$(field type) = n1poke ]; then sleep {delay}; code=13; {ERROR}; continue; fi"
         );
         let settings = [
             &*format!("config.env.ON_REQUEST={}", serde_json::json!(client)),
@@ -179,14 +179,83 @@ fn the_final_command_waits_for_a_stopped_clock() {
 
 #[test]
 #[ignore = "needs ptrace and perl"]
-fn a_driver_that_is_killed_in_the_ending_must_not_have_deadlocked() {
+fn a_driver_that_is_killed_in_the_ending_prevents_a_pass() {
     let tests = r#"config.tests={ parallel_driver_a: { on: n0, run: sh -c 'mkdir once || exit 0; eval "$ONCE"' }, eventually_b: { on: n0, run: "true" } }"#;
     let waits_on_futex = "perl -e 'syscall 202, $word = pack(q(l), 0), 128, 0, 0'";
-    for (once, verdict, text) in
-        [("true", "passed", ""), (waits_on_futex, "inconclusive", "deadlocked")]
-    {
+    for (once, verdict, text) in [
+        ("true", "passed", ""),
+        (waits_on_futex, "inconclusive", "deadlocked"),
+        ("sleep 9d", "inconclusive", "did not end within"),
+    ] {
         let overrides =
             [tests, "config.ready=up", "run.for=6s", &format!("config.env.ONCE={once}")];
         expect(PROGRAM, &server("true"), &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_node_must_keep_serving_what_it_has_served_beside_a_peer() {
+    // Each pattern matches the name of the node, and a number that grows by one in every five of its requests.
+    for (rejected, faults, verdict, text) in [
+        ("n1-1-*", "faults=[]", "passed", ""),
+        ("n1-0*|n0-[1-9]*", "faults=[]", "passed", ""),
+        (
+            "n0-[1-9]*",
+            "faults=[{ pause: n1, at: 0s, until: 10ms }]",
+            "inconclusive",
+            "n0 no longer serves",
+        ),
+        ("n0-[1-9]*", "faults=[]", "inconclusive", "n0 no longer serves"),
+        (
+            "n0-[1-9]*",
+            "faults=[{ kill: n0, at: 3500ms, until: 3900ms }]",
+            "inconclusive",
+            "n0 no longer serves",
+        ),
+    ] {
+        let client = format!(
+            "case {{{{ name }}}}-$(((n += 1) / 5))-$(field type) in *init|*setup) ;; {rejected}) [ -e /data/cured ] || {{ code=14; {ERROR}; continue; }}; esac"
+        );
+        let client = format!("config.env.ON_REQUEST={}", serde_json::json!(client));
+        let settings = [
+            CLIENT,
+            &client,
+            PING,
+            READY,
+            LOAD,
+            "nodes=[n0, n1]",
+            "clients.count=2",
+            "run.for=4s",
+            faults,
+        ];
+        let script = "echo up; sleep 1; mkdir /data/once || touch /data/cured; exec sleep infinity";
+        expect(PROGRAM, script, &settings, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_server_must_respond_to_its_script() {
+    for (delay, second, faults, verdict) in [
+        ("1", "at: 2s", "[]", "passed"),
+        ("9", "at: 8900ms", "[]", "passed"),
+        ("9d", "at: 2s", "[]", "inconclusive"),
+        ("9d", "at: 8900ms", "[]", "inconclusive"),
+        ("9d", "at: 2s", "[{ kill: n0, at: 8s, until: 8100ms }]", "inconclusive"),
+        ("9d", "at: 2s", "[{ crash: n0, at: 2100ms, until: 3s }]", "inconclusive"),
+        ("2", "at: 2s", "[{ crash: n0, at: 2100ms, until: 3s }]", "passed"),
+        ("0", "at: 2s", "[{ crash: n0, at: 1500ms }]", "passed"),
+        ("9d", "at: 2s, expect: not_ok", "[]", "passed"),
+        ("0", "at: 2s", "[{ pause: n0, at: 1500ms, until: 8s }]", "passed"),
+    ] {
+        let ping = "through: n0, do: ping 1 1";
+        let script = format!("script=[{{ at: 1s, {ping} }}, {{ {second}, {ping} }}]");
+        let settings =
+            [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, &format!("faults={faults}")];
+        let text = if verdict == "passed" { "" } else { "the script's request" };
+        // The first request is `init`.
+        let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+        expect(PROGRAM, &server, &settings, verdict, text);
     }
 }

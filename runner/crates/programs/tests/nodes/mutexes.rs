@@ -2,48 +2,95 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
-
+use crate::compilers::compile;
 use crate::completion::{PROGRAM, expect};
+
+const NOT_RELEASED: &str = "its lock was not released";
+
+#[track_caller]
+fn expect_modes(program: &str, modes: &[&str], settings: &[&str], verdict: &str, text: &str) {
+    for mode in modes {
+        let command = format!("config.command={program} {mode}");
+        let settings = [&[&command, "config.progress=round"], settings].concat();
+        expect(PROGRAM, mode, &settings, verdict, text);
+    }
+}
+
+/// Checks the modes that the programs in Rust, Go and Python share. `frame` matches a worker, or its function that takes the locks.
+#[track_caller]
+fn expect_common_modes(program: &str, settings: &[&str], frame: &str) {
+    let allowed = format!("config.allowed_lock_waits=['{frame}']");
+    for (modes, setting, verdict, text) in [
+        (&["ordered", "idle"][..], "config.pauses=true", "passed", ""),
+        (&["cycle"], "config.allowed_lock_waits=[goexit, bootstrap]", "inconclusive", NOT_RELEASED),
+        (&["cycle"], &allowed, "passed", ""),
+        (&["ordered exit", "idle exit"], "config.done=round", "passed", ""),
+        (&["cycle exit"], "config.done=round", "inconclusive", "when its process ended"),
+    ] {
+        expect_modes(program, modes, &[settings, &[setting, "run.for=3s"]].concat(), verdict, text);
+    }
+}
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn threads_that_can_never_get_a_mutex_prevent_a_pass() {
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/nodes/mutexes.c");
-    let program = concat!(env!("CARGO_TARGET_TMPDIR"), "/mutexes");
-    let status = Command::new("cc").args([source, "-pthread", "-o", program]).status();
-    assert!(status.expect("`cc` is installed").success());
+fn threads_that_never_get_a_lock_of_glibc_prevent_a_pass() {
+    let program = &compile("cc -pthread", "mutexes/workers.c");
+    expect_modes(program, &["ordered", "idle", "slow", "timed", "semaphore"], &[], "passed", "");
+    let cycles = ["cycle", "recursive", "processes", "join", "reader", "writer"];
+    expect_modes(program, &cycles, &[], "failed", "still_works");
+    expect_modes(program, &["exits", "executes"], &["config.done=round"], "failed", "still_works");
+    let others = ["relocked", "abandoned", "forked", "robust", "upgrade", "pool"];
+    expect_modes(program, &others, &[], "inconclusive", NOT_RELEASED);
+    expect_modes(
+        program,
+        &["exits-robust"],
+        &["config.done=round"],
+        "inconclusive",
+        "when its process ended",
+    );
+    expect_modes(program, &["pool"], &["config.allowed_lock_waits=['^work ']"], "passed", "");
     // This seed has no sample of control runs.
-    let crash = [
+    let crash = &[
         "faults=[{ kill: n0, at: 1s, until: 1100ms }]",
         "config.control_runs=suspected",
         "run.seeds=1..2",
     ];
-    for (mode, settings, verdict, text) in [
-        ("ordered", &[][..], "passed", ""),
-        ("pool", &[], "passed", ""),
-        ("timed", &[], "passed", ""),
-        ("semaphore", &[], "passed", ""),
-        ("cycle", &[], "failed", "still_works"),
-        ("recursive", &[], "failed", "still_works"),
-        ("processes", &[], "failed", "still_works"),
-        ("join", &[], "failed", "still_works"),
-        ("reader", &[], "failed", "still_works"),
-        ("writer", &[], "failed", "still_works"),
-        ("exits", &["config.done=round"], "failed", "still_works"),
-        ("relocked", &[], "inconclusive", "that it holds itself"),
-        ("abandoned", &[], "inconclusive", "owner has exited"),
-        ("forked", &[], "inconclusive", "during a `fork`"),
-        ("ordered", &crash, "passed", ""),
-        ("cycle", &crash, "inconclusive", "wait for each other"),
-    ] {
-        let command = format!("config.command=\"'{program}' {mode}\"");
-        expect(
-            PROGRAM,
-            mode,
-            &[&[&command, "config.progress=round"], settings].concat(),
-            verdict,
-            text,
-        );
-    }
+    expect_modes(program, &["ordered"], crash, "passed", "");
+    expect_modes(program, &["cycle"], crash, "inconclusive", "wait for each other");
+    expect_modes(program, &["robust"], crash, "inconclusive", NOT_RELEASED);
+}
+
+#[test]
+#[ignore = "needs ptrace and musl-gcc"]
+fn the_locks_of_musl_are_recognised() {
+    let program = &compile("musl-gcc -static -s", "mutexes/workers.c");
+    expect_modes(program, &["ordered", "idle", "slow"], &[], "passed", "");
+    let stuck = ["cycle", "recursive", "upgrade", "kept"];
+    expect_modes(program, &stuck, &[], "inconclusive", NOT_RELEASED);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_locks_of_rust_are_recognised() {
+    let program = &compile("rustc --edition 2024 -O -C strip=symbols", "mutexes/workers.rs");
+    expect_common_modes(program, &[], "^thread");
+    expect_modes(program, &["upgrade", "downgrade"], &[], "inconclusive", NOT_RELEASED);
+}
+
+#[test]
+#[ignore = "needs ptrace and go"]
+fn the_locks_of_goroutines_are_recognised() {
+    let program = &compile("go build -ldflags=-s", "mutexes/workers.go");
+    expect_common_modes(program, &[], "^main.work$");
+    expect_modes(program, &["upgrade", "downgrade"], &[], "inconclusive", "RWMutex");
+}
+
+#[test]
+#[ignore = "needs ptrace and python3"]
+fn the_locks_of_python_are_recognised() {
+    let files = serde_json::json!({ "/etc/workers.py": include_str!("mutexes/workers.py") });
+    let settings = [&*format!("config.files={files}"), "config.path=[/usr/bin]"];
+    let program = "python3 /etc/workers.py";
+    expect_common_modes(program, &settings, "^work$");
+    expect_modes(program, &["recursive", "notified"], &settings, "inconclusive", NOT_RELEASED);
 }

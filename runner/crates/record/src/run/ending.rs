@@ -5,6 +5,7 @@
 //! - `survey` and `stored` find what the run has not shown already.
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
+//! - `script` and `rejections` examine the failed requests of real servers.
 //! - `final_check` lets health checks and test commands decide.
 //! - `completion` waits for the programs that get no requests, and `deadlocks` examines their threads.
 //! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
@@ -19,9 +20,11 @@ pub(super) mod interruptions;
 mod prober;
 mod problem;
 mod read_back;
+mod rejections;
 mod report;
 mod results;
 mod rule;
+mod script;
 mod stored;
 mod survey;
 mod suspects;
@@ -129,14 +132,20 @@ impl<'a> Ending<'a> {
             Some(problem) => self.repair_and_retry(cluster, problem)?,
         }
         if self.rule.runs_programs {
+            self.check_rejections()?;
             self.run_final_check()?;
             self.await_completion()?;
-            self.check_mutexes();
+            self.check_locks()?;
         }
         if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {
             self.check_again()?;
         }
         Ok(())
+    }
+
+    /// Whether the system has to show that it works, and has not failed yet.
+    const fn needs_evidence(&self) -> bool {
+        self.findings.stuck.is_none() && self.findings.loss.is_none() && !self.rule.may_be_stuck
     }
 
     /// Programs do not declare their timeouts, or how many syncs a request takes. Only an experiment can therefore tell a

@@ -13,6 +13,9 @@ const CHECK_WITHOUT_INPUT: &str = "the `check` reads the workload's output, but 
 const GAVE_UP: &str = "the program left, or gave up after a fault of a disk, without logging its `done` or `progress` \
                        line; add runs without that fault";
 
+const LATE_FAULTS: &str = "the tests had finished before the first fault, so nothing used the servers after it; let the \
+                           fault come earlier, or the tests run for longer";
+
 pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableScenario) {
     overrule_overdue_check(report, work, runs);
     if runs.excuses_idleness(work) || report.violated().is_some() {
@@ -20,7 +23,8 @@ pub(super) fn overrule(report: &mut RunReport, work: &RunWork, runs: &RunnableSc
     }
     let why = (work.why_idle())
         .or_else(|| work.has_check_without_input.then_some(CHECK_WITHOUT_INPUT))
-        .or_else(|| work.has_given_up.then_some(GAVE_UP));
+        .or_else(|| work.has_given_up.then_some(GAVE_UP))
+        .or_else(|| work.has_only_late_faults.then_some(LATE_FAULTS));
     let Some(why) = why else { return };
     let unchecked = PropertyResult::not_checked(ReasonKind::NothingToCheck, why);
     for (_, result) in &mut report.results {

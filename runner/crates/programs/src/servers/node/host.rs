@@ -150,6 +150,8 @@ pub(super) struct Host {
     /// How far the machine's clocks are ahead of the engine's, because of the start-up.
     pub(super) head_start: Duration,
     now: Time,
+    /// `None` once the ending has chosen the lock waits that it follows.
+    next_lock_sample: Option<Time>,
     progress: Progress,
     /// Whether the server has logged its `done` line since it last started.
     is_done: bool,
@@ -193,6 +195,7 @@ impl Host {
             is_setup_complete: false,
             head_start: Duration::ZERO,
             now: Time::ZERO,
+            next_lock_sample: Some(Time::ZERO),
             progress: Progress::default(),
             is_done: false,
             service: ServiceState::default(),
@@ -248,6 +251,7 @@ impl Host {
         }
         self.excuse_delays_of_check(now, was_node_paused);
         self.excuse_delays_of_giving_up(now);
+        self.sample_lock_waits(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
         let result = self.advance(now, input);

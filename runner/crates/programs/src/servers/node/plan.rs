@@ -95,6 +95,7 @@ pub(super) struct LaunchPlan {
     pub(super) progress: Option<Regex>,
     pub(super) control_runs: Option<ControlRuns>,
     pub(super) optional_assertions: Vec<Regex>,
+    pub(super) allowed_lock_waits: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
     pub(super) slashed_forbidden: Vec<SlashedPattern>,
     pub(super) ready: Option<Regex>,
@@ -116,16 +117,12 @@ impl LaunchPlan {
         let ready = config.ready.as_deref().map(|it| planner.pattern("ready", it)).transpose()?;
         let roles = planner.patterns("roles", &config.roles, RealServerSubject::ROLES)?;
         let points = planner.points()?;
-        let forbidden: Vec<Regex> = config
-            .forbid
-            .iter()
-            .map(|it| planner.pattern("forbid", it))
-            .collect::<Result<_, _>>()?;
-        let optional_assertions = config
-            .optional_assertions
-            .iter()
-            .map(|it| planner.pattern("optional_assertions", it))
-            .collect::<Result<_, _>>()?;
+        let list = |key, patterns: &[String]| -> Result<Vec<Regex>, ConfigError> {
+            patterns.iter().map(|it| planner.pattern(key, it)).collect()
+        };
+        let forbidden = list("forbid", &config.forbid)?;
+        let optional_assertions = list("optional_assertions", &config.optional_assertions)?;
+        let allowed_lock_waits = list("allowed_lock_waits", &config.allowed_lock_waits)?;
         let (fixed, mut files) = planner.files()?;
         let mut machine = planner.machine(fixed);
         let container = planner.container(&machine)?;
@@ -225,6 +222,7 @@ impl LaunchPlan {
             progress,
             control_runs: config.control_runs,
             optional_assertions,
+            allowed_lock_waits,
             slashed_forbidden: forbidden.iter().filter_map(SlashedPattern::of).collect(),
             forbidden,
             ready,

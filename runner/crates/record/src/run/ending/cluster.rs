@@ -5,7 +5,7 @@ use sim_core::check::builtin::FILE_DAMAGED;
 use sim_core::engine::{Continuation, EndingStep, NodeView, Simulator};
 use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
 use sim_core::subject::Readiness;
-use sim_core::{MachineId, NodeId, ProcessStatus};
+use sim_core::{MachineId, NodeId, ProcessStatus, Time};
 
 use super::rule::{EndingRule, Needs};
 use crate::verdict::summary::over_time::is_ended_by;
@@ -139,6 +139,12 @@ impl ClusterState {
 /// Returns a node whose clock is stopped. No repair ends that fault.
 pub(super) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
     (0..run.world().nodes).map(NodeId).find(|node| run.node(*node).is_clock_stopped)
+}
+
+/// Returns the time of the first fault that has happened. The late start of a node is not one.
+pub(super) fn first_fault(run: &dyn Simulator) -> Option<Time> {
+    let faults = run.world().faults.iter().filter(|it| !matches!(it.kind, FaultKind::Start { .. }));
+    faults.map(|fault| fault.at).min().filter(|time| *time <= run.now())
 }
 
 fn is_working(node: &NodeView) -> bool {

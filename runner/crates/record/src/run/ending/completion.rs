@@ -13,7 +13,7 @@ use sim_probe::programs::{LONGEST_SLEEP, Program, Programs, Role, State};
 use sim_probe::work;
 use sim_text::names::NodeNames;
 
-use super::cluster::ClusterState;
+use super::cluster::{ClusterState, first_fault};
 use super::prober::{Prober, Stopped};
 use super::problem::Symptom;
 use super::{Ending, EndingRemark, EndingRule};
@@ -146,17 +146,31 @@ pub(super) fn with_programs<T: Default>(access: impl FnOnce(&mut Programs) -> T)
 
 impl Ending<'_> {
     pub(super) fn await_completion(&mut self) -> Result<(), Stopped> {
-        if self.findings.stuck.is_some() || self.findings.loss.is_some() || self.rule.may_be_stuck {
+        if !self.needs_evidence() {
             return Ok(());
         }
         let all = Awaited::all_from_now();
         self.await_programs()?;
         // Some faults excuse a program, but a run in which they excuse all of them has shown nothing.
-        let is_excused = self.findings.stuck.is_none() && self.findings.unfinished.is_none();
+        let is_excused = self.findings.stuck.is_none() && self.findings.doubt.is_none();
         if is_excused && self.expects_line() && !all.has_any_worked() {
             work::access(|run| run.has_given_up = true);
         }
+        work::access(|run| {
+            let restart = run.programs.interruptions().first().and_then(|it| it.time);
+            let first = first_fault(self.prober.run).into_iter().chain(restart).min();
+            run.has_only_late_faults =
+                first.is_some_and(|it| run.programs.were_servers_untested_from(it));
+        });
         Ok(())
+    }
+
+    /// Call this if the run has continued after its programs were awaited.
+    pub(super) fn record_failed_program(&mut self) {
+        let unfinished = Awaited::from_now(self.prober.run, self.rule).unfinished();
+        if let Some(program) = unfinished.filter(|it| !it.state.is_running()) {
+            self.record_unfinished(&program);
+        }
     }
 
     /// Whether the run has no requests, and a program must log a `done` or `progress` line instead.
@@ -217,7 +231,7 @@ impl Ending<'_> {
     }
 
     pub(super) fn record_stopped_clock(&mut self, node: NodeId) {
-        self.findings.unfinished = Some(format!(
+        self.findings.doubt = Some(format!(
             "{} cannot show that it works, because its clock is still stopped; give that fault an end",
             self.scenario.names().node(node)
         ));
@@ -231,7 +245,7 @@ impl Ending<'_> {
         if self.prober.run.node(node).is_clock_stopped {
             self.record_stopped_clock(node);
         } else if lacks_progress && !self.scenario.scenario.ending.has_programs_without_requests {
-            self.findings.unfinished = Some(format!(
+            self.findings.doubt = Some(format!(
                 "the server on {} logged no line that matches `progress` in the ending, which only has a few requests; \
                  match a line that needs no more, or remove that key",
                 names.node(node)
@@ -247,7 +261,7 @@ impl Ending<'_> {
         } else if cluster.has_lost_node_to_damage() {
             self.findings.remarks.push(EndingRemark::DamagedDisks);
         } else {
-            self.findings.unfinished = Some(program.describe(names, "in the ending"));
+            self.findings.doubt = Some(program.describe(names, "in the ending"));
         }
     }
 }

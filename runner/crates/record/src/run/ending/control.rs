@@ -1,10 +1,12 @@
 //! Control runs, which repeat a seed without some or all of its faults to show how the system behaves by design.
 
 use sim_core::Time;
-use sim_core::engine::{Continuation, RunPlan};
-use sim_core::fault::{Fault, FaultCategory};
+use sim_core::engine::{Continuation, EndingStep, RunPlan};
+use sim_core::fault::{Fault, FaultCategory, FaultKind};
 
 use super::cluster::active_faults;
+use super::completion::with_programs;
+use super::prober::{Prober, Stopped};
 use super::problem::Symptom;
 use super::{EndingRule, Results, survey};
 use crate::run::runnable::RunnableScenario;
@@ -71,6 +73,25 @@ pub(super) fn repeat<T>(
     scenario.hidden_session(plan, |simulation| {
         work(simulation.continuation().expect("the original run has had an ending"))
     })
+}
+
+/// Returns the last instant that a control run shares with the original run. An earlier one could leave out the fault that has
+/// caused a hang.
+pub(super) const fn just_before(interruption: Time) -> Time {
+    Time::from_nanos(interruption.as_nanos().saturating_sub(1))
+}
+
+/// Begins the part of a control run that has neither faults nor actions.
+pub(super) fn end_faults(prober: &mut Prober<'_>, rule: &EndingRule) -> Result<(), Stopped> {
+    with_programs(|programs| (programs.are_protected, programs.are_awaited) = (true, true));
+    // An ending cancels all later faults, but the program may be waiting for a node that joins late.
+    let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
+    let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
+    let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
+    prober.begin()?;
+    prober.take_steps(starts)?;
+    prober.end_all_faults(rule)?;
+    rule.fallback_delay.map_or(Ok(()), |delay| prober.set_delays(delay))
 }
 
 /// Runs a plan, and examines the run if it reaches its end.

@@ -1,47 +1,99 @@
 //! Looks for deadlocked threads, which the work of a program's other threads would otherwise hide.
 
 use sim_core::NodeId;
-use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind};
+use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind, RunningMachine};
+use sim_text::durations::length;
 
 use super::Ending;
+use super::cluster::{ClusterState, stopped_clock};
 use super::completion::with_programs;
+use super::prober::Stopped;
 use super::problem::{Stuck, Symptom};
 
+const ADVICE: &str = "if it waits by design, as in an idle pool, make `config.allowed_lock_waits` match the thread's \
+                      name, or your function that takes the lock (an inlined one needs debug information)";
+
+/// Returns the first of `nodes` on whose machine `examine` finds something.
+fn find<T>(
+    nodes: &[NodeId],
+    examine: impl Fn(&dyn RunningMachine) -> Option<T>,
+) -> Option<(NodeId, T)> {
+    nodes.iter().find_map(|&node| Some((node, examine(&*with_programs(|it| it.machine(node))?)?)))
+}
+
 impl Ending<'_> {
-    pub(super) fn check_mutexes(&mut self) {
-        if self.findings.stuck.is_some() || self.findings.loss.is_some() || self.rule.may_be_stuck {
-            return;
+    pub(super) fn check_locks(&mut self) -> Result<(), Stopped> {
+        if !self.needs_evidence() {
+            return Ok(());
         }
-        let nodes = (0..self.prober.run.world().nodes).map(NodeId);
-        for node in nodes.filter(|node| !self.rule.ignored.contains(node)) {
-            let machine = with_programs(|programs| programs.machine(node));
-            if let Some(deadlock) = machine.and_then(|it| it.find_mutex_deadlock()) {
-                self.record_deadlock(node, &deadlock);
-            }
+        let mut nodes = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
+        nodes.retain(|node| !self.rule.ignored.contains(node));
+        let find_deadlock = || find(&nodes, |machine| machine.find_mutex_deadlock());
+        let mut deadlock = find_deadlock();
+        if deadlock.is_none() && self.findings.doubt.is_none() {
+            self.await_locks(&nodes)?;
+            deadlock = find_deadlock();
         }
+        if let Some((node, deadlock)) = deadlock {
+            self.record_deadlock(node, &deadlock);
+        }
+        Ok(())
     }
 
-    /// Only a cycle is a violation, because a single thread may be using its mutex to sleep.
+    /// Continues the run until each lock for which a thread is waiting has been released.
+    fn await_locks(&mut self, nodes: &[NodeId]) -> Result<(), Stopped> {
+        let machines = nodes.iter().filter_map(|node| with_programs(|it| it.machine(*node)));
+        machines.for_each(|machine| machine.watch_lock_waits());
+        let has_waits = || find(nodes, |machine| machine.has_lock_waits().then_some(())).is_some();
+        if !has_waits() {
+            return Ok(());
+        }
+        with_programs(|programs| programs.are_awaited = true);
+        let (began, limit) = (self.prober.run.now(), self.prober.patience());
+        self.prober.run_while(limit, |_| has_waits())?;
+        if has_waits() {
+            // The owner may be waiting for a node that is down, or for the next request.
+            self.prober.end_all_faults(self.rule)?;
+            self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
+            self.prober.run_while(limit, |_| has_waits())?;
+        }
+        self.record_failed_program();
+        let waiting = find(nodes, |it| it.has_lock_waits().then(|| it.stacks_of_lock_waits()));
+        let is_excused = ClusterState::of(self.prober.run, self.rule).has_lost_node_to_damage();
+        match (waiting.filter(|_| !is_excused), stopped_clock(self.prober.run)) {
+            (None, _) => {}
+            (Some(_), Some(node)) => self.record_stopped_clock(node),
+            (Some((node, stacks)), None) => {
+                self.findings.doubt = Some(format!(
+                    "a thread on {} may have deadlocked: its lock was not released in {} (`run.ending.limit` extends \
+                     that); {ADVICE}{stacks}",
+                    self.scenario.names().node(node),
+                    length(self.prober.run.now().since(began))
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Only a cycle is a violation, because a thread may be using its lock to sleep.
     fn record_deadlock(
         &mut self,
         node: NodeId,
         MutexDeadlock { kind, stacks, .. }: &MutexDeadlock,
     ) {
-        if *kind == MutexDeadlockKind::Cycle {
-            let state = format!("has a deadlock: these threads wait for each other{stacks}");
-            let symptom = Symptom::NotReady { node, state };
-            self.findings.stuck = Some(Stuck { symptom, among: None, is_declared: true });
-            self.findings.unfinished = None;
-        } else if self.findings.stuck.is_none() && self.findings.unfinished.is_none() {
-            let which = match kind {
-                MutexDeadlockKind::Relocked => "that it holds itself",
-                _ => "whose owner has exited, or held it during a `fork`",
-            };
-            self.findings.unfinished = Some(format!(
-                "a thread on {} waits for a mutex {which}; if that is not a deadlock, use a semaphore instead, or list \
-                 the node under `run.ending.ignore`{stacks}",
-                self.scenario.names().node(node)
-            ));
-        }
+        let name = self.scenario.names().node(node);
+        self.findings.doubt = match kind {
+            MutexDeadlockKind::Cycle => {
+                let state = format!("has a deadlock: these threads wait for each other{stacks}");
+                let symptom = Symptom::NotReady { node, state };
+                self.findings.stuck = Some(Stuck { symptom, among: None, is_declared: true });
+                None
+            }
+            MutexDeadlockKind::Abandoned => Some(format!(
+                "a thread on {name} may have deadlocked: it had long been waiting for a lock when its process \
+                 ended; join the thread or, {ADVICE}{stacks}"
+            )),
+            _ => Some(format!("the threads on {name} could not be checked for deadlocks{stacks}")),
+        };
     }
 }

@@ -35,6 +35,9 @@ impl Ending<'_> {
         {
             self.prober.pause(POLL_INTERVAL)?;
         }
+        if let Some(overdue) = work::access(|run| run.overdue_test.take()).flatten() {
+            self.findings.doubt = Some(overdue);
+        }
         Ok(())
     }
 }

@@ -4,8 +4,7 @@
 //! run therefore repeats the run until just before the interruption, and has no further faults.
 
 use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
-use sim_core::engine::{Continuation, EndingStep, Simulator};
-use sim_core::fault::FaultKind;
+use sim_core::engine::{Continuation, Simulator};
 use sim_core::report::{PropertyResult, ReasonKind, Warning};
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
 use sim_probe::programs::{Interruption, Program, Programs, Role, State, Suspicion};
@@ -14,11 +13,11 @@ use sim_probe::work::{self, RunWork, Stage};
 
 use super::cluster::{ClusterState, Sufficiency, stopped_clock};
 use super::completion::{Awaited, with_programs};
-use super::control::{self, NoResults};
+use super::control::{self, NoResults, end_faults, just_before};
 use super::prober::{Prober, Stopped};
 use super::problem::Problem;
 use super::survey::Survey;
-use super::{Ending, EndingRemark, EndingRule, suspects};
+use super::{Ending, EndingRemark, EndingRule, script, suspects};
 use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
 use crate::run::{unflushed, watch};
@@ -49,7 +48,7 @@ pub(in crate::run) fn overrule(
     rule: &EndingRule,
 ) {
     let programs = &work.programs;
-    if !report.has_passed() || !programs.has_control_runs || programs.interruptions().is_empty() {
+    if !report.has_passed() || !programs.has_control_runs || !programs.has_machines() {
         return;
     }
     let chosen = suspects::choose(run, work, rule, scenario.outline().swarm.is_some());
@@ -68,16 +67,14 @@ pub(in crate::run) fn overrule(
         );
         report.warnings.push(Warning::new("control runs", text));
     }
-    if let Some(Doubt { property, text }) = runs.iter().find_map(ControlRun::execute) {
+    let doubt = runs.iter().find_map(ControlRun::execute).or_else(|| {
+        let text = script::find_ignored_request(run, programs, scenario, rule)?;
+        Some(Doubt { property: STILL_WORKS, text })
+    });
+    if let Some(Doubt { property, text }) = doubt {
         report.set(property, PropertyResult::not_checked(ReasonKind::Undecided, text));
         report.ending.has_failed = true;
     }
-}
-
-/// Returns the last instant that a control run shares with the original run. An earlier one could leave out the fault that has
-/// caused a hang.
-pub(super) const fn just_before(interruption: Time) -> Time {
-    Time::from_nanos(interruption.as_nanos().saturating_sub(1))
 }
 
 /// Why a control run does not pass.
@@ -142,7 +139,7 @@ impl ControlRun<'_> {
     /// Continues the run, and describes a request that fails, or a program that neither finishes nor makes progress.
     fn find_hang(&self, ending: &mut Ending<'_>) -> Result<Option<String>, Stopped> {
         let (rule, prober) = (self.rule, &mut ending.prober);
-        self.end_faults(prober)?;
+        end_faults(prober, rule)?;
         self.continue_programs(prober)?;
         work::access(|run| run.stage = Stage::Ending);
         // However late a program has started, it gets as long as in a run without faults.
@@ -153,14 +150,13 @@ impl ControlRun<'_> {
         let awaited = self.awaited(ending.prober.run);
         self.send_requests(ending, limit)?;
         ending.run_final_check()?;
-        if ending.findings.stuck.is_none() && ending.findings.unfinished.is_none() {
-            ending.findings.unfinished =
-                self.find_unfinished(&awaited, &mut ending.prober, limit)?;
+        if ending.findings.stuck.is_none() && ending.findings.doubt.is_none() {
+            ending.findings.doubt = self.find_unfinished(&awaited, &mut ending.prober, limit)?;
         }
-        ending.check_mutexes();
+        ending.check_locks()?;
         let stuck = ending.findings.stuck.as_ref();
         let stuck = stuck.map(|it| it.evidence(self.scenario.names()).text);
-        Ok(stuck.or_else(|| ending.findings.unfinished.take()))
+        Ok(stuck.or_else(|| ending.findings.doubt.take()))
     }
 
     /// Continues up to the scheduled end, for as long as that can make a difference.
@@ -195,7 +191,7 @@ impl ControlRun<'_> {
             }
             ending.blame(symptom, &cluster);
         }
-        Ok(())
+        ending.check_rejections()
     }
 
     fn find_unfinished(
@@ -240,18 +236,6 @@ impl ControlRun<'_> {
         is_test(node)
             || !self.original.iter().any(|(_, it)| it.tests_servers())
             || self.original.get(node).is_some_and(Program::works_unasked)
-    }
-
-    fn end_faults(&self, prober: &mut Prober<'_>) -> Result<(), Stopped> {
-        with_programs(|programs| (programs.are_protected, programs.are_awaited) = (true, true));
-        // An ending cancels all later faults, but the program may be waiting for a node that joins late.
-        let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
-        let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
-        let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
-        prober.begin()?;
-        prober.take_steps(starts)?;
-        prober.end_all_faults(self.rule)?;
-        self.rule.fallback_delay.map_or(Ok(()), |delay| prober.set_delays(delay))
     }
 }
 

@@ -59,6 +59,8 @@ pub(super) enum Route {
     Pinned(NodeId),
     /// Like `Pinned`, but the node must respond to this very request.
     PinnedRequest(NodeId),
+    /// Like `Pinned`, but the request must succeed.
+    PinnedSuccess(NodeId),
     /// Like `AnyNode`, but the first reply is lost.
     LosingReply,
     /// Each attempt comes from the next of the workload's own clients.
@@ -68,6 +70,10 @@ pub(super) enum Route {
 impl Probe {
     pub(super) const fn fixed(request: ProbeRequest) -> Self {
         Self { request: Request::Fixed(request), route: Route::AnyNode }
+    }
+
+    pub(super) fn with_route(self, route: Route) -> Self {
+        Self { route, ..self }
     }
 
     pub(super) fn drawn(kinds: &[usize], route: Route) -> Self {
@@ -375,7 +381,7 @@ impl<'a> Prober<'a> {
     /// Returns the number of attempts after which a probe has taken each of its ways.
     fn round(&self, route: Route) -> usize {
         match route {
-            Route::Pinned(_) | Route::PinnedRequest(_) => 1,
+            Route::Pinned(_) | Route::PinnedRequest(_) | Route::PinnedSuccess(_) => 1,
             Route::AnyNode | Route::LosingReply => self.nodes.len(),
             Route::WorkloadClient => self.run.world().clients.count as usize,
         }
@@ -388,7 +394,7 @@ impl<'a> Prober<'a> {
         let extra = if now >= pursuit.deadline { self.limit } else { Duration::ZERO };
         let timeout = self.timeout.saturating_add(extra);
         let client = match probe.route {
-            Route::Pinned(node) | Route::PinnedRequest(node) => {
+            Route::Pinned(node) | Route::PinnedRequest(node) | Route::PinnedSuccess(node) => {
                 self.idle_client(node, true, timeout)
             }
             Route::AnyNode | Route::LosingReply => {
@@ -454,9 +460,10 @@ impl<'a> Prober<'a> {
                 operation.is_some_and(|it| self.is_response(&run.operation(it)))
                     || receivers.any(|to| to != node)
             }
+
             // A client that does not retry cannot get a second reply.
             Route::LosingReply => has_succeeded || operation.is_some() && receivers.count() <= 1,
-            Route::AnyNode | Route::WorkloadClient => has_succeeded,
+            Route::AnyNode | Route::WorkloadClient | Route::PinnedSuccess(_) => has_succeeded,
         };
         if is_satisfied || operation.is_some() || run.now() >= pursuit.wakes {
             (pursuit.attempt, pursuit.operation) = (None, operation.or(pursuit.operation));

@@ -73,8 +73,8 @@ pub(in crate::run) struct Findings {
     pub(in crate::run) was_stopped: bool,
     pub(super) stuck: Option<Stuck>,
     pub(super) loss: Option<Evidence>,
-    /// The description of a program that has neither finished nor shown progress.
-    pub(super) unfinished: Option<String>,
+    /// Why the system may have hung, although nothing proves that.
+    pub(super) doubt: Option<String>,
     /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
     pub(super) needs_light_load: bool,
     pub(super) has_unreadable_writes: bool,
@@ -116,21 +116,18 @@ impl Findings {
             }
             return;
         }
-        let unfinished = self
-            .unfinished
-            .take()
-            .map(|text| PropertyResult::not_checked(ReasonKind::Undecided, text));
-        let has_unfinished_program = unfinished.is_some();
+        let doubt = self.doubt.take().filter(|_| self.stuck.is_none());
+        let doubt = doubt.map(|text| PropertyResult::not_checked(ReasonKind::Undecided, text));
+        let has_doubt = doubt.is_some();
         let results = [
             (builtin::DURABLE, self.durable(rule)),
-            (builtin::STILL_WORKS, unfinished.or_else(|| self.still_works(scenario, rule))),
+            (builtin::STILL_WORKS, doubt.or_else(|| self.still_works(scenario, rule))),
         ];
         for (property, result) in results {
             let Some(result) = result else { continue };
             report.set(property, result);
         }
-        report.ending.has_failed =
-            self.loss.is_some() || self.stuck.is_some() || has_unfinished_program;
+        report.ending.has_failed = self.loss.is_some() || self.stuck.is_some() || has_doubt;
         report.ending.remarks = self.remarks;
     }
 
@@ -281,25 +278,26 @@ impl Ending<'_> {
     }
 
     pub(super) fn failed_request(&self, miss: &Miss, route: Route) -> Symptom {
+        let id = miss.operation.map(|it| self.prober.run.operation(it).id);
+        Symptom::Request { id, description: self.describe_miss(miss, route) }
+    }
+
+    pub(super) fn describe_miss(&self, miss: &Miss, route: Route) -> String {
         let request = match route {
             Route::LosingReply => "a request whose first reply was lost",
             Route::WorkloadClient => "a request from the workload's own clients",
-            Route::Pinned(node) | Route::PinnedRequest(node) => {
+            Route::Pinned(node) | Route::PinnedRequest(node) | Route::PinnedSuccess(node) => {
                 &format!("a request to {}", self.scenario.names().node(node))
             }
             Route::AnyNode => "a request",
         };
         let last = miss.operation.map(|index| format!(": {}", self.describe(index)));
-        let description = format!(
+        format!(
             "{request} failed {} in {} under a light load{}",
             many(miss.attempts as u64, "time"),
             length(Duration::from_millis(miss.duration.as_millis())),
             last.unwrap_or_default()
-        );
-        Symptom::Request {
-            id: miss.operation.map(|it| self.prober.run.operation(it).id),
-            description,
-        }
+        )
     }
 
     pub(super) fn lost_write(&self, write: usize, read: usize, is_sum: bool) -> Evidence {

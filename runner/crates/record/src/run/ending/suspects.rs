@@ -12,7 +12,7 @@ use sim_probe::programs::{Interruption, Suspicion};
 use sim_probe::work::RunWork;
 
 use super::EndingRule;
-use super::interruptions::just_before;
+use super::control::just_before;
 use super::survey::{is_required, median_latency};
 
 /// How many interruptions are examined without a suspicion. This finds a bug that the scenario's faults hide in every seed.

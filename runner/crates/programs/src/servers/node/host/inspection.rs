@@ -32,6 +32,21 @@ impl RunningMachine for SharedHost {
         job.map(|job| host.guest.stacks(job)).unwrap_or_default()
     }
 
+    fn watch_lock_waits(&self) {
+        let mut host = self.borrow_mut();
+        host.next_lock_sample = None;
+        host.watch_lock_waits();
+    }
+
+    fn has_lock_waits(&self) -> bool {
+        let mut host = self.borrow_mut();
+        host.next_lock_sample.is_none() && host.guest.has_lock_waits()
+    }
+
+    fn stacks_of_lock_waits(&self) -> String {
+        self.borrow().guest.stacks_of_lock_waits()
+    }
+
     fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
         self.borrow().find_mutex_deadlock()
     }

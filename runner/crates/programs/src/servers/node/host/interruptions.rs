@@ -43,10 +43,18 @@ impl Host {
         }
     }
 
-    fn looks_hung(&self) -> bool {
-        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
-        self.pending_syncs == 0 && self.guest.has_neglected_connection()
+    fn looks_hung(&mut self) -> bool {
+        // Computing takes no time, so a working server rarely leaves a connection or a thread waiting, unless it is syncing.
+        self.pending_syncs == 0 && (self.guest.has_neglected_connection() || self.awaits_lock())
             || self.find_mutex_deadlock().is_some()
+    }
+
+    /// Only a control run can judge these waits, because a fault may prolong them until the program has shut down.
+    fn awaits_lock(&mut self) -> bool {
+        self.watch_lock_waits();
+        let has_waits = self.guest.has_lock_waits();
+        self.guest.forget_lock_waits();
+        has_waits
     }
 
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use sim_core::report::{ReasonKind, Warning, warn};
+use sim_core::report::ReasonKind;
 use sim_core::{Duration, Time};
 use sim_linux::{JobId, Termination};
 use sim_probe::Observation;
@@ -150,8 +150,8 @@ impl Host {
             let what = format!("{} deadlocked{log}{}", test.name, self.guest.stacks(*job));
             return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Stuck));
         } else if kills_drivers {
-            let text = format!("{} was killed because it did not end after the faults", test.name);
-            warn(Warning::new(&text, &text));
+            // The run cannot pass, but the final command may still prove a failure.
+            work::access(|run| run.overdue_test = Some(what));
             std::mem::take(&mut self.tests.running)
                 .into_values()
                 .for_each(|it| self.guest.kill_job(it.job));

@@ -2,6 +2,7 @@
 // After a restart, there are no workers.
 
 #include <pthread.h>
+#include <semaphore.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -11,18 +12,24 @@
 static const char *mode;
 static pthread_mutex_t *locks;
 static pthread_rwlock_t table = PTHREAD_RWLOCK_INITIALIZER;
+static pthread_cond_t changed = PTHREAD_COND_INITIALIZER;
+static sem_t jobs;
 static pthread_t workers[2];
 
-static int is(const char *name) { return strcmp(mode, name) == 0; }
+static int is(const char *name) { return strstr(mode, name) != NULL; }
 
 static void *work(void *argument) {
     long me = (long)argument;
-    int is_crossed = is("cycle") || is("recursive") || is("processes") || is("timed") || is("exits");
+    int is_crossed = is("cycle") || is("recursive") || is("processes") || is("timed") || is("exits") ||
+                     is("executes") || is("robust") || is("idle") || is("kept");
     pthread_mutex_t *first = &locks[is_crossed ? me : 0], *second = &locks[is_crossed ? !me : 1];
+    if (is("upgrade")) pthread_rwlock_rdlock(&table);
     if (me == 1) pthread_rwlock_wrlock(&table);
     for (;;) {
         pthread_mutex_lock(first);
-        usleep(50000);
+        usleep(is("slow") ? 6000000 : 50000);
+        if (is("idle")) me ? sem_wait(&jobs) : pthread_cond_wait(&changed, first);
+        if (is("kept")) me ? pause() : pthread_rwlock_rdlock(&table);
         if (me == 0 && is("reader")) pthread_rwlock_rdlock(&table);
         if (me == 0 && is("writer")) pthread_rwlock_wrlock(&table);
         if (is("abandoned")) return NULL;
@@ -50,6 +57,8 @@ int main(int count, char **arguments) {
     pthread_mutexattr_init(&attributes);
     pthread_mutexattr_settype(&attributes, is("recursive") ? PTHREAD_MUTEX_RECURSIVE : PTHREAD_MUTEX_NORMAL);
     if (is("processes")) pthread_mutexattr_setpshared(&attributes, PTHREAD_PROCESS_SHARED);
+    if (is("robust")) pthread_mutexattr_setrobust(&attributes, PTHREAD_MUTEX_ROBUST);
+    sem_init(&jobs, 0, 0);
     for (int i = 0; i < 2; i++) pthread_mutex_init(&locks[i], &attributes);
 
     int is_first_start = mkdir("started", 0777) == 0;
@@ -65,5 +74,6 @@ int main(int count, char **arguments) {
         usleep(200000);
         puts("round");
         if (is("exits")) return 0;
+        if (is("executes")) execlp("true", "true", NULL);
     }
 }

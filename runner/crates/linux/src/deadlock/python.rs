@@ -1,0 +1,95 @@
+//! Recognises a thread of CPython that waits for a `threading.Lock` or a `threading.RLock`.
+//!
+//! Its C stack has pointers to the lock and to its `PyThreadState`. Both are checked before they are used.
+
+use std::collections::BTreeSet;
+
+use crate::python_objects::{contents, field, has_type};
+use crate::thread::Thread;
+use crate::tracee::{Mapping, Registers, Tracee};
+use crate::unflushed::Reader;
+
+/// The number of words of the C stack that are searched.
+const STACK_WORDS: usize = 192;
+
+/// The offset in a lock object of the pointer to its semaphore or, in recent versions, of its `PyMutex`.
+const LOCK: u64 = 16;
+
+/// The value of a `PyMutex` that is locked and has waiters. Each of them has a semaphore on its own stack.
+const HAS_PARKED_THREADS: u8 = 3;
+
+/// The functions of `threading` that use a lock to wait for a notification, or for the end of a thread.
+const IDLE_FUNCTIONS: [&str; 3] = ["wait", "_wait_for_tstate_lock", "_shutdown"];
+
+/// The number of frames that are examined.
+const FRAMES: usize = 24;
+
+/// The offsets of some fields, according to the headers of a version.
+struct Layout {
+    /// `thread_id` in `PyThreadState`.
+    thread_id: u64,
+    /// The pointers that lead from there to the innermost frame.
+    frame: &'static [u64],
+    /// The pointers from a frame to that of its caller, and to its code object.
+    caller: u64,
+    code: u64,
+    /// `co_name` in the code object.
+    name: u64,
+}
+
+const LAYOUTS: [Layout; 6] = [
+    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120 }, // 3.13 and 3.14
+    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120 }, // 3.12
+    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120 }, // 3.11
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112 }, // 3.8 to 3.10
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104 }, // 3.7
+    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104 }, // 3.6
+];
+
+impl Layout {
+    /// Returns the names of a thread's functions, innermost first, if `state` is its state and has this layout.
+    fn functions(&self, state: u64, thread: &Thread, read: Reader<'_>) -> Option<Vec<String>> {
+        field(state, self.thread_id, read).filter(|id| *id == thread.registers.fs_base)?;
+        let innermost = self.frame.iter().try_fold(state, |it, offset| field(it, *offset, read));
+        let frames = std::iter::successors(innermost, |it| field(*it, self.caller, read));
+        let names = Vec::from_iter(frames.take(FRAMES).filter_map(|it| self.function(it, read)));
+        (!names.is_empty()).then_some(names)
+    }
+
+    fn function(&self, frame: u64, read: Reader<'_>) -> Option<String> {
+        // Since 3.14, the lowest bits of the pointer are a tag.
+        let code =
+            Some(field(frame, self.code, read)? & !3).filter(|it| has_type(*it, "code", read))?;
+        let name = field(code, self.name, read).filter(|it| has_type(*it, "str", read))?;
+        let name = contents(name, read).filter(|it| it.iter().all(u8::is_ascii_graphic))?;
+        String::from_utf8(name).ok()
+    }
+}
+
+pub(super) fn is_loaded(mappings: &[Mapping]) -> bool {
+    let mut files = mappings.iter().filter_map(|it| it.file.as_ref()?.file_name()?.to_str());
+    files.any(|name| name.contains("python"))
+}
+
+/// Given a thread that is in the call `futex`, returns its functions if it waits for a lock. In an unknown version, the list
+/// is empty, and a thread that waits for a notification also counts.
+pub(super) fn callers_of_lock(tracee: &Tracee, thread: &Thread) -> Option<Vec<String>> {
+    let read: Reader<'_> = &|address, length| tracee.read(address, length).ok();
+    let Registers { rdi: futex, rsp, rbx, rbp, r12, r13, r14, r15, .. } = thread.registers;
+    let mut pointers = BTreeSet::from(tracee.read_words::<STACK_WORDS>(rsp).ok()?);
+    pointers.extend([rbx, rbp, r12, r13, r14, r15]);
+    pointers.retain(|it| it.is_multiple_of(8) && *it > LOCK);
+    let is_on_stack = futex.wrapping_sub(rsp) < 8 * STACK_WORDS as u64;
+    let is_awaited = |lock: u64| lock == futex || is_on_stack && lock as u8 == HAS_PARKED_THREADS;
+    let lock = pointers.iter().flat_map(|it| [*it, it - LOCK]).find(|&object| {
+        field(object, LOCK, read).is_some_and(is_awaited)
+            && (has_type(object, "_thread.lock", read) || has_type(object, "_thread.RLock", read))
+    })?;
+    let in_layout =
+        |it: &Layout| pointers.iter().find_map(|state| it.functions(*state, thread, read));
+    let functions = LAYOUTS.iter().find_map(in_layout).unwrap_or_default();
+    // After its notification, `Condition.wait` takes its `RLock` again.
+    let is_idle = has_type(lock, "_thread.lock", read)
+        && functions.first().is_some_and(|it| IDLE_FUNCTIONS.contains(&it.as_str()));
+    (!is_idle).then_some(functions)
+}

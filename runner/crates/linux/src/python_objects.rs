@@ -1,0 +1,38 @@
+//! Reads the objects of CPython from the memory of a process.
+
+use crate::unflushed::{Reader, read_word};
+
+/// The offsets of `ob_type` and of the length in an object, and of `tp_name` in a type.
+const TYPE: u64 = 8;
+pub(crate) const LENGTH: u64 = 16;
+const TYPE_NAME: u64 = 24;
+
+/// Where the contents of a `bytes` and of an ASCII string begin. Before Python 3.12, a null pointer precedes the latter.
+const BYTES_CONTENTS: u64 = 32;
+const STRING_CONTENTS: u64 = 40;
+
+/// The greatest number of bytes that are read from one object.
+const MAX_LENGTH: u64 = 8_192;
+
+/// Returns the contents of a `bytes` or of an ASCII string.
+pub(crate) fn contents(object: u64, read: Reader<'_>) -> Option<Vec<u8>> {
+    let offset = if has_type(object, "bytes", read) {
+        BYTES_CONTENTS
+    } else if has_type(object, "str", read) {
+        STRING_CONTENTS + if field(object, STRING_CONTENTS, read)? == 0 { 8 } else { 0 }
+    } else {
+        return None;
+    };
+    let length = field(object, LENGTH, read).filter(|it| *it <= MAX_LENGTH)?;
+    read(object + offset, length as usize)
+}
+
+pub(crate) fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {
+    let address = field(object, TYPE, read).and_then(|it| field(it, TYPE_NAME, read));
+    let found = address.and_then(|it| read(it, name.len() + 1));
+    found.is_some_and(|it| it.strip_suffix(b"\0") == Some(name.as_bytes()))
+}
+
+pub(crate) fn field(object: u64, offset: u64, read: Reader<'_>) -> Option<u64> {
+    read_word(object.checked_add(offset)?, read)
+}

@@ -1,0 +1,125 @@
+//! Finds a server that has begun to reject requests which its peers still serve.
+//!
+//! A rejection alone shows nothing, because a replica rejects writes, and so does a former primary. But if two nodes have served
+//! a kind of request at the same time, and no fault can have promoted either, that kind does not depend on a role.
+
+use std::collections::BTreeMap;
+
+use sim_core::engine::{Continuation, ProbeRequest};
+use sim_core::{NodeId, Time};
+
+use super::cluster::{ClusterState, first_fault};
+use super::completion::with_programs;
+use super::prober::{Probe, Route, Stopped};
+use super::survey::is_required;
+use super::{Ending, EndingRule};
+
+/// A node is examined if one of this many of its latest requests of a kind has failed. As many earlier ones are then repeated,
+/// because the failures may depend on the key.
+const WINDOW: usize = 12;
+
+/// How one node has handled one kind of request.
+#[derive(Default)]
+struct Service {
+    /// The indexes of its first consecutive successes.
+    first_successes: Vec<usize>,
+    /// Whether it returned an error before them.
+    has_early_error: bool,
+    /// The number of successes since the latest failure that followed them.
+    since_failure: Option<usize>,
+}
+
+impl Service {
+    fn overlaps(&self, other: &Self) -> bool {
+        let (own, other) = (&self.first_successes, &other.first_successes);
+        own.first().max(other.first()) < own.last().min(other.last())
+    }
+}
+
+/// Returns the services of each kind of request.
+fn services(
+    run: &dyn Continuation,
+    rule: &EndingRule,
+    is_swarm: bool,
+) -> Vec<BTreeMap<NodeId, Service>> {
+    let (world, first_fault) = (run.world(), first_fault(run).unwrap_or(Time::MAX));
+    let mut kinds = BTreeMap::<_, BTreeMap<NodeId, Service>>::new();
+    for (index, request) in (0..run.operation_count()).map(|it| (it, run.operation(it))) {
+        let is_of_workload =
+            is_required(&request, rule) && request.id.client.0 < world.clients.count;
+        let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
+        // The clients of programs are assigned to the nodes in turn.
+        let node = NodeId(request.id.client.0 % world.nodes);
+        let service = kinds.entry(request.kind).or_default().entry(node).or_default();
+        // Among the many seeds of a swarm, some promote a replica before it has had a request to reject.
+        let may_be_promoted = ended.time >= first_fault && (is_swarm || service.has_early_error);
+        match (request.is_success(), &mut service.since_failure) {
+            (true, Some(count)) => *count += 1,
+            (true, None) if !may_be_promoted => service.first_successes.push(index),
+            (false, count) if !service.first_successes.is_empty() => *count = Some(0),
+            (false, _) => service.has_early_error |= request.error.is_some(),
+            (true, None) => {}
+        }
+    }
+    kinds.into_values().collect()
+}
+
+impl Ending<'_> {
+    pub(super) fn check_rejections(&mut self) -> Result<(), Stopped> {
+        let cluster = ClusterState::of(self.prober.run, self.rule);
+        if !self.needs_evidence()
+            || !with_programs(|programs| programs.has_machines())
+            || cluster.has_outage()
+            || cluster.is_damaged()
+        {
+            return Ok(());
+        }
+        let serving = self.serving(cluster.core);
+        for mut services in
+            services(self.prober.run, self.rule, self.scenario.outline().swarm.is_some())
+        {
+            services.retain(|node, _| serving.contains(node));
+            for (node, service) in &services {
+                let peers =
+                    services.iter().filter(|(peer, it)| *peer != node && it.overlaps(service));
+                let peers = Vec::from_iter(peers.map(|(peer, _)| *peer));
+                let has_failed = service.since_failure.is_some_and(|count| count < WINDOW);
+                if has_failed && !peers.is_empty() && self.findings.doubt.is_none() {
+                    self.findings.doubt = self.find_rejection(*node, service, &peers)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Describes a request that `node` has served before, and that now only one of its `peers` serves.
+    fn find_rejection(
+        &mut self,
+        node: NodeId,
+        service: &Service,
+        peers: &[NodeId],
+    ) -> Result<Option<String>, Stopped> {
+        let repeat = |index: usize, node: NodeId| {
+            Probe::fixed(ProbeRequest::Repeat(index)).with_route(Route::PinnedSuccess(node))
+        };
+        let earlier = &service.first_successes;
+        let probes = Vec::from_iter(earlier.iter().take(WINDOW).map(|it| repeat(*it, node)));
+        let Some(miss) = self.prober.send_all(&probes)?.pop() else { return Ok(None) };
+        for &peer in peers {
+            let first = self.prober.run.activity().requests.len();
+            let is_served = self.prober.send_all(&[repeat(earlier[miss.probe], peer)])?.is_empty();
+            // A node without a client only redirects requests, so it was never a peer.
+            if is_served
+                && self.prober.run.activity().requests[first..].iter().all(|it| it.1 == peer)
+            {
+                let [name, peer] = [node, peer].map(|it| self.scenario.names().node(it));
+                return Ok(Some(format!(
+                    "{name} no longer serves a request that it served earlier, and that {peer} still does: {}; raise \
+                     `run.ending.limit` if it needs more time, or list it under `run.ending.ignore` if it has retired",
+                    self.describe_miss(&miss, Route::AnyNode)
+                )));
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,124 @@
+//! Finds out whether a server had hung when it did not respond to a request of its script.
+//!
+//! The ending cannot repeat such a request, because its write would no longer be unique, and a restart may have cured the
+//! server since. A control run can, because it ends before that restart, and its history is not checked.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use sim_core::client::ErrorReply;
+use sim_core::engine::{OperationView, ProbeRequest, Simulator};
+use sim_core::fault::FaultEffect;
+use sim_core::{NodeId, Time};
+use sim_probe::programs::Programs;
+use sim_probe::work;
+
+use super::cluster::{ClusterState, Sufficiency};
+use super::control::{self, NoResults, end_faults, just_before};
+use super::prober::{Probe, Route, Stopped};
+use super::{Ending, EndingRule};
+use crate::run::runnable::RunnableScenario;
+use crate::run::watch;
+
+/// A request of the script that has neither an expectation nor a response.
+struct Unanswered {
+    /// The index of its operation.
+    index: usize,
+    node: NodeId,
+    sent: Time,
+}
+
+const fn has_response(operation: &OperationView<'_>) -> bool {
+    operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
+}
+
+/// Describes a request that gets no response even without faults. This must not be called during a run.
+pub(super) fn find_ignored_request(
+    run: &dyn Simulator,
+    programs: &Programs,
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+) -> Option<String> {
+    if scenario.scenario.script.is_empty() {
+        return None;
+    }
+    let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
+    for request in unanswered(run, scenario, rule) {
+        let mut interruptions = programs.interruptions().iter().filter_map(|it| it.time);
+        let end = interruptions.find(|time| *time > request.sent).map_or(rule.end, just_before);
+        by_end.entry(end).or_default().push(request);
+    }
+    let problem = by_end.iter().find_map(|(end, requests)| {
+        control::repeat(scenario, rule, *end, |run| {
+            let (result, _) = work::collect(|| {
+                watch::resume(run);
+                Ending::new(scenario, rule, run, &mut NoResults).repeat_requests(requests)
+            });
+            result.unwrap_or_else(|_| Some((requests[0].sent, run.violation()?.message.clone())))
+        })
+    });
+    problem.map(|(sent, text)| {
+        format!(
+            "the server may have hung: the script's request at {sent} got no response, and when a control run repeated it \
+             without faults, {text}\nif the request is meant to fail, give it `expect: not_ok`"
+        )
+    })
+}
+
+/// Leaves out operators' actions, which may outlast their requests.
+fn unanswered(
+    run: &dyn Simulator,
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+) -> Vec<Unanswered> {
+    let lines = scenario.scenario.script.iter().filter(|line| line.expect.is_none());
+    let mut lines = BTreeSet::from_iter(lines.map(|line| (line.at, line.through)));
+    for planned in scenario.scenario.draw(rule.seed).plan.entries {
+        if let FaultEffect::Action { machine: Some(machine), .. } = planned.effect {
+            lines.remove(&(planned.at, NodeId(machine.0)));
+        }
+    }
+    // The script's clients follow those of the workload, in the order of their nodes.
+    let nodes = BTreeSet::from_iter(scenario.plan(rule.seed).script.iter().map(|it| it.through));
+    let nodes = BTreeMap::from_iter((run.world().clients.count..).zip(nodes));
+    let (mut found, mut index) = (Vec::new(), 0);
+    run.operations(&mut |operation| {
+        if let Some(&node) = nodes.get(&operation.id.client.0)
+            && lines.contains(&(operation.arrived, node))
+            && !(operation.has_expectation || has_response(operation))
+        {
+            found.push(Unanswered { index, node, sent: operation.invoked.time });
+        }
+        index += 1;
+    });
+    found
+}
+
+impl Ending<'_> {
+    /// Returns the time of the first request that still gets no response, and a description of the attempts.
+    fn repeat_requests(
+        &mut self,
+        requests: &[Unanswered],
+    ) -> Result<Option<(Time, String)>, Stopped> {
+        end_faults(&mut self.prober, self.rule)?;
+        // A node that does not become ready fails its request below.
+        self.await_readiness(&ClusterState::of(self.prober.run, self.rule).core)?;
+        let cluster = ClusterState::of(self.prober.run, self.rule);
+        for &Unanswered { index, node, sent } in requests {
+            let is_excused = cluster.sufficiency == Sufficiency::Insufficient
+                || !cluster.core.contains(&node)
+                || cluster.has_damaged_disk(node)
+                || self.rule.ignored.contains(&node);
+            if is_excused || has_response(&self.prober.run.operation(index)) {
+                continue;
+            }
+            let route = Route::PinnedSuccess(node);
+            let probe = Probe::fixed(ProbeRequest::Repeat(index)).with_route(route);
+            if let Some(miss) = self.prober.send_all(&[probe])?.pop()
+                && !miss.operation.is_some_and(|it| has_response(&self.prober.run.operation(it)))
+            {
+                return Ok(Some((sent, self.describe_miss(&miss, route))));
+            }
+        }
+        Ok(None)
+    }
+}
