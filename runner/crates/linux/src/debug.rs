@@ -61,9 +61,8 @@ impl StoppedProcess<'_> {
         &self,
         threads: impl Iterator<Item = (Tid, &'t Thread)>,
     ) -> Vec<(String, Vec<Frame>)> {
-        let (labels, threads): (Vec<_>, Vec<_>) = threads
-            .map(|(tid, thread)| (format!("thread {tid} ({})", thread.name), thread))
-            .unzip();
+        let (labels, threads): (Vec<_>, Vec<_>) =
+            threads.map(|(tid, thread)| (thread.label(tid), thread)).unzip();
         labels.into_iter().zip(unwind::stacks(&self.process.tracee, &threads)).collect()
     }
 

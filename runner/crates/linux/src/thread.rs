@@ -71,6 +71,11 @@ impl Thread {
         }
     }
 
+    /// Returns the name under which stack traces show this thread.
+    pub(crate) fn label(&self, tid: Tid) -> String {
+        format!("thread {tid} ({})", self.name)
+    }
+
     /// Whether `pthread_join` waits for this thread on `futex`.
     pub(crate) fn wakes_on_exit(&self, futex: MemoryLocation) -> bool {
         futex.backing == MemoryBacking::Private(self.pid) && futex.offset == self.exit_futex

@@ -91,7 +91,7 @@ fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry<'_>>> {
         let position = names.checked_add(field(fields, width, 4))?;
         CStr::from_bytes_until_nul(table.get(position as usize..)?).ok()
     };
-    // Each entry has an address and the position of a record. The end of the last function follows them.
+    // Each entry has a function's address and the offset of its record. The table ends with the last function's end address.
     let length = (word(table, 1)? as usize).checked_mul(2 * width)?.checked_add(width)?;
     let entries = table.get(first_entry as usize..)?.get(..length)?;
     let entry = |fields: &[u8]| {

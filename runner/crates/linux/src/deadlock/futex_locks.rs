@@ -94,7 +94,8 @@ fn awaits_glibc_readers(tracee: &Tracee, futex: u64) -> bool {
         && matches!(futexes >> 32, 1 | 3)
 }
 
-/// In musl, the number of waiters follows the futex. The next field is 128 in a shared lock, but in a private semaphore.
+/// In musl, the number of waiters follows the futex. The next field tells a read-write lock from a semaphore: a lock
+/// stores 128 there if processes share it, whereas a semaphore stores 128 if they do not.
 fn awaits_musl_writer(tracee: &Tracee, futex: u64, operation: i32) -> bool {
     tracee.read_words(futex + 4).is_ok_and(|[fields]| {
         THREAD_COUNTS.contains(&(fields as u32))

@@ -157,7 +157,7 @@ impl Guest {
             let FutexWait { tid, thread, futex } = *wait;
             let waiter = Waiter::Thread { tid, wake_ups: thread.futex_wake_ups };
             if runs_python && let Some(functions) = python::callers_of_lock(tracee, thread) {
-                let label = format!("thread {tid} ({})", thread.name);
+                let label = thread.label(tid);
                 found.push((waiter, futex, StackOwner::Runtime { label, functions }));
             } else if self.is_for_lock(wait, &futex_waits, tracee) {
                 found.push((waiter, futex, StackOwner::Thread(tid)));

@@ -1,4 +1,4 @@
-//! Finds threads that wait for each other's mutexes of glibc, even while other threads keep running.
+//! Finds threads that are deadlocked on glibc's mutexes, even while other threads keep running.
 //!
 //! A futex does not say who will wake it, but these mutexes record their owner beside it. So does a read-write lock
 //! while a writer holds it, which then counts as a mutex here.

@@ -1,6 +1,6 @@
 //! Recognises a thread of CPython that waits for a `threading.Lock` or a `threading.RLock`.
 //!
-//! Its C stack has pointers to the lock and to its `PyThreadState`. Both are checked before they are used.
+//! The thread's C stack contains pointers to the lock and to a `PyThreadState`. They are found by validating each word.
 
 use std::collections::BTreeSet;
 
@@ -38,7 +38,7 @@ struct Layout {
 }
 
 const LAYOUTS: [Layout; 6] = [
-    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120 }, // 3.13 and 3.14
+    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120 }, // Python 3.13 and 3.14
     Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120 }, // 3.12
     Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120 }, // 3.11
     Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112 }, // 3.8 to 3.10
@@ -47,7 +47,8 @@ const LAYOUTS: [Layout; 6] = [
 ];
 
 impl Layout {
-    /// Returns the names of a thread's functions, innermost first, if `state` is its state and has this layout.
+    /// Returns the names of the functions on a thread's Python stack, innermost first. Returns `None` unless `state` points
+    /// to that thread's `PyThreadState`, and the interpreter has this layout.
     fn functions(&self, state: u64, thread: &Thread, read: Reader<'_>) -> Option<Vec<String>> {
         field(state, self.thread_id, read).filter(|id| *id == thread.registers.fs_base)?;
         let innermost = self.frame.iter().try_fold(state, |it, offset| field(it, *offset, read));

@@ -460,7 +460,6 @@ impl<'a> Prober<'a> {
                 operation.is_some_and(|it| self.is_response(&run.operation(it)))
                     || receivers.any(|to| to != node)
             }
-
             // A client that does not retry cannot get a second reply.
             Route::LosingReply => has_succeeded || operation.is_some() && receivers.count() <= 1,
             Route::AnyNode | Route::WorkloadClient | Route::PinnedSuccess(_) => has_succeeded,

@@ -66,12 +66,11 @@ fn services(
 
 impl Ending<'_> {
     pub(super) fn check_rejections(&mut self) -> Result<(), Stopped> {
+        if !self.needs_evidence() || !with_programs(|programs| programs.has_machines()) {
+            return Ok(());
+        }
         let cluster = ClusterState::of(self.prober.run, self.rule);
-        if !self.needs_evidence()
-            || !with_programs(|programs| programs.has_machines())
-            || cluster.has_outage()
-            || cluster.is_damaged()
-        {
+        if cluster.has_outage() || cluster.is_damaged() {
             return Ok(());
         }
         let serving = self.serving(cluster.core);

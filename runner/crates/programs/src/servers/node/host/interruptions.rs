@@ -49,7 +49,7 @@ impl Host {
             || self.find_mutex_deadlock().is_some()
     }
 
-    /// Only a control run can judge these waits, because a fault may prolong them until the program has shut down.
+    /// Forgets the waits afterwards, because a fault may prolong them until the program exits. A control run checks them instead.
     fn awaits_lock(&mut self) -> bool {
         self.watch_lock_waits();
         let has_waits = self.guest.has_lock_waits();
