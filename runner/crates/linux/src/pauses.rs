@@ -149,7 +149,7 @@ impl Guest {
         self.pauses.exempt_jobs.insert(job.0);
     }
 
-    fn job_has_pauses(&self) -> bool {
+    pub(crate) fn job_has_pauses(&self) -> bool {
         self.pauses.strategy.is_some() && !self.pauses.exempt_jobs.contains(&self.process.job.0)
     }
 
@@ -225,7 +225,7 @@ impl Guest {
         let now = self.clock.now;
         self.pauses.occasions += 1;
         let has_time = self.thread().pauses.repaid_at <= now + PAUSED_SHARE * PAUSED_BURST;
-        let strategy = self.pauses.affordable().filter(|_| has_time)?;
+        let strategy = self.pauses.affordable().filter(|_| has_time && self.may_pause())?;
         let thread = self.thread();
         let is_in_loop = trap.visits >= LOOP_VISITS.start
             && thread.pauses.laps.contains_key(&thread.registers.rip);

@@ -35,7 +35,7 @@ impl CodeMapping {
         self.addresses.contains(&address).then_some(address)
     }
 
-    const fn offset_of(&self, address: u64) -> u64 {
+    pub(crate) const fn offset_of(&self, address: u64) -> u64 {
         self.offset + (address - self.addresses.start)
     }
 
@@ -136,7 +136,7 @@ impl Guest {
             && traps.locate(address).is_none()
             && self.tracee.instruction_at(address).is_some_and(|it| it.mnemonic() == Mnemonic::Hlt)
         {
-            let fix = if self.may_pause() { "; set `config.pauses` to false" } else { "" };
+            let fix = if self.job_has_pauses() { "; set `config.pauses` to false" } else { "" };
             return Err(Termination::Unsupported(format!(
                 "it appears to have copied or moved code in which `sim` had set a trap{fix}"
             )));

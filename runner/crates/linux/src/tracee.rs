@@ -83,8 +83,8 @@ pub(crate) struct Tracee {
     watchdog: RefCell<Option<Watchdog>>,
     /// The guest thread whose floating-point and vector registers are currently loaded in this process.
     pub(crate) loaded: Cell<Option<Tid>>,
-    /// The registers of the process, if it has not run since it stopped at a system call.
-    registers_at_call: Cell<Option<Registers>>,
+    /// The registers of the process, if they have been read since it last ran.
+    known_registers: Cell<Option<Registers>>,
     pub(crate) clock_page: Rc<ClockPage>,
     /// The initial registers of a new process. The instruction pointer points to the code that injects system calls.
     blank: Registers,
@@ -151,7 +151,7 @@ impl Tracee {
             start: RefCell::default(),
             watchdog,
             loaded,
-            registers_at_call: Cell::default(),
+            known_registers: Cell::default(),
             clock_page,
             blank,
             blank_extended,
@@ -247,10 +247,8 @@ impl Tracee {
         };
         self.watchdog.borrow().iter().for_each(Watchdog::feed);
         *registers = ptrace::getregs(self.pid()?).map_err(control_error)?;
-        if matches!(stop, StopReason::Call) {
-            self.registers_at_call.set(Some(*registers));
-        }
         registers.eflags &= !RESUME_FLAG;
+        self.known_registers.set(Some(*registers));
         Ok(stop)
     }
 
@@ -313,7 +311,7 @@ impl Tracee {
 
     /// Waits until the process stops.
     fn wait(&self) -> Result<WaitStatus, Termination> {
-        self.registers_at_call.set(None);
+        self.known_registers.set(None);
         let status = loop {
             match waitpid(self.host_pid.get(), Some(WaitPidFlag::__WALL)) {
                 Err(Errno::EINTR) => {}

@@ -96,9 +96,11 @@ impl Guest {
     }
 
     pub(super) fn exit_thread(&mut self, code: u8) -> SyscallResult {
-        if self.threads.values().filter(|thread| thread.pid == self.process.pid).count() == 1 {
+        let others = self.threads.values().filter(|it| it.pid == self.process.pid).count() - 1;
+        if others == 0 {
             return Err(Termination::Exited(code).into());
         }
+        self.process.memory.borrow_mut().traps.pauses.has_threads = others > 1;
         self.release_robust_mutexes(self.current);
         // Ignore a failure to clear the futex. A detached thread may already have unmapped that memory along with its
         // stack.

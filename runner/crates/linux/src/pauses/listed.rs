@@ -68,7 +68,7 @@ impl Guest {
     /// Arms the traps of the current thread's due pauses, whether or not the seed has selected them.
     pub(crate) fn arm_listed_pauses(&mut self) -> Result<(), Termination> {
         self.pauses.decisions.visits.clear();
-        // A process that no longer shares memory keeps its armed traps, and can pause at them.
+        // A process can begin to share memory within a step, so `may_pause` would be too strict.
         if !self.job_has_pauses() {
             return Ok(());
         }

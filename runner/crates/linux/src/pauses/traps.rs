@@ -32,7 +32,7 @@ pub(super) struct Trap {
 
 #[derive(Clone, Default)]
 pub(crate) struct PauseTraps {
-    /// Whether a second thread has been started in this address space.
+    /// Whether several threads use this address space, or did when it was forked.
     pub(crate) has_threads: bool,
     by_address: BTreeMap<u64, Trap>,
     /// The number of steps that threads have taken in this address space.

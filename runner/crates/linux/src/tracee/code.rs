@@ -62,6 +62,7 @@ impl Tracee {
         let is_done = self.single_step()?;
         *registers = ptrace::getregs(self.pid()?).map_err(control_error)?;
         registers.eflags &= !RESUME_FLAG;
+        self.known_registers.set(Some(*registers));
         Ok(is_done)
     }
 }

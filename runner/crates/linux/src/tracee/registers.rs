@@ -13,13 +13,14 @@ use crate::termination::Termination;
 const LEGACY_COMPONENTS: u8 = 0b11;
 
 impl Tracee {
-    /// Sets the general registers. After most system calls, only the result in `rax` is new.
+    /// Sets the general registers. After most system calls, only the result in `rax` is new. After most traps, nothing is.
     pub(super) fn load_registers(&self, registers: &Registers) -> Result<(), Termination> {
         let Registers { rax, orig_rax, .. } = *registers;
         // A process that keeps its `orig_rax` is still in a call, which the host would restart for `ERESTARTSYS` and its
         // relatives.
         let looks_like_restart = (-516..=-512).contains(&rax.cast_signed());
-        match self.registers_at_call.take() {
+        match self.known_registers.take() {
+            Some(loaded) if loaded == *registers => Ok(()),
             Some(loaded)
                 if !looks_like_restart && *registers == (Registers { rax, orig_rax, ..loaded }) =>
             {

@@ -71,7 +71,10 @@ impl Tracee {
     /// Executes one instruction. Returns `false`, without executing it, if it needs the simulator or would reveal the
     /// trap flag.
     pub(super) fn single_step(&self) -> Result<bool, Termination> {
-        let address = ptrace::getregs(self.pid()?).map_err(control_error)?.rip;
+        let address = match self.known_registers.get() {
+            Some(registers) => registers.rip,
+            None => ptrace::getregs(self.pid()?).map_err(control_error)?.rip,
+        };
         let Ok(code) = self.read(address, 15) else { return Ok(false) };
         let is_prefix = |byte: &&u8| matches!(byte, 0x26 | 0x2e | 0x36 | 0x3e | 0x40..=0x4f | 0x64..=0x67 | 0xf2 | 0xf3);
         // These are `syscall`, `sysenter`, `pushf`, `popf`, and the forms of `int` and `iret`.

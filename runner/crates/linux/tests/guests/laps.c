@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 #include <time.h>
+#include <unistd.h>
 
 void wait_for(int *flag);
 __asm__(".text; .type wait_for, @function; wait_for: .cfi_startproc; jmp 2f\n"
@@ -14,7 +15,7 @@ static void *nested(void *flag) {
     return NULL;
 }
 
-static void *idle(void *unused) { return unused; }
+static void *idle(void *unused) { for (;;) pause(); }
 
 static long microseconds(void) {
     struct timespec now;
@@ -26,7 +27,6 @@ int main(void) {
     // Only a process with threads has traps.
     pthread_t thread;
     pthread_create(&thread, NULL, idle, NULL);
-    pthread_join(thread, NULL);
     int flag = 1;
     long start = microseconds();
     for (int round = 0; round < 200; round++) {

@@ -14,7 +14,7 @@
 static sigjmp_buf recovery;
 
 static void recover(int signal) { siglongjmp(recovery, 1); }
-static void *idle(void *unused) { return NULL; }
+static void *idle(void *stays) { while (stays) pause(); return NULL; }
 static int swap(int *word) { return __atomic_exchange_n(word, 1, __ATOMIC_SEQ_CST); }
 
 void observe(void) {
@@ -42,7 +42,7 @@ int main(int count, char **arguments) {
     int word = 0, everything = PROT_READ | PROT_WRITE | PROT_EXEC;
     unsigned char original[64];
     memcpy(original, swap, sizeof original);
-    if (!IS("alone")) pthread_create(&thread, NULL, idle, NULL);
+    if (!IS("alone")) pthread_create(&thread, NULL, idle, IS("joined") ? NULL : &word);
 
     if (IS("observe")) observe();
     if (IS("execute")) execl(copy_to_disk(arguments[0]), "copy", "observe", NULL);
@@ -53,6 +53,18 @@ int main(int count, char **arguments) {
         signal(SIGSEGV, recover);
         for (volatile int attempt = 0; attempt < 50; attempt++)
             if (!sigsetjmp(recovery, 1)) return 1 + swap(NULL);
+    }
+    // Exits with 1 if the thread pauses.
+    if (IS("joined") || IS("unjoined")) {
+        if (IS("joined")) pthread_join(thread, NULL);
+        for (int round = 0; round < 200; round++) {
+            struct timespec before, after;
+            getppid();
+            clock_gettime(CLOCK_MONOTONIC, &before);
+            swap(&word);
+            clock_gettime(CLOCK_MONOTONIC, &after);
+            if (after.tv_nsec - before.tv_nsec > 100000) return 1;
+        }
     }
     if (IS("copy")) {
         void *page = mmap(NULL, 4096, everything, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);

@@ -72,6 +72,16 @@ fn only_read_only_code_of_a_concurrent_process_has_traps() {
     }
 }
 
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_last_thread_of_a_process_does_not_pause() {
+    let program = TestProgram::compile("traps.c", &[]);
+    let pauses = |action| {
+        (0..8).any(|seed| program.simulate(with(action, Atomics), seed).1 != Termination::Exited(0))
+    };
+    assert_eq!(["unjoined", "joined"].map(pauses), [true, false]);
+}
+
 /// Runs itself a second time, as if on a processor that cannot trap `cpuid`.
 #[test]
 #[ignore = "needs ptrace and cc"]
