@@ -219,6 +219,8 @@ pub struct OperationView<'a> {
     pub reports_failure: bool,
     /// Whether the script expects an outcome for the operation.
     pub has_expectation: bool,
+    /// The index in [`RunPlan::script`](super::RunPlan::script) of the line that the operation came from, if any.
+    pub script_line: Option<usize>,
 }
 
 impl OperationView<'_> {

@@ -192,6 +192,8 @@ pub struct CompiledScenario {
     pub(crate) written_faults: FaultPlan,
     /// The scripted actions that must succeed in some run, because the script expects no other result.
     pub required_actions: BTreeSet<&'static str>,
+    /// The tasks of the script that are operators' actions.
+    pub scripted_actions: BTreeSet<TaskId>,
     pub(crate) generators: GeneratorSettings,
     /// The defaults of `swarm: all`, if the scenario uses it.
     pub(crate) preset: Option<Preset>,

@@ -184,6 +184,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
             kind: log.tasks[index].and_then(|task| Some(drawn.get(task as usize)?.kind)),
             error: log.errors.get(index).and_then(Option::as_ref),
             has_expectation: log.expected.binary_search(&index).is_ok(),
+            script_line: log.line_of(index),
             reports_failure: operation.outcome.result().is_some_and(S::is_failure),
         }
     }

@@ -28,7 +28,7 @@ impl RequestLog {
     }
 
     /// Returns the line of the script that an operation came from, if any.
-    pub(super) fn line_of(&self, operation: usize) -> Option<usize> {
+    pub(crate) fn line_of(&self, operation: usize) -> Option<usize> {
         let index = self.lines.binary_search_by_key(&operation, |entry| entry.0).ok()?;
         Some(self.lines[index].1 as usize)
     }

@@ -241,6 +241,7 @@ fn a_server_must_respond_to_its_script() {
         ("1", "at: 2s", "[]", "passed"),
         ("9", "at: 8900ms", "[]", "passed"),
         ("9d", "at: 2s", "[]", "inconclusive"),
+        ("9d", "at: 1s", "[]", "inconclusive"),
         ("9d", "at: 8900ms", "[]", "inconclusive"),
         ("9d", "at: 2s", "[{ kill: n0, at: 8s, until: 8100ms }]", "inconclusive"),
         ("9d", "at: 2s", "[{ crash: n0, at: 2100ms, until: 3s }]", "inconclusive"),
@@ -257,5 +258,22 @@ fn a_server_must_respond_to_its_script() {
         // The first request is `init`.
         let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
         expect(PROGRAM, &server, &settings, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_simultaneous_action_does_not_excuse_an_ignored_request() {
+    for tasks in [["nap", "ping 1 1"], ["ping 1 1", "nap"]] {
+        let [first, second] = tasks.map(|task| format!("{{ at: 2s, through: n0, do: {task} }}"));
+        let script = format!("script=[{{ at: 1s, through: n0, do: ping 1 1 }}, {first}, {second}]");
+        let action = "config.actions={ nap: { run: sleep 0.1 } }";
+        let settings = [CLIENT, THROUGH_FIFO, PING, READY, "run.for=19s", &script, action];
+        for (delay, verdict, text) in
+            [("0", "passed", ""), ("9d", "inconclusive", "the script's request")]
+        {
+            let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+            expect(PROGRAM, &server, &settings, verdict, text);
+        }
     }
 }

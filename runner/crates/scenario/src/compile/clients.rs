@@ -310,6 +310,7 @@ pub(super) struct CompiledScript {
     pub(super) expectations: ScriptExpectations<ResultId>,
     /// The actions that must succeed in some run, which are those without an expected result.
     pub(super) required_actions: BTreeSet<&'static str>,
+    pub(super) scripted_actions: BTreeSet<TaskId>,
     /// Whether any line is not an operator's action.
     pub(super) has_client_operations: bool,
     /// The settings under `clients.admin`, with the lines to which they apply.
@@ -335,7 +336,7 @@ pub(super) fn script(
     let mut lines: Vec<_> =
         lines.filter_map(|line| scripted(diagnostics, topology, line, end)).collect();
     lines.sort_by_key(|line| line.at);
-    let mut has_client_operations = false;
+    let (mut has_client_operations, mut scripted_actions) = (false, BTreeSet::new());
     for UnparsedRequest { sender, at, task, expect } in lines {
         let text = task.and_then(|task| task.value.as_deref()).unwrap_or_default();
         let action = task.and_then(|task| action_name(task, terms));
@@ -353,6 +354,7 @@ pub(super) fn script(
             };
             let effect = FaultEffect::Action { name, machine };
             plan.entries.push(PlannedFault::new(at, None, FaultOrigin::Written, effect));
+            scripted_actions.insert(task);
             required_actions.extend(expect.is_none().then_some(name));
         }
         let expected = expect.and_then(|at| outcomes::expected(diagnostics, facts, at, terms));
@@ -378,7 +380,15 @@ pub(super) fn script(
         };
         expectations.extend(expected.map(|expected| (position, expected)));
     }
-    CompiledScript { script, asks, expectations, required_actions, has_client_operations, admin }
+    CompiledScript {
+        script,
+        asks,
+        expectations,
+        required_actions,
+        scripted_actions,
+        has_client_operations,
+        admin,
+    }
 }
 
 /// Returns the operator's action that a script line names, if any.

@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::client::ErrorReply;
 use sim_core::engine::{OperationView, ProbeRequest, Simulator};
-use sim_core::fault::FaultEffect;
 use sim_core::{NodeId, Time};
 use sim_probe::programs::Programs;
 use sim_probe::work;
@@ -70,23 +69,18 @@ fn unanswered(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> Vec<Unanswered> {
-    let lines = scenario.scenario.script.iter().filter(|line| line.expect.is_none());
-    let mut lines = BTreeSet::from_iter(lines.map(|line| (line.at, line.through)));
-    for planned in scenario.scenario.draw(rule.seed).plan.entries {
-        if let FaultEffect::Action { machine: Some(machine), .. } = planned.effect {
-            lines.remove(&(planned.at, NodeId(machine.0)));
-        }
-    }
-    // The script's clients follow those of the workload, in the order of their nodes.
-    let nodes = BTreeSet::from_iter(scenario.plan(rule.seed).script.iter().map(|it| it.through));
-    let nodes = BTreeMap::from_iter((run.world().clients.count..).zip(nodes));
+    let written = scenario.scenario.script.iter();
+    let requests = written.filter(|line| !scenario.scenario.scripted_actions.contains(&line.task));
+    let requests = BTreeSet::from_iter(requests.map(|line| (line.at, line.task)));
+    // The plan also has the lines that the seed has generated.
+    let lines = scenario.plan(rule.seed).script;
     let (mut found, mut index) = (Vec::new(), 0);
     run.operations(&mut |operation| {
-        if let Some(&node) = nodes.get(&operation.id.client.0)
-            && lines.contains(&(operation.arrived, node))
+        if let Some(line) = operation.script_line.map(|it| &lines[it])
+            && requests.contains(&(line.at, line.task))
             && !(operation.has_expectation || has_response(operation))
         {
-            found.push(Unanswered { index, node, sent: operation.invoked.time });
+            found.push(Unanswered { index, node: line.through, sent: operation.invoked.time });
         }
         index += 1;
     });
