@@ -7,6 +7,7 @@ mod functions;
 mod go;
 mod host_instructions;
 mod pause_sites;
+mod runtime;
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -19,9 +20,9 @@ use object::{LittleEndian, ReadCache};
 use sim_core::hash::content;
 use sim_os::KernelRevision;
 
-use self::go::GoFunctions;
 use self::host_instructions::HostInstruction;
 pub(crate) use self::pause_sites::{PauseSites, SiteKind};
+pub(crate) use self::runtime::EmbeddedRuntime;
 
 type Elf<'a, R> = ElfFile64<'a, LittleEndian, R>;
 
@@ -30,7 +31,7 @@ pub(crate) struct CodeFile {
     pub(crate) host_instructions: Vec<HostInstruction>,
     /// Finding these means decoding the whole file, so for a host file it is put off until they are needed.
     pause_sites: OnceLock<PauseSites>,
-    go_functions: OnceLock<GoFunctions>,
+    runtime: OnceLock<Option<EmbeddedRuntime>>,
     host_path: Option<PathBuf>,
 }
 
@@ -53,7 +54,7 @@ impl CodeFile {
         Some(Self::cached(version, || Self {
             host_instructions: host_instructions::find(&ReadCache::new(file), revision),
             pause_sites: OnceLock::new(),
-            go_functions: OnceLock::new(),
+            runtime: OnceLock::new(),
             host_path: Some(path.into()),
         }))
     }
@@ -62,7 +63,7 @@ impl CodeFile {
         Self::cached(FileVersion::Simulated { hash: content(contents) }, || Self {
             host_instructions: host_instructions::find(contents, KernelRevision::LATEST),
             pause_sites: PauseSites::find(contents).into(),
-            go_functions: OnceLock::new(),
+            runtime: EmbeddedRuntime::find(contents).into(),
             host_path: None,
         })
     }
@@ -78,9 +79,8 @@ impl CodeFile {
             .get_or_init(|| self.open().map(|it| PauseSites::find(&it)).unwrap_or_default())
     }
 
-    pub(crate) fn go_functions(&self) -> &GoFunctions {
-        self.go_functions
-            .get_or_init(|| self.open().and_then(|it| GoFunctions::find(&it)).unwrap_or_default())
+    pub(crate) fn runtime(&self) -> Option<&EmbeddedRuntime> {
+        self.runtime.get_or_init(|| EmbeddedRuntime::find(&self.open()?)).as_ref()
     }
 
     fn open(&self) -> Option<ReadCache<File>> {

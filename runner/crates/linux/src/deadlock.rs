@@ -4,6 +4,7 @@ mod futex_locks;
 mod goroutines;
 mod lock_waits;
 mod mutexes;
+mod parking_lot;
 mod python;
 
 use std::collections::BTreeSet;

@@ -1,5 +1,6 @@
 //! Reads the objects of CPython from the memory of a process.
 
+use crate::abi;
 use crate::unflushed::{Reader, read_word};
 
 /// The offsets of `ob_type` and of the length in an object, and of `tp_name` in a type.
@@ -25,6 +26,21 @@ pub(crate) fn contents(object: u64, read: Reader<'_>) -> Option<Vec<u8>> {
     };
     let length = field(object, LENGTH, read).filter(|it| *it <= MAX_LENGTH)?;
     read(object + offset, length as usize)
+}
+
+/// Returns the text of a string. Unless it is ASCII, its characters begin at the offset `unicode_contents`.
+/// `Include/cpython/unicodeobject.h` has the layout.
+pub(crate) fn text(object: u64, unicode_contents: u64, read: Reader<'_>) -> Option<String> {
+    const STATE: u64 = 32;
+    const IS_ASCII: u64 = 1 << 6;
+    let state = field(object, STATE, read).filter(|_| has_type(object, "str", read))?;
+    if state & IS_ASCII != 0 {
+        return String::from_utf8(contents(object, read)?).ok();
+    }
+    let width = Some(state as usize >> 2 & 7).filter(|it| it.is_power_of_two())?;
+    let length = field(object, LENGTH, read).filter(|it| *it <= MAX_LENGTH)?;
+    let bytes = read(object + unicode_contents, length as usize * width)?;
+    bytes.chunks(width).map(|it| char::from_u32(abi::field(it, 0, width) as u32)).collect()
 }
 
 pub(crate) fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {

@@ -5,29 +5,27 @@
 use std::ffi::CStr;
 use std::ops::Range;
 
-use object::{Object as _, ObjectSection as _, ReadRef};
+use object::{Object as _, ObjectSection as _, ReadRef, RelocationFlags};
 
 use super::Elf;
 use crate::abi::field;
 
+/// The sections that can contain the table. Before Go 1.26, an external linker merges it into the last one if the program is
+/// position-independent.
+const TABLE_SECTIONS: [&str; 3] = [".gopclntab", ".data.rel.ro.gopclntab", ".data.rel.ro"];
+
 /// The names of the functions of a Go program, in the order of their positions in the file.
-#[derive(Default)]
 pub(crate) struct GoFunctions(Vec<(Range<u64>, String)>);
 
 impl GoFunctions {
-    pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Option<Self> {
-        let elf = Elf::parse(file).ok()?;
+    pub(super) fn find<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Self> {
         let code = elf.section_by_name(".text")?;
         let bias = code.address().wrapping_sub(code.file_range()?.0);
-        let functions = entries(&elf)?.into_iter().filter_map(|entry| {
+        let functions = entries(elf)?.into_iter().filter_map(|entry| {
             let start = entry.address.wrapping_sub(bias);
-            Some((start..start.checked_add(entry.size)?, entry.name?.to_string_lossy().into()))
+            Some((start..start.checked_add(entry.size)?, entry.name?))
         });
         Some(Self(functions.collect()))
-    }
-
-    pub(crate) const fn is_empty(&self) -> bool {
-        self.0.is_empty()
     }
 
     pub(crate) fn name_at(&self, offset: u64) -> Option<&str> {
@@ -37,10 +35,15 @@ impl GoFunctions {
 }
 
 /// One function of the table.
-struct Entry<'a> {
+struct Entry {
     address: u64,
     size: u64,
-    name: Option<&'a CStr>,
+    name: Option<String>,
+}
+
+pub(super) fn is_go<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> bool {
+    let names = [".gopclntab", ".go.buildinfo", ".note.go.buildid"];
+    names.iter().any(|name| elf.section_by_name(name).is_some())
 }
 
 /// Returns the address and size of each function, or `None` if the file has no table of a known format.
@@ -48,11 +51,30 @@ pub(super) fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<(u6
     Some(entries(elf)?.iter().map(|it| (it.address, it.size)).collect())
 }
 
-fn entries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<Entry<'a>>> {
-    let names = [".gopclntab", ".data.rel.ro.gopclntab"];
-    let table = names.iter().find_map(|name| elf.section_by_name(name))?;
-    let module = elf.section_by_name(".go.module").and_then(|it| it.data().ok());
-    parse(table.data().ok()?, module.and_then(|it| start_of_code(it, table.address())))
+fn entries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<Entry>> {
+    if !is_go(elf) {
+        return None;
+    }
+    let (address, bytes) = TABLE_SECTIONS.iter().find_map(|name| relocated(elf, name))?;
+    let code = relocated(elf, ".go.module").and_then(|(_, module)| start_of_code(&module, address));
+    (0..bytes.len()).step_by(8).find_map(|start| parse(&bytes[start..], code))
+}
+
+/// Returns the address and contents of a section. Some linkers leave it to the loader to fill in its pointers.
+fn relocated<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>, name: &str) -> Option<(u64, Vec<u8>)> {
+    const RELATIVE: RelocationFlags =
+        RelocationFlags::Elf { r_type: object::elf::R_X86_64_RELATIVE };
+    let section = elf.section_by_name(name)?;
+    let mut bytes = section.data().ok()?.to_vec();
+    for (address, relocation) in elf.dynamic_relocations().into_iter().flatten() {
+        if relocation.flags() == RELATIVE
+            && let Some(rest) = bytes.get_mut(address.wrapping_sub(section.address()) as usize..)
+            && let Some(pointer) = rest.first_chunk_mut()
+        {
+            *pointer = relocation.addend().to_le_bytes();
+        }
+    }
+    Some((section.address(), bytes))
 }
 
 fn word(bytes: &[u8], index: usize) -> Option<u64> {
@@ -66,7 +88,7 @@ fn start_of_code(module: &[u8], table_address: u64) -> Option<u64> {
     (header == table_address && first_function == text).then_some(text)
 }
 
-fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry<'_>>> {
+fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry>> {
     const GO_1_2: u8 = 0xfb;
     const GO_1_16: u8 = 0xfa;
     const GO_1_18: u8 = 0xf0;
@@ -99,7 +121,7 @@ fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry<'_>>> {
         Some(Entry {
             address: base.checked_add(start)?,
             size: end.checked_sub(start)?,
-            name: name(record),
+            name: name(record).map(|it| it.to_string_lossy().into()),
         })
     };
     entries.windows(3 * width).step_by(2 * width).map(entry).collect()

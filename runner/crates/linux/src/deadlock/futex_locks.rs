@@ -1,13 +1,13 @@
 //! Tells a thread that waits for a lock from one that waits for work, by the way in which its library uses the futex.
 //!
-//! Apart from the case of `parking_lot`, this needs no symbols.
+//! This needs no symbols.
 
 use std::ops::RangeInclusive;
 
 use super::mutexes::{ABSOLUTE_WAIT, CONTENDED};
+use super::parking_lot;
 use crate::abi::int;
 use crate::address_space::MemoryLocation;
-use crate::debug::innermost_symbols;
 use crate::guest::Guest;
 use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::{Registers, Tracee};
@@ -67,9 +67,7 @@ impl Guest {
             (libc::FUTEX_WAIT | ABSOLUTE_WAIT, value) if HELD_WITH_WAITERS.contains(&value) => true,
             (ABSOLUTE_WAIT, CONTENDED) => awaits_glibc_readers(tracee, address),
             (libc::FUTEX_WAIT, u32::MAX) => awaits_musl_writer(tracee, address, int(operation)),
-            (libc::FUTEX_WAIT, 1) => innermost_symbols(tracee, wait.thread)
-                .iter()
-                .any(|it| it.contains("parking_lot::raw_") || it.contains("dashmap::lock::")),
+            (libc::FUTEX_WAIT, 1) => parking_lot::awaits_lock(tracee, address),
             // The remaining cases are those of Rust's standard library, where this value means a parked thread.
             (libc::FUTEX_WAIT_BITSET, u32::MAX) => false,
             (libc::FUTEX_WAIT_BITSET, value) => {

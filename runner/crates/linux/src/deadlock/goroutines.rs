@@ -4,10 +4,12 @@
 
 use std::io;
 
-use sim_os::KernelRevision;
-
-use crate::code::CodeFile;
+use crate::code::EmbeddedRuntime;
+use crate::rewriting::TrapTable;
 use crate::tracee::{Mapping, Tracee};
+
+/// What reports call each goroutine. `allowed_lock_waits` can match it, like the name of a thread.
+pub(super) const LABEL: &str = "a goroutine";
 
 /// The offset of `sched.g`, which points to the struct itself.
 const SELF_POINTER: u64 = 72;
@@ -74,19 +76,24 @@ impl WaitingGoroutine {
 /// Returns each goroutine that waits for a lock, with the names of its functions. There are none unless the program is in Go.
 pub(super) fn waiting_for_locks(
     tracee: &Tracee,
-    mappings: &[Mapping],
+    table: &TrapTable,
 ) -> io::Result<Vec<(WaitingGoroutine, Vec<String>)>> {
-    let Some((code, file)) = mappings.iter().filter(|it| it.is_executable).find_map(|mapping| {
-        let file = CodeFile::on_host(mapping.file.as_ref()?, KernelRevision::LATEST)?;
-        (!file.go_functions().is_empty()).then_some((mapping, file))
-    }) else {
+    let runtimes = || table.code.iter().filter_map(|it| Some((&it.name, it.file.runtime()?)));
+    if let Some((name, _)) = runtimes().find(|(_, it)| matches!(it, EmbeddedRuntime::UnknownGo)) {
+        return Err(io::Error::other(format!(
+            "the Go program `{name}` has no table of functions in a known format; build it without obfuscation, or set \
+             `config.allowed_lock_waits: [goroutine]` to skip this check"
+        )));
+    }
+    if !runtimes().any(|(_, it)| matches!(it, EmbeddedRuntime::Go(_))) {
         return Ok(Vec::new());
-    };
+    }
     let name = |address: &u64| {
-        let offset = address.checked_sub(code.addresses.start)?.checked_add(code.offset)?;
-        file.go_functions().name_at(offset)
+        let code = table.mapping_at(*address)?;
+        let EmbeddedRuntime::Go(functions) = code.file.runtime()? else { return None };
+        functions.name_at(code.offset_of(*address))
     };
-    let found = self_pointers(tracee, mappings)?.into_iter().filter_map(|address| {
+    let found = self_pointers(tracee)?.into_iter().filter_map(|address| {
         let stack = Stack::read(tracee, address)?;
         let names = Vec::from_iter(stack.callers.iter().map_while(name));
         let lock = names.iter().position(|it| {
@@ -100,10 +107,10 @@ pub(super) fn waiting_for_locks(
 }
 
 /// Returns the addresses at which a `g` may begin. A stripped program has no symbol for the runtime's list of them.
-fn self_pointers(tracee: &Tracee, mappings: &[Mapping]) -> io::Result<Vec<u64>> {
+fn self_pointers(tracee: &Tracee) -> io::Result<Vec<u64>> {
     let is_heap = |it: &&Mapping| it.is_readable && it.is_writable && !it.has_file && !it.is_huge();
     let mut found = Vec::new();
-    for mapping in mappings.iter().filter(is_heap) {
+    for mapping in tracee.mappings()?.iter().filter(is_heap) {
         for pages in tracee.touched_pages(mapping)? {
             for start in pages.clone().step_by(CHUNK as usize) {
                 let bytes = tracee.read(start, CHUNK.min(pages.end - start) as usize);

@@ -13,6 +13,7 @@ use super::futex_locks::FutexWait;
 use super::goroutines::{self, WaitingGoroutine};
 use super::python;
 use crate::address_space::{MemoryBacking, MemoryLocation};
+use crate::code::EmbeddedRuntime;
 use crate::debug::StackOwner;
 use crate::guest::Guest;
 use crate::process::Process;
@@ -64,7 +65,8 @@ impl Guest {
     /// Begins to follow the threads that are now waiting for a lock without a timeout, except those that `allowed` accepts.
     pub fn watch_lock_waits(&mut self, allowed: Option<LockWaitFilter<'_>>) {
         self.forget_ended_waits();
-        let found = self.processes().map(|process| self.lock_waits_of(process));
+        let checks_goroutines = !allowed.is_some_and(|accepts| accepts(goroutines::LABEL));
+        let found = self.processes().map(|process| self.lock_waits_of(process, checks_goroutines));
         let found = found.collect::<io::Result<Vec<_>>>().unwrap_or_else(|error| {
             let finding = MutexDeadlock::new(MutexDeadlockKind::Unreadable, format!("\n{error}"));
             self.lock_watch.finding.get_or_insert(finding);
@@ -142,7 +144,11 @@ impl Guest {
         }
     }
 
-    fn lock_waits_of(&self, process: &Process) -> io::Result<Vec<LockWait>> {
+    fn lock_waits_of(
+        &self,
+        process: &Process,
+        checks_goroutines: bool,
+    ) -> io::Result<Vec<LockWait>> {
         let threads = Vec::from_iter(self.threads.iter().filter(|(_, it)| it.pid == process.pid));
         let futex_waits =
             Vec::from_iter(threads.iter().filter_map(|(tid, it)| FutexWait::of(**tid, it)));
@@ -151,8 +157,9 @@ impl Guest {
             return Ok(Vec::new());
         }
         let (tracee, mut found) = (&*process.tracee, Vec::new());
-        let mappings = tracee.mappings()?;
-        let runs_python = python::is_loaded(&mappings);
+        let table = &process.memory.borrow().traps;
+        let runs_python =
+            table.code.iter().any(|it| matches!(it.file.runtime(), Some(EmbeddedRuntime::Python)));
         for wait in &futex_waits {
             let FutexWait { tid, thread, futex } = *wait;
             let waiter = Waiter::Thread { tid, wake_ups: thread.futex_wake_ups };
@@ -163,8 +170,13 @@ impl Guest {
                 found.push((waiter, futex, StackOwner::Thread(tid)));
             }
         }
-        for (goroutine, functions) in goroutines::waiting_for_locks(tracee, &mappings)? {
-            let stack = StackOwner::Runtime { label: "a goroutine".into(), functions };
+        let goroutines = if checks_goroutines {
+            goroutines::waiting_for_locks(tracee, table)?
+        } else {
+            Vec::new()
+        };
+        for (goroutine, functions) in goroutines {
+            let stack = StackOwner::Runtime { label: goroutines::LABEL.into(), functions };
             let lock = MemoryLocation {
                 backing: MemoryBacking::Private(process.pid),
                 offset: goroutine.semaphore,

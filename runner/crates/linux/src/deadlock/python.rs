@@ -3,10 +3,11 @@
 //! The thread's C stack contains pointers to the lock and to a `PyThreadState`. They are found by validating each word.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
-use crate::python_objects::{contents, field, has_type};
+use crate::python_objects::{field, has_type, text};
 use crate::thread::Thread;
-use crate::tracee::{Mapping, Registers, Tracee};
+use crate::tracee::{Registers, Tracee};
 use crate::unflushed::Reader;
 
 /// The number of words of the C stack that are searched.
@@ -33,43 +34,51 @@ struct Layout {
     /// The pointers from a frame to that of its caller, and to its code object.
     caller: u64,
     code: u64,
-    /// `co_name` in the code object.
+    /// `co_name` in the code object. `co_filename` precedes it.
     name: u64,
+    /// The characters of a string that is not ASCII.
+    text: u64,
 }
 
 const LAYOUTS: [Layout; 6] = [
-    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120 }, // Python 3.13 and 3.14
-    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120 }, // 3.12
-    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120 }, // 3.11
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112 }, // 3.8 to 3.10
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104 }, // 3.7
-    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104 }, // 3.6
+    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120, text: 56 }, // Python 3.13 and 3.14
+    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120, text: 56 }, // 3.12
+    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120, text: 72 }, // 3.11
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112, text: 72 }, // 3.8 to 3.10
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104, text: 72 }, // 3.7
+    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104, text: 72 }, // 3.6
 ];
 
-impl Layout {
-    /// Returns the names of the functions on a thread's Python stack, innermost first. Returns `None` unless `state` points
-    /// to that thread's `PyThreadState`, and the interpreter has this layout.
-    fn functions(&self, state: u64, thread: &Thread, read: Reader<'_>) -> Option<Vec<String>> {
-        field(state, self.thread_id, read).filter(|id| *id == thread.registers.fs_base)?;
-        let innermost = self.frame.iter().try_fold(state, |it, offset| field(it, *offset, read));
-        let frames = std::iter::successors(innermost, |it| field(*it, self.caller, read));
-        let names = Vec::from_iter(frames.take(FRAMES).filter_map(|it| self.function(it, read)));
-        (!names.is_empty()).then_some(names)
-    }
+/// A function on a thread's Python stack.
+struct Function {
+    name: String,
+    file: String,
+}
 
-    fn function(&self, frame: u64, read: Reader<'_>) -> Option<String> {
-        // Since 3.14, the lowest bits of the pointer are a tag.
-        let code =
-            Some(field(frame, self.code, read)? & !3).filter(|it| has_type(*it, "code", read))?;
-        let name = field(code, self.name, read).filter(|it| has_type(*it, "str", read))?;
-        let name = contents(name, read).filter(|it| it.iter().all(u8::is_ascii_graphic))?;
-        String::from_utf8(name).ok()
+impl Function {
+    fn waits_for_notification(&self) -> bool {
+        Path::new(&self.file).ends_with("threading.py") && IDLE_FUNCTIONS.contains(&&*self.name)
     }
 }
 
-pub(super) fn is_loaded(mappings: &[Mapping]) -> bool {
-    let mut files = mappings.iter().filter_map(|it| it.file.as_ref()?.file_name()?.to_str());
-    files.any(|name| name.contains("python"))
+impl Layout {
+    /// Returns the functions on a thread's Python stack, innermost first. Returns `None` unless `state` points
+    /// to that thread's `PyThreadState`, and the interpreter has this layout.
+    fn functions(&self, state: u64, thread: &Thread, read: Reader<'_>) -> Option<Vec<Function>> {
+        field(state, self.thread_id, read).filter(|id| *id == thread.registers.fs_base)?;
+        let innermost = self.frame.iter().try_fold(state, |it, offset| field(it, *offset, read));
+        let frames = std::iter::successors(innermost, |it| field(*it, self.caller, read));
+        let found = Vec::from_iter(frames.take(FRAMES).filter_map(|it| self.function(it, read)));
+        (!found.is_empty()).then_some(found)
+    }
+
+    fn function(&self, frame: u64, read: Reader<'_>) -> Option<Function> {
+        // Since 3.14, the lowest bits of the pointer are a tag.
+        let code =
+            Some(field(frame, self.code, read)? & !3).filter(|it| has_type(*it, "code", read))?;
+        let string_at = |offset| text(field(code, offset, read)?, self.text, read);
+        Some(Function { name: string_at(self.name)?, file: string_at(self.name - 8)? })
+    }
 }
 
 /// Given a thread that is in the call `futex`, returns its functions if it waits for a lock. In an unknown version, the list
@@ -91,6 +100,6 @@ pub(super) fn callers_of_lock(tracee: &Tracee, thread: &Thread) -> Option<Vec<St
     let functions = LAYOUTS.iter().find_map(in_layout).unwrap_or_default();
     // After its notification, `Condition.wait` takes its `RLock` again.
     let is_idle = has_type(lock, "_thread.lock", read)
-        && functions.first().is_some_and(|it| IDLE_FUNCTIONS.contains(&it.as_str()));
-    (!is_idle).then_some(functions)
+        && functions.first().is_some_and(Function::waits_for_notification);
+    (!is_idle).then(|| functions.into_iter().map(|it| it.name).collect())
 }

@@ -2,7 +2,9 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::compilers::compile;
+use std::fs;
+
+use crate::compilers::{compile, compile_with_crates};
 use crate::completion::{PROGRAM, expect};
 
 const NOT_RELEASED: &str = "its lock was not released";
@@ -14,6 +16,11 @@ fn expect_modes(program: &str, modes: &[&str], settings: &[&str], verdict: &str,
         let settings = [&[&command, "config.progress=round"], settings].concat();
         expect(PROGRAM, mode, &settings, verdict, text);
     }
+}
+
+/// Returns a command that writes a copy of `program` during the run, and executes it.
+fn copied(program: &str) -> String {
+    format!("sh -c 'cp {program} $0; exec $0 $@' /data/copy")
 }
 
 /// Checks the modes that the programs in Rust, Go and Python share. `frame` matches a worker, or its function that takes the locks.
@@ -49,6 +56,14 @@ fn threads_that_never_get_a_lock_of_glibc_prevent_a_pass() {
         "when its process ended",
     );
     expect_modes(program, &["pool"], &["config.allowed_lock_waits=['^work ']"], "passed", "");
+    let nodes = format!("nodes=[n0, {{ name: n1, config: {{ command: {program} exits }} }}]");
+    expect_modes(
+        program,
+        &["exits-robust"],
+        &[&nodes, "config.done=round"],
+        "failed",
+        "still_works",
+    );
     // This seed has no sample of control runs.
     let crash = &[
         "faults=[{ kill: n0, at: 1s, until: 1100ms }]",
@@ -78,11 +93,49 @@ fn the_locks_of_rust_are_recognised() {
 }
 
 #[test]
+#[ignore = "needs ptrace and crates.io"]
+fn the_locks_of_parking_lot_and_dashmap_are_recognised() {
+    for features in ["", "'deadlock_detection'"] {
+        let crates =
+            format!("dashmap = '6'\nparking_lot = {{ version = '0.12', features = [{features}] }}");
+        let program = &compile_with_crates(&crates, "mutexes/parking.rs");
+        expect_modes(program, &["idle"], &[], "passed", "");
+        let stuck = ["first", "second", "upgrade", "downgrade", "upgradable", "insert", "get"];
+        expect_modes(program, &stuck, &[], "inconclusive", NOT_RELEASED);
+    }
+}
+
+#[test]
 #[ignore = "needs ptrace and go"]
 fn the_locks_of_goroutines_are_recognised() {
     let program = &compile("go build -ldflags=-s", "mutexes/workers.go");
     expect_common_modes(program, &[], "^main.work$");
     expect_modes(program, &["upgrade", "downgrade"], &[], "inconclusive", "RWMutex");
+    let image = format!("config.image=[{program}]");
+    expect_modes(&copied(program), &["cycle"], &[&image], "inconclusive", "main.work");
+
+    // Without the name of its section, the table of functions cannot be found.
+    let mut bytes = fs::read(program).unwrap();
+    while let Some(start) = bytes.windows(10).position(|it| it == b".gopclntab") {
+        bytes[start] = b'_';
+    }
+    fs::write(program, bytes).unwrap();
+    expect_modes(program, &["ordered"], &[], "inconclusive", "no table of functions");
+    expect_modes(program, &["ordered"], &["config.allowed_lock_waits=[goroutine]"], "passed", "");
+    fs::remove_file(program).unwrap();
+}
+
+#[test]
+#[ignore = "needs ptrace, cc and go"]
+fn goroutines_are_found_in_an_externally_linked_program() {
+    let command = "env CC=cc CGO_ENABLED=1 go build -buildmode=pie -ldflags=-linkmode=external";
+    expect_modes(
+        &compile(command, "mutexes/workers.go"),
+        &["cycle"],
+        &[],
+        "inconclusive",
+        "main.work",
+    );
 }
 
 #[test]
@@ -92,5 +145,19 @@ fn the_locks_of_python_are_recognised() {
     let settings = [&*format!("config.files={files}"), "config.path=[/usr/bin]"];
     let program = "python3 /etc/workers.py";
     expect_common_modes(program, &settings, "^work$");
-    expect_modes(program, &["recursive", "notified"], &settings, "inconclusive", NOT_RELEASED);
+    expect_modes(
+        program,
+        &["recursive", "notified", "wait"],
+        &settings,
+        "inconclusive",
+        NOT_RELEASED,
+    );
+    let renamed = copied("/usr/bin/python3") + " -u /etc/workers.py";
+    expect_modes(&renamed, &["cycle"], &settings, "inconclusive", NOT_RELEASED);
+    for folder in ["/data/é", "/data/ж", "/data/🐍"] {
+        let moved = format!(
+            "sh -c 'mkdir $0; ln -s /usr/lib/python3*/threading.py $0; PYTHONPATH=$0 exec {program} $1' {folder}"
+        );
+        expect_modes(&moved, &["idle"], &settings, "passed", "");
+    }
 }

@@ -10,7 +10,14 @@ LOCKS = [threading.RLock() if MODE == "recursive" else threading.Lock() for _ in
 CHANGED = threading.Condition()
 
 
+def wait() -> None:
+    with LOCKS[0], LOCKS[0]:
+        pass
+
+
 def work(first: int) -> None:
+    if MODE == "wait":
+        wait()
     if MODE == "notified":
         with CHANGED:
             CHANGED.wait()

@@ -4,11 +4,11 @@ use sim_core::NodeId;
 use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind, RunningMachine};
 use sim_text::durations::length;
 
-use super::Ending;
 use super::cluster::{ClusterState, stopped_clock};
 use super::completion::with_programs;
 use super::prober::Stopped;
 use super::problem::{Stuck, Symptom};
+use super::{Ending, EndingRemark};
 
 const ADVICE: &str = "if it waits by design, as in an idle pool, make `config.allowed_lock_waits` match the thread's \
                       name, or your function that takes the lock (an inlined one needs debug information)";
@@ -21,6 +21,13 @@ fn find<T>(
     nodes.iter().find_map(|&node| Some((node, examine(&*with_programs(|it| it.machine(node))?)?)))
 }
 
+/// Prefers a cycle, which is a proof, to a doubt about an earlier node.
+fn find_deadlock(nodes: &[NodeId]) -> Option<(NodeId, MutexDeadlock)> {
+    let is_cycle = |it: &MutexDeadlock| it.kind == MutexDeadlockKind::Cycle;
+    find(nodes, |machine| machine.find_mutex_deadlock().filter(is_cycle))
+        .or_else(|| find(nodes, |machine| machine.find_mutex_deadlock()))
+}
+
 impl Ending<'_> {
     pub(super) fn check_locks(&mut self) -> Result<(), Stopped> {
         if !self.needs_evidence() {
@@ -28,11 +35,10 @@ impl Ending<'_> {
         }
         let mut nodes = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
         nodes.retain(|node| !self.rule.ignored.contains(node));
-        let find_deadlock = || find(&nodes, |machine| machine.find_mutex_deadlock());
-        let mut deadlock = find_deadlock();
+        let mut deadlock = find_deadlock(&nodes);
         if deadlock.is_none() && self.findings.doubt.is_none() {
             self.await_locks(&nodes)?;
-            deadlock = find_deadlock();
+            deadlock = find_deadlock(&nodes);
         }
         if let Some((node, deadlock)) = deadlock {
             self.record_deadlock(node, &deadlock);
@@ -52,7 +58,8 @@ impl Ending<'_> {
         let (began, limit) = (self.prober.run.now(), self.prober.patience());
         self.prober.run_while(limit, |_| has_waits())?;
         if has_waits() {
-            // The owner may be waiting for a node that is down, or for the next request.
+            // The owner may be waiting for a node that is down, or for the next request. The ending has already checked
+            // that these requests succeed.
             self.prober.end_all_faults(self.rule)?;
             self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
             self.prober.run_while(limit, |_| has_waits())?;
@@ -60,8 +67,9 @@ impl Ending<'_> {
         self.record_failed_program();
         let waiting = find(nodes, |it| it.has_lock_waits().then(|| it.stacks_of_lock_waits()));
         let is_excused = ClusterState::of(self.prober.run, self.rule).has_lost_node_to_damage();
-        match (waiting.filter(|_| !is_excused), stopped_clock(self.prober.run)) {
+        match (waiting, stopped_clock(self.prober.run)) {
             (None, _) => {}
+            (Some(_), _) if is_excused => self.findings.remarks.push(EndingRemark::DamagedDisks),
             (Some(_), Some(node)) => self.record_stopped_clock(node),
             (Some((node, stacks)), None) => {
                 self.findings.doubt = Some(format!(

@@ -129,6 +129,7 @@ impl Findings {
         }
         report.ending.has_failed = self.loss.is_some() || self.stuck.is_some() || has_doubt;
         report.ending.remarks = self.remarks;
+        report.ending.remarks.dedup();
     }
 
     fn durable(&self, rule: &EndingRule) -> Option<PropertyResult> {
