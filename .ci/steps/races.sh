@@ -31,6 +31,7 @@ step_races() {
     show cc -O2 -s -pthread runner/crates/linux/tests/guests/races.c -o "$scratch/races/races-c"
     pushd "$scratch/races" >/dev/null || exit
     check_race_program races-c
+    expect_sim 1 'wrong: broken-lock' run races.yaml --set 'config.command=./races-c broken-lock' --seeds 2000 --fail-fast
     show rustc --edition 2024 -O -C strip=symbols races.rs -o races-rust
     check_race_program races-rust
     if has_go; then

@@ -19,8 +19,9 @@ const PAUSE_ODDS: [u64; 3] = [2, 4, 8];
 /// A pause at an ordinary access is this much less likely, because there are far more of them.
 const ACCESS_ODDS: u64 = 4;
 
-/// Just after one thread has paused, others are this much less likely to pause. Most races need them to get ahead.
-const OVERLAP_ODDS: u64 = 64;
+/// Just after one thread has paused, others are N times less likely to pause, for one N from this list. Most races need them to
+/// get ahead. A broken lock needs two pauses at once: one while the lock is taken, and one in the code that it protects.
+const OVERLAP_ODDS: [u64; 4] = [64, 64, 64, 1];
 
 /// Each pause is shorter than one of these. A short one lets the ready threads run, and a long one spans a request.
 const PAUSE_LIMITS: [u64; 4] = [64 * MICROSECOND, MILLISECOND, 4 * MILLISECOND, 8 * MILLISECOND];
@@ -46,6 +47,7 @@ pub(super) struct Strategy {
     sample_size: usize,
     /// `None` if the only traps are those that let a spinning thread yield.
     pause_odds: Option<u64>,
+    overlap_odds: u64,
     /// Whether traps stay armed for several visits, and a thread only pauses at one that it repeats without a system call.
     ///
     /// Otherwise, a loop without calls only has one chance of a pause. Its threads may not even overlap, because the many pauses
@@ -67,12 +69,19 @@ impl Strategy {
             Atomics => 0,
             Memory => SAMPLE_SIZES[index(SAMPLE_SIZES.len())],
             _ if mode == Drawn => {
-                return Some(Self { key, sample_size: 0, pause_odds: None, searches_loops: false });
+                return Some(Self {
+                    key,
+                    sample_size: 0,
+                    pause_odds: None,
+                    overlap_odds: 1,
+                    searches_loops: false,
+                });
             }
             _ => return None,
         };
         let searches_loops = index(LOOP_SEARCH_ODDS) == 0;
-        Some(Self { key, sample_size, pause_odds, searches_loops })
+        let overlap_odds = OVERLAP_ODDS[index(OVERLAP_ODDS.len())];
+        Some(Self { key, sample_size, pause_odds, overlap_odds, searches_loops })
     }
 
     /// Selects the sites of a file that get traps. They are the same in each process of the machine.
@@ -105,7 +114,7 @@ impl Strategy {
         let mut random = self.key.about(Decision::Pause as u64).about_both(now, occasion).draw();
         let site_odds =
             if kind == SiteKind::Access && !self.searches_loops { ACCESS_ODDS } else { 1 };
-        let overlap_odds = if would_overlap { OVERLAP_ODDS } else { 1 };
+        let overlap_odds = if would_overlap { self.overlap_odds } else { 1 };
         (random.below(self.pause_odds? * site_odds * overlap_odds) == 0).then(|| {
             let limit = PAUSE_LIMITS[random.below(PAUSE_LIMITS.len() as u64) as usize];
             (1 + random.below(limit / MICROSECOND)) * MICROSECOND

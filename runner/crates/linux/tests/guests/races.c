@@ -1,5 +1,5 @@
 // Races without a system call in their windows. The argument names one of them, or is `correct` to run the corrected
-// versions, spin locks and a lock-free queue. .ci/races has the same program in Rust and Go.
+// versions, spin locks and a lock-free queue. .ci/races has similar programs in Rust and Go.
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -51,6 +51,18 @@ static void *spin_lock(void *is_second) {
     return NULL;
 }
 
+// This needs two pauses at once. Its corrected version is `spin_lock`.
+static void *broken_lock(void *is_second) {
+    static volatile int is_locked;
+    for (int item = 0; item < ITEMS; item++) {
+        while (is_locked) {}
+        is_locked = 1;
+        total = total + 1;
+        is_locked = 0;
+    }
+    return NULL;
+}
+
 // The loop counts its laps, so that its registers never repeat.
 static void *ticket_lock(void *is_second) {
     long laps = 0;
@@ -93,6 +105,7 @@ static void *check_all(void *unused) {
     check("check-then-act", check_then_act, 1);
     check("early-unlock", early_unlock, 3);
     check("spin-lock", spin_lock, 2 * ITEMS);
+    if (!is_correct) check("broken-lock", broken_lock, 2 * ITEMS);
     check("ticket-lock", ticket_lock, 2 * ITEMS);
     check("queue", queue, ITEMS);
     is_done = 1;
