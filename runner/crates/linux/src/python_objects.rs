@@ -43,6 +43,14 @@ pub(crate) fn text(object: u64, unicode_contents: u64, read: Reader<'_>) -> Opti
     bytes.chunks(width).map(|it| char::from_u32(abi::field(it, 0, width) as u32)).collect()
 }
 
+/// Whether a tuple has the ASCII string `item`.
+pub(crate) fn tuple_contains(tuple: u64, item: &str, read: Reader<'_>) -> bool {
+    let length = field(tuple, LENGTH, read).unwrap_or(0).min(MAX_LENGTH);
+    // The items follow the length. Since Python 3.14, a hash comes first.
+    let mut items = (1..=length + 1).filter_map(|index| field(tuple, LENGTH + 8 * index, read));
+    items.any(|it| contents(it, read).is_some_and(|it| it == item.as_bytes()))
+}
+
 pub(crate) fn has_type(object: u64, name: &str, read: Reader<'_>) -> bool {
     let address = field(object, TYPE, read).and_then(|it| field(it, TYPE_NAME, read));
     let found = address.and_then(|it| read(it, name.len() + 1));

@@ -3,9 +3,8 @@
 //! The thread's C stack contains pointers to the lock and to a `PyThreadState`. They are found by validating each word.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
-use crate::python_objects::{field, has_type, text};
+use crate::python_objects::{field, has_type, text, tuple_contains};
 use crate::thread::Thread;
 use crate::tracee::{Registers, Tracee};
 use crate::unflushed::Reader;
@@ -19,8 +18,13 @@ const LOCK: u64 = 16;
 /// The value of a `PyMutex` that is locked and has waiters. Each of them has a semaphore on its own stack.
 const HAS_PARKED_THREADS: u8 = 3;
 
-/// The functions of `threading` that use a lock to wait for a notification, or for the end of a thread.
-const IDLE_FUNCTIONS: [&str; 3] = ["wait", "_wait_for_tstate_lock", "_shutdown"];
+/// The functions of `threading` that use a lock to wait for a notification, or for the end of a thread. Each comes with a private
+/// name that it uses, which tells it from a function of the program.
+const IDLE_FUNCTIONS: [(&str, &str); 3] = [
+    ("wait", "_acquire_restore"),
+    ("_wait_for_tstate_lock", "_tstate_lock"),
+    ("_shutdown", "_shutdown_locks"),
+];
 
 /// The number of frames that are examined.
 const FRAMES: usize = 24;
@@ -34,30 +38,40 @@ struct Layout {
     /// The pointers from a frame to that of its caller, and to its code object.
     caller: u64,
     code: u64,
-    /// `co_name` in the code object. `co_filename` precedes it.
+    /// `co_name` and `co_names` in the code object.
     name: u64,
+    used: u64,
     /// The characters of a string that is not ASCII.
     text: u64,
 }
 
 const LAYOUTS: [Layout; 6] = [
-    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120, text: 56 }, // Python 3.13 and 3.14
-    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120, text: 56 }, // 3.12
-    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120, text: 72 }, // 3.11
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112, text: 72 }, // 3.8 to 3.10
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104, text: 72 }, // 3.7
-    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104, text: 72 }, // 3.6
+    // Python 3.13 and 3.14
+    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120, used: 32, text: 56 },
+    // 3.12
+    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120, used: 32, text: 56 },
+    // 3.11
+    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120, used: 32, text: 72 },
+    // 3.8 to 3.10
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112, used: 64, text: 72 },
+    // 3.7
+    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104, used: 56, text: 72 },
+    // 3.6
+    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104, used: 56, text: 72 },
 ];
 
 /// A function on a thread's Python stack.
 struct Function {
     name: String,
-    file: String,
+    /// The tuple of the attributes and global variables that it uses.
+    used_names: u64,
 }
 
 impl Function {
-    fn waits_for_notification(&self) -> bool {
-        Path::new(&self.file).ends_with("threading.py") && IDLE_FUNCTIONS.contains(&&*self.name)
+    fn is_idle(&self, read: Reader<'_>) -> bool {
+        IDLE_FUNCTIONS
+            .iter()
+            .any(|(name, used)| self.name == *name && tuple_contains(self.used_names, used, read))
     }
 }
 
@@ -76,8 +90,8 @@ impl Layout {
         // Since 3.14, the lowest bits of the pointer are a tag.
         let code =
             Some(field(frame, self.code, read)? & !3).filter(|it| has_type(*it, "code", read))?;
-        let string_at = |offset| text(field(code, offset, read)?, self.text, read);
-        Some(Function { name: string_at(self.name)?, file: string_at(self.name - 8)? })
+        let name = text(field(code, self.name, read)?, self.text, read)?;
+        Some(Function { name, used_names: field(code, self.used, read)? })
     }
 }
 
@@ -100,6 +114,6 @@ pub(super) fn callers_of_lock(tracee: &Tracee, thread: &Thread) -> Option<Vec<St
     let functions = LAYOUTS.iter().find_map(in_layout).unwrap_or_default();
     // After its notification, `Condition.wait` takes its `RLock` again.
     let is_idle = has_type(lock, "_thread.lock", read)
-        && functions.first().is_some_and(Function::waits_for_notification);
+        && functions.first().is_some_and(|it| it.is_idle(read));
     (!is_idle).then(|| functions.into_iter().map(|it| it.name).collect())
 }

@@ -154,10 +154,9 @@ fn the_locks_of_python_are_recognised() {
     );
     let renamed = copied("/usr/bin/python3") + " -u /etc/workers.py";
     expect_modes(&renamed, &["cycle"], &settings, "inconclusive", NOT_RELEASED);
-    for folder in ["/data/é", "/data/ж", "/data/🐍"] {
-        let moved = format!(
-            "sh -c 'mkdir $0; ln -s /usr/lib/python3*/threading.py $0; PYTHONPATH=$0 exec {program} $1' {folder}"
-        );
-        expect_modes(&moved, &["idle"], &settings, "passed", "");
+    for name in ["é", "ж", "𠀀"] {
+        let source = include_str!("mutexes/workers.py").replace(" wait()", &format!(" {name}()"));
+        let files = format!("config.files={}", serde_json::json!({ "/etc/workers.py": source }));
+        expect_modes(program, &["wait"], &[&files, settings[1]], "inconclusive", name);
     }
 }
