@@ -180,6 +180,8 @@ impl LaunchPlanBuilder<'_> {
             let package = package.map_or_else(|| "it".into(), |it| format!("the package {it}"));
             let fix = if name.contains('=') {
                 "no shell runs the command, so set variables under `config.env`".into()
+            } else if name.starts_with("/data/") {
+                format!("if `setup` creates it, use `sh -c 'exec {name}'`")
             } else {
                 format!("install {package}, or list its directory under `config.path`")
             };
