@@ -263,6 +263,20 @@ fn a_server_must_respond_to_its_script() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_request_that_is_never_sent_prevents_a_pass() {
+    let ping = "{ at: 1900ms, through: n0, do: ping 1 1 }";
+    let script =
+        format!("script=[{{ at: 1s, through: n0, do: ping 1 1 }}, {ping}, {ping}, {ping}]");
+    for (length, verdict, text) in
+        [("run.for=2s", "inconclusive", "never sent"), ("run.for=4s", "passed", "")]
+    {
+        let settings = [CLIENT, THROUGH_FIFO, PING, READY, length, &script];
+        expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn a_simultaneous_action_does_not_excuse_an_ignored_request() {
     for tasks in [["nap", "ping 1 1"], ["ping 1 1", "nap"]] {
         let [first, second] = tasks.map(|task| format!("{{ at: 2s, through: n0, do: {task} }}"));

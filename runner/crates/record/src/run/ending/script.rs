@@ -30,7 +30,7 @@ const fn has_response(operation: &OperationView<'_>) -> bool {
     operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
 }
 
-/// Describes a request that gets no response even without faults. This must not be called during a run.
+/// Describes a request that was never sent, or that gets no response even without faults. This must not be called during a run.
 pub(super) fn find_ignored_request(
     run: &dyn Simulator,
     programs: &Programs,
@@ -40,8 +40,9 @@ pub(super) fn find_ignored_request(
     if scenario.scenario.script.is_empty() {
         return None;
     }
+    let (unanswered, first_unsent) = open_requests(run, scenario, rule);
     let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
-    for request in unanswered(run, scenario, rule) {
+    for request in unanswered {
         let mut interruptions = programs.interruptions().iter().filter_map(|it| it.time);
         let end = interruptions.find(|time| *time > request.sent).map_or(rule.end, just_before);
         by_end.entry(end).or_default().push(request);
@@ -55,36 +56,45 @@ pub(super) fn find_ignored_request(
             result.unwrap_or_else(|_| Some((requests[0].sent, run.violation()?.message.clone())))
         })
     });
-    problem.map(|(sent, text)| {
+    let ignored = problem.map(|(sent, text)| {
         format!(
             "the server may have hung: the script's request at {sent} got no response, and when a control run repeated it \
              without faults, {text}\nif the request is meant to fail, give it `expect: not_ok`"
         )
+    });
+    ignored.or_else(|| {
+        Some(format!(
+            "the script's request at {} was never sent, because an earlier one was still pending at the end; make `run.for` \
+             longer",
+            first_unsent?
+        ))
     })
 }
 
-/// Leaves out operators' actions, which may outlast their requests.
-fn unanswered(
+/// Returns the requests without a response, and the time of the first that was not sent.
+///
+/// This leaves out operators' actions, which may outlast their requests.
+fn open_requests(
     run: &dyn Simulator,
     scenario: &RunnableScenario,
     rule: &EndingRule,
-) -> Vec<Unanswered> {
+) -> (Vec<Unanswered>, Option<Time>) {
     let written = scenario.scenario.script.iter();
     let requests = written.filter(|line| !scenario.scenario.scripted_actions.contains(&line.task));
     let requests = BTreeSet::from_iter(requests.map(|line| (line.at, line.task)));
     // The plan also has the lines that the seed has generated.
-    let lines = scenario.plan(rule.seed).script;
+    let mut unsent = BTreeMap::from_iter(scenario.plan(rule.seed).script.into_iter().enumerate());
+    unsent.retain(|_, line| requests.contains(&(line.at, line.task)) && line.at <= rule.end);
     let (mut found, mut index) = (Vec::new(), 0);
     run.operations(&mut |operation| {
-        if let Some(line) = operation.script_line.map(|it| &lines[it])
-            && requests.contains(&(line.at, line.task))
+        if let Some(line) = operation.script_line.and_then(|it| unsent.remove(&it))
             && !(operation.has_expectation || has_response(operation))
         {
             found.push(Unanswered { index, node: line.through, sent: operation.invoked.time });
         }
         index += 1;
     });
-    found
+    (found, unsent.values().next().map(|line| line.at))
 }
 
 impl Ending<'_> {
