@@ -71,7 +71,11 @@ impl Guest {
         }
         self.process.memory.borrow_mut().traps.pauses.has_threads |= kind == THREAD_FLAGS;
         let process = match kind {
-            FORK => Some(self.process.fork(&mut self.machine, pid)?),
+            FORK => {
+                let process = self.process.fork(&mut self.machine, pid)?;
+                process.memory.borrow_mut().traps.pauses.has_threads = false;
+                Some(process)
+            }
             VFORK => Some(self.process.vfork(&mut self.machine, pid)),
             _ => None,
         };

@@ -32,7 +32,7 @@ pub(super) struct Trap {
 
 #[derive(Clone, Default)]
 pub(crate) struct PauseTraps {
-    /// Whether several threads use this address space, or did when it was forked.
+    /// Whether several threads use this address space.
     pub(crate) has_threads: bool,
     by_address: BTreeMap<u64, Trap>,
     /// The number of steps that threads have taken in this address space.
