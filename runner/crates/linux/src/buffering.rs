@@ -11,10 +11,11 @@ use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
 use sim_os::FileHandle;
 
 pub(crate) use self::pipelines::{is_line_filter, is_shell};
+use crate::code::EmbeddedRuntime;
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;
-use crate::tracee::{Mapping, Registers};
+use crate::tracee::Registers;
 
 /// The upper half of `_flags` in glibc's `FILE`, and the offsets of `_IO_buf_base` and `_fileno`.
 pub(crate) const GLIBC_MAGIC: u32 = 0xfbad;
@@ -53,8 +54,10 @@ impl Guest {
         handle: FileHandle,
     ) -> SyscallResult<bool> {
         let is_new_python = || {
-            let minor = version(&self.process, "python").and_then(|it| it.strip_prefix("3."));
-            minor.is_some_and(|it| it.trim_end_matches('t').parse().is_ok_and(|it: u32| it >= 14))
+            let table = &self.process.memory.borrow().traps;
+            table
+                .runtimes()
+                .any(|it| matches!(it, EmbeddedRuntime::Python { checks_file_type: true }))
         };
         Ok(self.options.is_line_buffered
             && self.pipe_of(handle).is_some()
@@ -105,14 +108,8 @@ impl Guest {
         }
     }
 
-    /// Servers such as uWSGI embed the interpreter.
     fn runs_cpython(&self) -> bool {
-        let is_library = |it: &Mapping| {
-            let name = it.file.as_ref().and_then(|path| path.file_name());
-            name.is_some_and(|name| name.as_encoded_bytes().starts_with(b"libpython"))
-        };
-        runs(&self.process, "python")
-            || self.tracee.mappings().is_ok_and(|all| all.iter().any(is_library))
+        self.process.memory.borrow().traps.has_cpython()
     }
 
     fn follows_inspection(&self, descriptor: u32) -> bool {
@@ -175,11 +172,6 @@ impl Guest {
 
 /// Whether the executable of a process is called `name`, with or without a version.
 fn runs(process: &Process, name: &str) -> bool {
-    version(process, name).is_some()
-}
-
-/// Returns what follows `name` in the name of the executable, if that is a version or nothing.
-fn version<'a>(process: &'a Process, name: &str) -> Option<&'a str> {
-    let rest = process.executable.rsplit('/').next()?.strip_prefix(name)?;
-    (rest.is_empty() || rest.starts_with(|c: char| c.is_ascii_digit())).then_some(rest)
+    let rest = process.executable.rsplit('/').next().and_then(|it| it.strip_prefix(name));
+    rest.is_some_and(|it| it.is_empty() || it.starts_with(|c: char| c.is_ascii_digit()))
 }

@@ -15,6 +15,7 @@ use sim_text::words::many;
 use syscalls::Sysno;
 
 use self::frames::Frame;
+pub(crate) use self::unwind::innermost_symbols;
 use crate::abi::PAGE;
 use crate::guest::{Guest, JobId};
 use crate::process::Process;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use iced_x86::{Instruction, Mnemonic};
 use sim_os::{InodeId, Rule};
 
-use crate::code::CodeFile;
+use crate::code::{CodeFile, EmbeddedRuntime};
 use crate::guest::Guest;
 use crate::pauses::PauseTraps;
 use crate::termination::{SyscallResult, Termination};
@@ -61,6 +61,14 @@ impl TrapTable {
     /// Returns the name of the file from which the code at `address` was mapped, and its position in that file.
     pub(crate) fn locate(&self, address: u64) -> Option<(&str, u64)> {
         self.mapping_at(address).map(|it| (&*it.name, it.offset_of(address)))
+    }
+
+    pub(crate) fn runtimes(&self) -> impl Iterator<Item = &EmbeddedRuntime> {
+        self.code.iter().filter_map(|it| it.file.runtime())
+    }
+
+    pub(crate) fn has_cpython(&self) -> bool {
+        self.runtimes().any(|it| matches!(it, EmbeddedRuntime::Python { .. }))
     }
 
     /// Forgets code that is no longer mapped.

@@ -28,6 +28,10 @@ impl GoFunctions {
         Some(Self(functions.collect()))
     }
 
+    pub(crate) fn contains(&self, name: &str) -> bool {
+        self.0.iter().any(|(_, it)| it == name)
+    }
+
     pub(crate) fn name_at(&self, offset: u64) -> Option<&str> {
         let (range, name) = self.0.get(self.0.partition_point(|(it, _)| it.end <= offset))?;
         range.contains(&offset).then_some(name)

@@ -1,4 +1,4 @@
-//! Recognises the language runtimes that implement their own locks, whatever the name of their file.
+//! Recognises the runtimes of Go and CPython, whatever the name of their file.
 
 use object::{Object as _, ObjectSection as _, ReadRef};
 
@@ -8,19 +8,22 @@ use super::go::{self, GoFunctions};
 /// The runtime that a file contains.
 pub(crate) enum EmbeddedRuntime {
     Go(GoFunctions),
-    /// A Go program whose table of functions has an unknown format.
-    UnknownGo,
-    Python,
+    Python {
+        /// Whether `open` only calls `isatty` for a character device, as it does since Python 3.14.
+        checks_file_type: bool,
+    },
 }
 
 impl EmbeddedRuntime {
     pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Option<Self> {
         let elf = Elf::parse(file).ok()?;
         if go::is_go(&elf) {
-            return Some(GoFunctions::find(&elf).map_or(Self::UnknownGo, Self::Go));
+            return GoFunctions::find(&elf).map(Self::Go);
         }
-        // This is the name of a type that is built into CPython.
         let constants = elf.section_by_name(".rodata")?.data().ok()?;
-        memchr::memmem::find(constants, b"_thread.RLock\0").map(|_| Self::Python)
+        let contains = |name: &[u8]| memchr::memmem::find(constants, name).is_some();
+        // These are the names of a type and of a method that are built into CPython.
+        contains(b"_thread.RLock\0")
+            .then(|| Self::Python { checks_file_type: contains(b"_isatty_open_only\0") })
     }
 }

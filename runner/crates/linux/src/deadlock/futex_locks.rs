@@ -67,7 +67,7 @@ impl Guest {
             (libc::FUTEX_WAIT | ABSOLUTE_WAIT, value) if HELD_WITH_WAITERS.contains(&value) => true,
             (ABSOLUTE_WAIT, CONTENDED) => awaits_glibc_readers(tracee, address),
             (libc::FUTEX_WAIT, u32::MAX) => awaits_musl_writer(tracee, address, int(operation)),
-            (libc::FUTEX_WAIT, 1) => parking_lot::awaits_lock(tracee, address),
+            (libc::FUTEX_WAIT, 1) => parking_lot::awaits_lock(tracee, wait.thread),
             // The remaining cases are those of Rust's standard library, where this value means a parked thread.
             (libc::FUTEX_WAIT_BITSET, u32::MAX) => false,
             (libc::FUTEX_WAIT_BITSET, value) => {

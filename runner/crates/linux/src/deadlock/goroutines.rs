@@ -5,14 +5,21 @@
 use std::io;
 
 use crate::code::EmbeddedRuntime;
-use crate::rewriting::TrapTable;
-use crate::tracee::{Mapping, Tracee};
+use crate::process::Process;
+use crate::thread::Thread;
+use crate::tracee::{Mapping, Registers, Tracee};
 
 /// What reports call each goroutine. `allowed_lock_waits` can match it, like the name of a thread.
 pub(super) const LABEL: &str = "a goroutine";
 
 /// The offset of `sched.g`, which points to the struct itself.
 const SELF_POINTER: u64 = 72;
+
+/// The function in which a goroutine waits for a semaphore. Every program has it, because the runtime itself needs it.
+const ACQUIRE: &str = "runtime.semacquire1";
+
+/// The ends of the names of its callers that wait for a `WaitGroup` or for a file descriptor.
+const IDLE_CALLERS: [&str; 2] = [".runtime_Semacquire", ".runtime_SemacquireWaitGroup"];
 
 /// The number of frames that are examined.
 const FRAMES: usize = 24;
@@ -74,18 +81,19 @@ impl WaitingGoroutine {
 }
 
 /// Returns each goroutine that waits for a lock, with the names of its functions. There are none unless the program is in Go.
-pub(super) fn waiting_for_locks(
-    tracee: &Tracee,
-    table: &TrapTable,
+pub(super) fn waiting_for_locks<'a>(
+    process: &Process,
+    mut threads: impl Iterator<Item = &'a Thread>,
 ) -> io::Result<Vec<(WaitingGoroutine, Vec<String>)>> {
-    let runtimes = || table.code.iter().filter_map(|it| Some((&it.name, it.file.runtime()?)));
-    if let Some((name, _)) = runtimes().find(|(_, it)| matches!(it, EmbeddedRuntime::UnknownGo)) {
-        return Err(io::Error::other(format!(
-            "the Go program `{name}` has no table of functions in a known format; build it without obfuscation, or set \
-             `config.allowed_lock_waits: [goroutine]` to skip this check"
-        )));
-    }
-    if !runtimes().any(|(_, it)| matches!(it, EmbeddedRuntime::Go(_))) {
+    let (tracee, table) = (&*process.tracee, &process.memory.borrow().traps);
+    if !table.runtimes().any(|it| matches!(it, EmbeddedRuntime::Go(all) if all.contains(ACQUIRE))) {
+        if threads.any(|it| runs_goroutine(tracee, it)) {
+            return Err(io::Error::other(format!(
+                "the Go program `{}` has no table of functions in a known format; build it without obfuscation or \
+                 compression, or set `config.allowed_lock_waits: [goroutine]` to skip this check",
+                process.executable
+            )));
+        }
         return Ok(Vec::new());
     }
     let name = |address: &u64| {
@@ -96,14 +104,26 @@ pub(super) fn waiting_for_locks(
     let found = self_pointers(tracee)?.into_iter().filter_map(|address| {
         let stack = Stack::read(tracee, address)?;
         let names = Vec::from_iter(stack.callers.iter().map_while(name));
-        let lock = names.iter().position(|it| {
-            it.contains("sync.runtime_SemacquireMutex") || it.contains("sync.runtime_SemacquireRW")
-        })?;
-        // That function has called `runtime.semacquire1`.
+        let lock = 1 + names.windows(2).position(|it| it[0] == ACQUIRE && may_take_lock(it[1]))?;
         let goroutine = WaitingGoroutine { address, semaphore: stack.arguments[lock], stack };
         Some((goroutine, names[lock + 1..].iter().map(ToString::to_string).collect()))
     });
     Ok(found.collect())
+}
+
+/// An unknown caller of [`ACQUIRE`] counts as a lock, so that renaming it cannot hide a deadlock.
+fn may_take_lock(caller: &str) -> bool {
+    !caller.starts_with("runtime.") && !IDLE_CALLERS.iter().any(|it| caller.ends_with(it))
+}
+
+/// Recognises Go even if its file is compressed. The current `g` is in a thread-local variable and, since Go 1.17, in `r14`.
+fn runs_goroutine(tracee: &Tracee, thread: &Thread) -> bool {
+    let Registers { r14, rsp, fs_base, .. } = thread.registers;
+    let [local] = tracee.read_words(fs_base.wrapping_sub(8)).unwrap_or_default();
+    [local, r14].into_iter().any(|address| {
+        tracee.read_words(address).is_ok_and(|[low, high]| (low..high).contains(&rsp))
+            && tracee.read_words(address + SELF_POINTER).is_ok_and(|[it]| it == address)
+    })
 }
 
 /// Returns the addresses at which a `g` may begin. A stripped program has no symbol for the runtime's list of them.

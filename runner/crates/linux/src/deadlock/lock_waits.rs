@@ -13,7 +13,6 @@ use super::futex_locks::FutexWait;
 use super::goroutines::{self, WaitingGoroutine};
 use super::python;
 use crate::address_space::{MemoryBacking, MemoryLocation};
-use crate::code::EmbeddedRuntime;
 use crate::debug::StackOwner;
 use crate::guest::Guest;
 use crate::process::Process;
@@ -157,9 +156,7 @@ impl Guest {
             return Ok(Vec::new());
         }
         let (tracee, mut found) = (&*process.tracee, Vec::new());
-        let table = &process.memory.borrow().traps;
-        let runs_python =
-            table.code.iter().any(|it| matches!(it.file.runtime(), Some(EmbeddedRuntime::Python)));
+        let runs_python = process.memory.borrow().traps.has_cpython();
         for wait in &futex_waits {
             let FutexWait { tid, thread, futex } = *wait;
             let waiter = Waiter::Thread { tid, wake_ups: thread.futex_wake_ups };
@@ -171,7 +168,7 @@ impl Guest {
             }
         }
         let goroutines = if checks_goroutines {
-            goroutines::waiting_for_locks(tracee, table)?
+            goroutines::waiting_for_locks(process, threads.iter().map(|(_, it)| *it))?
         } else {
             Vec::new()
         };

@@ -3,11 +3,16 @@
 //! Each thread has one futex for all its waits, in the struct `ThreadData` of `parking_lot_core`. The field `key` of that
 //! struct points to the object that the thread waits for.
 
+use crate::debug::innermost_symbols;
+use crate::thread::Thread;
 use crate::tracee::Tracee;
 
 /// The distance from `key` to the futex, without and with the feature `deadlock_detection`. Rust does not guarantee a layout, so
-/// the tests check both with the current compiler.
+/// the tests check both with the current compiler. Any other layout needs [`LOCK_MODULES`].
 const KEY_DISTANCES: [u64; 2] = [32, 88];
+
+/// The paths of the functions that wait for a lock.
+const LOCK_MODULES: [&str; 2] = ["parking_lot::raw_", "dashmap::lock::"];
 
 /// The values of `park_token`: the default, and those of writers, readers and upgradable readers.
 const PARK_TOKENS: [u64; 4] = [0, 8, 16, 20];
@@ -22,8 +27,14 @@ const PARKED: u64 = 3;
 /// address.
 const MAX_STATE: u64 = 1 << 16;
 
-/// Whether the thread that waits on `futex` is parked on a mutex or a read-write lock.
-pub(super) fn awaits_lock(tracee: &Tracee, futex: u64) -> bool {
+/// Whether a thread that is in the call `futex` is parked on a mutex or a read-write lock.
+pub(super) fn awaits_lock(tracee: &Tracee, thread: &Thread) -> bool {
+    let is_lock_function = |symbol: &String| LOCK_MODULES.iter().any(|it| symbol.contains(it));
+    has_key_of_lock(tracee, thread.registers.rdi)
+        || innermost_symbols(tracee, thread).iter().any(is_lock_function)
+}
+
+fn has_key_of_lock(tracee: &Tracee, futex: u64) -> bool {
     KEY_DISTANCES.iter().any(|distance| {
         let fields = tracee.read_words(futex.wrapping_sub(*distance));
         fields.is_ok_and(|[key, next_in_queue, unpark_token, park_token]| {

@@ -4,7 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::python_objects::{field, has_type, text, tuple_contains};
+use crate::abi::PAGE;
+use crate::python_objects::{HEADER_EXTENSIONS, Object, field, text, tuple_contains};
 use crate::thread::Thread;
 use crate::tracee::{Registers, Tracee};
 use crate::unflushed::Reader;
@@ -14,6 +15,10 @@ const STACK_WORDS: usize = 192;
 
 /// The offset in a lock object of the pointer to its semaphore or, in recent versions, of its `PyMutex`.
 const LOCK: u64 = 16;
+
+/// The names of the types of locks.
+const PLAIN_LOCK: &str = "_thread.lock";
+const LOCK_TYPES: [&str; 2] = [PLAIN_LOCK, "_thread.RLock"];
 
 /// The value of a `PyMutex` that is locked and has waiters. Each of them has a semaphore on its own stack.
 const HAS_PARKED_THREADS: u8 = 3;
@@ -38,27 +43,45 @@ struct Layout {
     /// The pointers from a frame to that of its caller, and to its code object.
     caller: u64,
     code: u64,
-    /// `co_name` and `co_names` in the code object.
-    name: u64,
-    used: u64,
+    /// The fields of the code object with the function's name, and with the names that it uses.
+    co_name: u64,
+    co_names: u64,
     /// The characters of a string that is not ASCII.
-    text: u64,
+    unicode_contents: u64,
 }
 
-const LAYOUTS: [Layout; 6] = [
-    // Python 3.13 and 3.14
-    Layout { thread_id: 152, frame: &[72], caller: 8, code: 0, name: 120, used: 32, text: 56 },
-    // 3.12
-    Layout { thread_id: 136, frame: &[56, 0], caller: 8, code: 0, name: 120, used: 32, text: 56 },
-    // 3.11
-    Layout { thread_id: 152, frame: &[56, 8], caller: 48, code: 32, name: 120, used: 32, text: 72 },
-    // 3.8 to 3.10
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 112, used: 64, text: 72 },
-    // 3.7
-    Layout { thread_id: 176, frame: &[24], caller: 24, code: 32, name: 104, used: 56, text: 72 },
-    // 3.6
-    Layout { thread_id: 152, frame: &[24], caller: 24, code: 32, name: 104, used: 56, text: 72 },
-];
+const PYTHON_3_6: Layout = Layout {
+    thread_id: 152,
+    frame: &[24],
+    caller: 24,
+    code: 32,
+    co_name: 104,
+    co_names: 56,
+    unicode_contents: 72,
+};
+const PYTHON_3_7: Layout = Layout { thread_id: 176, ..PYTHON_3_6 };
+const PYTHON_3_8: Layout = Layout { co_name: 112, co_names: 64, ..PYTHON_3_7 };
+const PYTHON_3_11: Layout = Layout {
+    thread_id: 152,
+    frame: &[56, 8],
+    caller: 48,
+    co_name: 120,
+    co_names: 32,
+    ..PYTHON_3_8
+};
+const PYTHON_3_12: Layout = Layout {
+    thread_id: 136,
+    frame: &[56, 0],
+    caller: 8,
+    code: 0,
+    unicode_contents: 56,
+    ..PYTHON_3_11
+};
+const PYTHON_3_13: Layout = Layout { thread_id: 152, frame: &[72], ..PYTHON_3_12 };
+
+/// Each layout also applies to the versions up to the next one. Python 3.14 is the latest that has been checked.
+const LAYOUTS: [Layout; 6] =
+    [PYTHON_3_13, PYTHON_3_12, PYTHON_3_11, PYTHON_3_8, PYTHON_3_7, PYTHON_3_6];
 
 /// A function on a thread's Python stack.
 struct Function {
@@ -88,10 +111,9 @@ impl Layout {
 
     fn function(&self, frame: u64, read: Reader<'_>) -> Option<Function> {
         // Since 3.14, the lowest bits of the pointer are a tag.
-        let code =
-            Some(field(frame, self.code, read)? & !3).filter(|it| has_type(*it, "code", read))?;
-        let name = text(field(code, self.name, read)?, self.text, read)?;
-        Some(Function { name, used_names: field(code, self.used, read)? })
+        let code = Object::of_type("code", field(frame, self.code, read)? & !3, read)?;
+        let name = text(code.field(self.co_name)?, self.unicode_contents, read)?;
+        Some(Function { name, used_names: code.field(self.co_names)? })
     }
 }
 
@@ -102,18 +124,30 @@ pub(super) fn callers_of_lock(tracee: &Tracee, thread: &Thread) -> Option<Vec<St
     let Registers { rdi: futex, rsp, rbx, rbp, r12, r13, r14, r15, .. } = thread.registers;
     let mut pointers = BTreeSet::from(tracee.read_words::<STACK_WORDS>(rsp).ok()?);
     pointers.extend([rbx, rbp, r12, r13, r14, r15]);
-    pointers.retain(|it| it.is_multiple_of(8) && *it > LOCK);
+    pointers.retain(|it| it.is_multiple_of(8) && *it >= PAGE);
     let is_on_stack = futex.wrapping_sub(rsp) < 8 * STACK_WORDS as u64;
     let is_awaited = |lock: u64| lock == futex || is_on_stack && lock as u8 == HAS_PARKED_THREADS;
-    let lock = pointers.iter().flat_map(|it| [*it, it - LOCK]).find(|&object| {
-        field(object, LOCK, read).is_some_and(is_awaited)
-            && (has_type(object, "_thread.lock", read) || has_type(object, "_thread.RLock", read))
-    })?;
+    let lock_type = pointers.iter().find_map(|it| type_of_lock(*it, is_awaited, read))?;
     let in_layout =
         |it: &Layout| pointers.iter().find_map(|state| it.functions(*state, thread, read));
     let functions = LAYOUTS.iter().find_map(in_layout).unwrap_or_default();
     // After its notification, `Condition.wait` takes its `RLock` again.
-    let is_idle = has_type(lock, "_thread.lock", read)
-        && functions.first().is_some_and(|it| it.is_idle(read));
+    let is_idle = lock_type == PLAIN_LOCK && functions.first().is_some_and(|it| it.is_idle(read));
     (!is_idle).then(|| functions.into_iter().map(|it| it.name).collect())
+}
+
+/// Returns the type of a lock whose field [`LOCK`] satisfies `is_awaited`, if `pointer` points to that lock or to that field.
+fn type_of_lock(
+    pointer: u64,
+    is_awaited: impl Fn(u64) -> bool,
+    read: Reader<'_>,
+) -> Option<&'static str> {
+    let offsets = HEADER_EXTENSIONS.map(|it| it + LOCK).into_iter();
+    let mut candidates = offsets.flat_map(|it| [(pointer, it), (pointer.wrapping_sub(it), it)]);
+    candidates.find_map(|(address, offset)| {
+        let state = field(address, offset, read).filter(|it| is_awaited(*it))?;
+        LOCK_TYPES.into_iter().find(|name| {
+            Object::of_type(name, address, read).is_some_and(|it| it.field(LOCK) == Some(state))
+        })
+    })
 }

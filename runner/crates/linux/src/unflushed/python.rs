@@ -6,10 +6,7 @@
 use super::buffers::Buffer;
 use super::memory::Reader;
 use super::texts::{Span, bytes_at, word_at};
-use crate::python_objects::{LENGTH, contents, has_type};
-
-/// The offset of `ob_item` in a list.
-const ITEMS: u64 = 24;
+use crate::python_objects::{contents, list_items};
 
 /// A wrapper passes its text on once it has this much. The value is in its field `chunk_size`.
 const CHUNK_SIZE: u64 = 8_192;
@@ -54,25 +51,11 @@ fn binary_stream(regions: &[Span<'_>], words: &[[u8; 8]]) -> Option<Buffer<'stat
 
 fn pending_text(regions: &[Span<'_>], pair: &[[u8; 8]], read: Reader<'_>) -> Option<Vec<u8>> {
     let [object, total] = [pair[0], pair[1]].map(u64::from_le_bytes);
-    if !(1..=CHUNK_SIZE).contains(&total) {
+    if !(1..=CHUNK_SIZE).contains(&total) || word_at(regions, object).is_none() {
         return None;
     }
-    let size = word_at(regions, object.checked_add(LENGTH)?)?;
-    let items = (2..=total).contains(&size).then(|| items(regions, object, size)).flatten();
-    let bytes = match items {
-        Some(items) if has_type(object, "list", read) => {
-            items.into_iter().map(|it| contents(it, read)).collect::<Option<Vec<_>>>()?.concat()
-        }
-        _ if size == total => contents(object, read)?,
-        _ => return None,
-    };
+    let items = list_items(object, read).unwrap_or_else(|| vec![object]);
+    let bytes =
+        items.into_iter().map(|it| contents(it, read)).collect::<Option<Vec<_>>>()?.concat();
     (bytes.len() as u64 == total).then_some(bytes)
-}
-
-/// Returns the items of what may be a list.
-fn items(regions: &[Span<'_>], list: u64, count: u64) -> Option<Vec<u64>> {
-    let first = word_at(regions, list + ITEMS)?;
-    (0..count)
-        .map(|index| word_at(regions, first.checked_add(8 * index)?).filter(|it| *it != 0))
-        .collect()
 }

@@ -17,13 +17,13 @@ pub(crate) fn compile(command: &str, source: &str) -> String {
     program
 }
 
-/// Like [`compile`], for a stripped Rust program. `dependencies` has the lines of that table in its manifest.
-pub(crate) fn compile_with_crates(dependencies: &str, source: &str) -> String {
-    let folder = output_path(dependencies, source);
+/// Like [`compile`], for a Rust program. `dependencies` has the lines of that table in its manifest. The compiler's `flags`
+/// may be unstable.
+pub(crate) fn compile_with_crates(dependencies: &str, flags: &str, source: &str) -> String {
+    let folder = output_path(&format!("{dependencies}{flags}"), source);
     let manifest = format!(
         "package = {{ name = 'program', edition = '2024' }}\n\
          bin = [{{ name = 'program', path = {:?} }}]\n\
-         profile.dev.strip = true\n\
          [workspace]\n\
          [dependencies]\n{dependencies}",
         source_path(source)
@@ -31,7 +31,11 @@ pub(crate) fn compile_with_crates(dependencies: &str, source: &str) -> String {
     fs::create_dir_all(&folder).expect("the directory is writable");
     fs::write(format!("{folder}/Cargo.toml"), manifest).expect("the directory is writable");
     let arguments = ["build", "--quiet", "--target-dir", "target"];
-    let status = Command::new(env!("CARGO")).args(arguments).current_dir(&folder).status();
+    let status = Command::new(env!("CARGO"))
+        .args(arguments)
+        .envs([("RUSTFLAGS", flags), ("RUSTC_BOOTSTRAP", "1")])
+        .current_dir(&folder)
+        .status();
     assert!(status.expect("Cargo is installed").success());
     format!("{folder}/target/debug/program")
 }

@@ -95,10 +95,16 @@ fn the_locks_of_rust_are_recognised() {
 #[test]
 #[ignore = "needs ptrace and crates.io"]
 fn the_locks_of_parking_lot_and_dashmap_are_recognised() {
-    for features in ["", "'deadlock_detection'"] {
-        let crates =
-            format!("dashmap = '6'\nparking_lot = {{ version = '0.12', features = [{features}] }}");
-        let program = &compile_with_crates(&crates, "mutexes/parking.rs");
+    // The standard layouts need no symbols.
+    for (features, flags) in [
+        ("", "-Cstrip=symbols"),
+        ("'deadlock_detection'", "-Cstrip=symbols"),
+        ("", "-Zrandomize-layout"),
+    ] {
+        let crates = format!(
+            "dashmap = '=6.2.1'\nparking_lot_core = '=0.9.12'\nparking_lot = {{ version = '=0.12.5', features = [{features}] }}"
+        );
+        let program = &compile_with_crates(&crates, flags, "mutexes/parking.rs");
         expect_modes(program, &["idle"], &[], "passed", "");
         let stuck = ["first", "second", "upgrade", "downgrade", "upgradable", "insert", "get"];
         expect_modes(program, &stuck, &[], "inconclusive", NOT_RELEASED);
@@ -113,16 +119,32 @@ fn the_locks_of_goroutines_are_recognised() {
     expect_modes(program, &["upgrade", "downgrade"], &[], "inconclusive", "RWMutex");
     let image = format!("config.image=[{program}]");
     expect_modes(&copied(program), &["cycle"], &[&image], "inconclusive", "main.work");
+}
 
-    // Without the name of its section, the table of functions cannot be found.
-    let mut bytes = fs::read(program).unwrap();
-    while let Some(start) = bytes.windows(10).position(|it| it == b".gopclntab") {
-        bytes[start] = b'_';
+#[test]
+#[ignore = "needs ptrace and go"]
+fn obfuscation_does_not_hide_the_locks_of_goroutines() {
+    let program = &compile("go build -ldflags=-w", "mutexes/workers.go");
+    let original = fs::read(program).unwrap();
+    for (name, text) in [
+        ("runtime_SemacquireMutex", NOT_RELEASED),
+        ("runtime.semacquire1", "no table of functions"),
+        (".gopclntab", "no table of functions"),
+        // Like a compressed program, this one has no section that shows its language.
+        (".go", "no table of functions"),
+    ] {
+        let mut bytes = original.clone();
+        for (start, _) in
+            original.windows(name.len()).enumerate().filter(|it| it.1 == name.as_bytes())
+        {
+            bytes[start] = b'_';
+        }
+        let changed = &format!("{program}-{name}");
+        fs::copy(program, changed).unwrap();
+        fs::write(changed, bytes).unwrap();
+        expect_modes(changed, &["cycle"], &[], "inconclusive", text);
+        expect_modes(changed, &["cycle"], &["config.allowed_lock_waits=[goroutine]"], "passed", "");
     }
-    fs::write(program, bytes).unwrap();
-    expect_modes(program, &["ordered"], &[], "inconclusive", "no table of functions");
-    expect_modes(program, &["ordered"], &["config.allowed_lock_waits=[goroutine]"], "passed", "");
-    fs::remove_file(program).unwrap();
 }
 
 #[test]
@@ -141,9 +163,26 @@ fn goroutines_are_found_in_an_externally_linked_program() {
 #[test]
 #[ignore = "needs ptrace and python3"]
 fn the_locks_of_python_are_recognised() {
+    expect_python_locks("/usr");
+}
+
+#[test]
+#[ignore = "needs ptrace, and the prefix of an installation in FREE_THREADED_PYTHON"]
+fn the_locks_of_free_threaded_python_are_recognised() {
+    expect_python_locks(
+        &std::env::var("FREE_THREADED_PYTHON").expect("FREE_THREADED_PYTHON is set"),
+    );
+}
+
+fn expect_python_locks(prefix: &str) {
     let files = serde_json::json!({ "/etc/workers.py": include_str!("mutexes/workers.py") });
-    let settings = [&*format!("config.files={files}"), "config.path=[/usr/bin]"];
-    let program = "python3 /etc/workers.py";
+    let settings = [
+        &*format!("config.files={files}"),
+        &format!("config.image=[{prefix}]"),
+        &format!("config.env.LD_LIBRARY_PATH={prefix}/lib"),
+    ];
+    let interpreter = format!("{prefix}/bin/python3");
+    let program = &format!("{interpreter} /etc/workers.py");
     expect_common_modes(program, &settings, "^work$");
     expect_modes(
         program,
@@ -152,7 +191,7 @@ fn the_locks_of_python_are_recognised() {
         "inconclusive",
         NOT_RELEASED,
     );
-    let renamed = copied("/usr/bin/python3") + " -u /etc/workers.py";
+    let renamed = copied(&interpreter) + " /etc/workers.py";
     expect_modes(&renamed, &["cycle"], &settings, "inconclusive", NOT_RELEASED);
     for name in ["é", "ж", "𠀀"] {
         let source = include_str!("mutexes/workers.py").replace(" wait()", &format!(" {name}()"));

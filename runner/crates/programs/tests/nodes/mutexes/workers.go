@@ -47,6 +47,9 @@ func main() {
 	for i := 0; i < 100; i++ {
 		go queue()
 	}
+	var group sync.WaitGroup
+	group.Add(1)
+	go group.Wait()
 	go work(os.Args[1], 0)
 	go work(os.Args[1], 1)
 	for round := 0; round < 5 || len(os.Args) == 2; round++ {
