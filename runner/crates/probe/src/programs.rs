@@ -7,6 +7,7 @@ mod silences;
 use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
+use sim_core::id::ClientId;
 use sim_core::{Duration, NodeId, Time};
 
 pub use self::interruptions::{Interruption, Suspicion};
@@ -139,6 +140,10 @@ pub struct Programs {
     by_node: BTreeMap<NodeId, Program>,
     machines: BTreeMap<NodeId, Weak<dyn RunningMachine>>,
     interruptions: Vec<Interruption>,
+    /// The node that handles the requests of each client. It is missing if none of them has arrived.
+    pub receivers: BTreeMap<ClientId, NodeId>,
+    /// When the actions began, except on nodes with `control_runs: none`.
+    pub action_times: Vec<Time>,
     /// Whether the interruptions of this run can get control runs. Only the runner changes this.
     pub has_control_runs: bool,
     /// Whether this is the part of a control run in which no action may stop a program. Only the runner changes this.

@@ -232,8 +232,12 @@ impl Protocol for Server {
             let draw = self.action_key.about(cx.now().as_nanos()).draw();
             let may_stop_server = cx.may_stop_server();
             let run = ActionRun { id, name: intern(name), role: self.role, may_stop_server, draw };
+            if self.plan.allows_control_runs() {
+                work::access(|it| it.programs.action_times.push(cx.now()));
+            }
             self.step(cx, HostInput::Action(run));
         } else if self.plan.client.is_some() {
+            work::access(|run| run.programs.receivers.insert(id.client, cx.me()));
             self.step(cx, HostInput::Request(id, request));
         } else if !self.plan.cluster.has_client {
             self.plan

@@ -19,6 +19,10 @@ const THROUGH_FIFO: &str = "config.env.ON_REQUEST=echo >/tmp/requests";
 const LOAD: &str = "clients={ count: 1, think: 500ms, timeout: 1s, mix: { ping: 1 } }";
 const CLIENTS: &[&str] = &[CLIENT, THROUGH_FIFO, PING, READY, LOAD, "run.for=5s"];
 
+/// The two ways in which a script names its client, each with the setting that it needs.
+const SENDERS: [(&str, &str); 2] =
+    [("through: n0", "clients=~"), ("by: c1", "clients={ count: 1 }")];
+
 /// Makes the client report the error in the variable `code`.
 const ERROR: &str = r#"printf '{"dest":"%s","body":{"type":"error","code":%s,"in_reply_to":%s}}\n' $(field src) $code $(field msg_id)"#;
 
@@ -250,13 +254,54 @@ fn a_server_must_respond_to_its_script() {
         ("9d", "at: 2s, expect: not_ok", "[]", "passed"),
         ("0", "at: 2s", "[{ pause: n0, at: 1500ms, until: 8s }]", "passed"),
     ] {
+        for (sender, clients) in SENDERS {
+            let ping = format!("{sender}, do: ping 1 1");
+            let script = format!("script=[{{ at: 1s, {ping} }}, {{ {second}, {ping} }}]");
+            let faults = format!("faults={faults}");
+            let settings =
+                [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, &faults, clients];
+            let text = if verdict == "passed" { "" } else { "the script's request" };
+            // The first request is `init`.
+            let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+            expect(PROGRAM, &server, &settings, verdict, text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_request_is_repeated_on_the_node_that_received_it() {
+    for (sender, clients) in SENDERS {
+        let ping = format!("{sender}, do: ping 1 1");
+        let script = format!("script=[{{ at: 1s, {ping} }}, {{ at: 2s, {ping} }}]");
+        let nodes = "nodes=[{ name: n0, config: { client: ~ } }, n1, n2]";
+        let settings = [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, nodes, clients];
+        for (delay, verdict, text) in
+            [("4", "passed", ""), ("9d", "inconclusive", "a request to n1")]
+        {
+            let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+            expect(PROGRAM, &server, &settings, verdict, text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_later_action_does_not_hide_a_hang() {
+    let server = server("[ $((n += 1)) != 2 ] || until [ -e /tmp/thawed ]; do sleep 1; done");
+    let action = "config.actions={ thaw: { run: touch /tmp/thawed } }";
+    for (second, control_runs, verdict, text) in [
+        ("at: 2s", "suspected", "inconclusive", "the script's request at 2s"),
+        ("at: 2s", "none", "passed", ""),
+        ("at: 2s, expect: not_ok", "suspected", "passed", ""),
+    ] {
         let ping = "through: n0, do: ping 1 1";
-        let script = format!("script=[{{ at: 1s, {ping} }}, {{ {second}, {ping} }}]");
+        let script = format!(
+            "script=[{{ at: 1s, {ping} }}, {{ {second}, {ping} }}, {{ at: 6s, through: n0, do: thaw }}]"
+        );
+        let control_runs = format!("config.control_runs={control_runs}");
         let settings =
-            [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, &format!("faults={faults}")];
-        let text = if verdict == "passed" { "" } else { "the script's request" };
-        // The first request is `init`.
-        let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+            [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, action, &control_runs];
         expect(PROGRAM, &server, &settings, verdict, text);
     }
 }
@@ -264,14 +309,16 @@ fn a_server_must_respond_to_its_script() {
 #[test]
 #[ignore = "needs ptrace"]
 fn a_request_that_is_never_sent_prevents_a_pass() {
-    let ping = "{ at: 1900ms, through: n0, do: ping 1 1 }";
-    let script =
-        format!("script=[{{ at: 1s, through: n0, do: ping 1 1 }}, {ping}, {ping}, {ping}]");
-    for (length, verdict, text) in
-        [("run.for=2s", "inconclusive", "never sent"), ("run.for=4s", "passed", "")]
-    {
-        let settings = [CLIENT, THROUGH_FIFO, PING, READY, length, &script];
-        expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+    for (sender, clients) in SENDERS {
+        let ping = format!("{{ at: 1900ms, {sender}, do: ping 1 1 }}");
+        let script =
+            format!("script=[{{ at: 1s, {sender}, do: ping 1 1 }}, {ping}, {ping}, {ping}]");
+        for (length, verdict, text) in
+            [("run.for=2s", "inconclusive", "never sent"), ("run.for=4s", "passed", "")]
+        {
+            let settings = [CLIENT, THROUGH_FIFO, PING, READY, length, &script, clients];
+            expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+        }
     }
 }
 

@@ -124,8 +124,9 @@ impl<'a> Ending<'a> {
         }
         match problem {
             None if cluster.has_outage() => {
-                let remark = self.survey.was_silent.then_some(EndingRemark::UnavailableUnderFault);
-                self.findings.remarks.extend(remark);
+                if self.survey.was_silent {
+                    self.findings.remark(EndingRemark::UnavailableUnderFault);
+                }
                 self.reconnect(cluster)?;
             }
             None => self.findings.needs_light_load = self.survey.was_silent,
@@ -165,7 +166,7 @@ impl<'a> Ending<'a> {
         }
         let problem = self.attempt(cluster, self.rule.limit)?;
         if problem.is_none() {
-            self.findings.remarks.push(EndingRemark::Overloaded);
+            self.findings.remark(EndingRemark::Overloaded);
             // The workload ran with the long delays, so its failures are not examined either.
             self.survey.was_silent = false;
         }
@@ -224,11 +225,11 @@ impl<'a> Ending<'a> {
         };
         match (first, last) {
             (_, Some(Problem::Loss(_))) if cluster.is_damaged() && !self.rule.lists_durable => {
-                self.findings.remarks.push(EndingRemark::DamagedDisks);
+                self.findings.remark(EndingRemark::DamagedDisks);
             }
             // The write may be on a node that cannot be brought back.
             (_, Some(Problem::Loss(_))) if cluster.has_outage() && !self.rule.lists_durable => {
-                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+                self.findings.remark(EndingRemark::UnavailableUnderFault);
             }
             (_, Some(Problem::Loss(loss))) => self.findings.loss = Some(loss),
             (Problem::Symptom(first), None) if is_repaired => self.blame(first, faulty),
@@ -252,11 +253,11 @@ impl<'a> Ending<'a> {
         match cluster.sufficiency {
             _ if self.rule.may_be_stuck => {}
             Sufficiency::Insufficient if cluster.is_damaged() => {
-                self.findings.remarks.push(EndingRemark::DamagedDisks);
+                self.findings.remark(EndingRemark::DamagedDisks);
             }
             Sufficiency::Insufficient if self.prober.run.operation_count() == 0 => {}
             Sufficiency::Insufficient => {
-                self.findings.remarks.push(EndingRemark::UnavailableUnderFault);
+                self.findings.remark(EndingRemark::UnavailableUnderFault);
             }
             sufficiency => {
                 let among = cluster.has_outage().then(|| cluster.core.clone());

@@ -60,6 +60,7 @@ pub(super) fn ending(
         let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
         diagnostics.error(&at.span, what, remove("strict"));
     }
+    let has_real_servers = facts.runs_programs && has_config_key(tree, "client");
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
@@ -69,9 +70,8 @@ pub(super) fn ending(
             && !expect.judges(builtin::DURABLE),
         scripts_administration: scripted_operations(document)
             .any(|name| facts.fault_model.recoverable.contains(&name)),
-        has_programs_without_requests: facts.runs_programs
-            && !has_requests
-            && !has_config_key(tree, "client"),
+        has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
+        has_real_servers,
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),

@@ -260,6 +260,10 @@ impl LaunchPlan {
         NodeId(self.machine.node)
     }
 
+    pub(super) fn allows_control_runs(&self) -> bool {
+        self.control_runs != Some(ControlRuns::None)
+    }
+
     /// Whether the config names a line that the server must log for a run to pass.
     pub(super) const fn awaits_line(&self) -> bool {
         self.done.is_some() || self.progress.is_some()

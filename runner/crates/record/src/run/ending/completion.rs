@@ -259,7 +259,7 @@ impl Ending<'_> {
             );
             self.blame(Symptom::NotReady { node, state }, &cluster);
         } else if cluster.has_lost_node_to_damage() {
-            self.findings.remarks.push(EndingRemark::DamagedDisks);
+            self.findings.remark(EndingRemark::DamagedDisks);
         } else {
             self.findings.doubt = Some(program.describe(names, "in the ending"));
         }

@@ -23,9 +23,8 @@ fn find<T>(
 
 /// Prefers a cycle, which is a proof, to a doubt about an earlier node.
 fn find_deadlock(nodes: &[NodeId]) -> Option<(NodeId, MutexDeadlock)> {
-    let is_cycle = |it: &MutexDeadlock| it.kind == MutexDeadlockKind::Cycle;
-    find(nodes, |machine| machine.find_mutex_deadlock().filter(is_cycle))
-        .or_else(|| find(nodes, |machine| machine.find_mutex_deadlock()))
+    let found = nodes.iter().filter_map(|node| find(&[*node], |it| it.find_mutex_deadlock()));
+    found.min_by_key(|(_, it)| it.kind != MutexDeadlockKind::Cycle)
 }
 
 impl Ending<'_> {
@@ -69,7 +68,7 @@ impl Ending<'_> {
         let is_excused = ClusterState::of(self.prober.run, self.rule).has_lost_node_to_damage();
         match (waiting, stopped_clock(self.prober.run)) {
             (None, _) => {}
-            (Some(_), _) if is_excused => self.findings.remarks.push(EndingRemark::DamagedDisks),
+            (Some(_), _) if is_excused => self.findings.remark(EndingRemark::DamagedDisks),
             (Some(_), Some(node)) => self.record_stopped_clock(node),
             (Some((node, stacks)), None) => {
                 self.findings.doubt = Some(format!(

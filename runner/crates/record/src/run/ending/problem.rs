@@ -83,7 +83,7 @@ pub(in crate::run) struct Findings {
     pub(super) has_missed_write: bool,
     /// Whether even the last attempt failed.
     pub(super) never_worked: bool,
-    pub(super) remarks: Vec<EndingRemark>,
+    remarks: Vec<EndingRemark>,
     has_writes: bool,
     has_requests: bool,
     /// If the workload was silent, the faults that a control run keeps.
@@ -97,6 +97,13 @@ impl Findings {
             has_requests: !survey.kinds.is_empty(),
             lasting_faults: survey.was_silent.then(|| control::lasting_faults(run)).flatten(),
             ..Self::default()
+        }
+    }
+
+    /// Adds a remark, unless it has already been made.
+    pub(super) fn remark(&mut self, remark: EndingRemark) {
+        if !self.remarks.contains(&remark) {
+            self.remarks.push(remark);
         }
     }
 
@@ -129,7 +136,6 @@ impl Findings {
         }
         report.ending.has_failed = self.loss.is_some() || self.stuck.is_some() || has_doubt;
         report.ending.remarks = self.remarks;
-        report.ending.remarks.dedup();
     }
 
     fn durable(&self, rule: &EndingRule) -> Option<PropertyResult> {
@@ -180,7 +186,7 @@ impl Findings {
                         is_declared: true,
                     });
                 }
-                _ => self.remarks.push(EndingRemark::Overloaded),
+                _ => self.remark(EndingRemark::Overloaded),
             }
         }
         if let Some(Stuck { symptom: Symptom::SilentNodes { nodes, talk_to_peers: true }, .. }) =
@@ -188,7 +194,7 @@ impl Findings {
             && !rule.runs_programs
             && nodes.len() <= control::passive_nodes(scenario, rule)
         {
-            self.remarks.push(EndingRemark::PassiveNodes);
+            self.remark(EndingRemark::PassiveNodes);
             self.stuck = None;
         }
         let Some(stuck) = &self.stuck else {

@@ -96,7 +96,12 @@ impl EndingRule {
         let may_lose_data = settings.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
             || is_own(builtin::DURABLE);
-        let generates = plan.world.clients.count > 0 && !settings.has_programs_without_requests;
+        // A client that was written for one script need not implement the rest of its workload.
+        let has_only_script =
+            !(scenario.scenario.asks.is_empty() || settings.is_written || settings.is_listed);
+        let generates = plan.world.clients.count > 0
+            && !has_only_script
+            && !settings.has_programs_without_requests;
         // A fault model only guarantees recovery from administrative requests if every node returns. After a membership
         // change, a majority of the nodes need not be a majority of the members.
         let all = sends_administrative_requests(scenario, plan).then_some(NeededNodes::All);

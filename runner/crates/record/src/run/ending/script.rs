@@ -1,15 +1,18 @@
 //! Finds out whether a server had hung when it did not respond to a request of its script.
 //!
-//! The ending cannot repeat such a request, because its write would no longer be unique, and a restart may have cured the
-//! server since. A control run can, because it ends before that restart, and its history is not checked.
+//! The ending cannot repeat such a request, because its write would no longer be unique, and a restart or an action may have
+//! cured the server since. A control run can, because it ends before either of those, and its history is not checked.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Excluded, Unbounded};
 
-use sim_core::client::ErrorReply;
-use sim_core::engine::{OperationView, ProbeRequest, Simulator};
-use sim_core::{NodeId, Time};
+use sim_core::client::{ErrorReply, ScriptPosition};
+use sim_core::engine::{OperationView, ProbeRequest, Simulator, TaskId};
+use sim_core::id::ClientId;
+use sim_core::{NodeId, RequestId, Time};
 use sim_probe::programs::Programs;
 use sim_probe::work;
+use sim_scenario::CompiledScenario;
 
 use super::cluster::{ClusterState, Sufficiency};
 use super::control::{self, NoResults, end_faults, just_before};
@@ -37,14 +40,16 @@ pub(super) fn find_ignored_request(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> Option<String> {
-    if scenario.scenario.script.is_empty() {
+    if scenario.scenario.script.is_empty() && scenario.scenario.asks.is_empty() {
         return None;
     }
-    let (unanswered, first_unsent) = open_requests(run, scenario, rule);
+    let (unanswered, first_unsent) = open_requests(run, programs, scenario, rule);
+    let mut cures = BTreeSet::from_iter(programs.action_times.iter().copied());
+    cures.extend(programs.interruptions().iter().filter_map(|it| it.time));
     let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
     for request in unanswered {
-        let mut interruptions = programs.interruptions().iter().filter_map(|it| it.time);
-        let end = interruptions.find(|time| *time > request.sent).map_or(rule.end, just_before);
+        let cure = cures.range((Excluded(request.sent), Unbounded)).next();
+        let end = cure.map_or(rule.end, |it| just_before(*it).min(rule.end));
         by_end.entry(end).or_default().push(request);
     }
     let problem = by_end.iter().find_map(|(end, requests)| {
@@ -59,7 +64,8 @@ pub(super) fn find_ignored_request(
     let ignored = problem.map(|(sent, text)| {
         format!(
             "the server may have hung: the script's request at {sent} got no response, and when a control run repeated it \
-             without faults, {text}\nif the request is meant to fail, give it `expect: not_ok`"
+             without faults or later actions, {text}\nif the request is meant to fail, give it `expect: not_ok`, or set \
+             `config.control_runs: none` if only a later action or restart is meant to end the outage"
         )
     });
     ignored.or_else(|| {
@@ -72,29 +78,54 @@ pub(super) fn find_ignored_request(
 }
 
 /// Returns the requests without a response, and the time of the first that was not sent.
-///
-/// This leaves out operators' actions, which may outlast their requests.
 fn open_requests(
     run: &dyn Simulator,
+    programs: &Programs,
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> (Vec<Unanswered>, Option<Time>) {
-    let written = scenario.scenario.script.iter();
-    let requests = written.filter(|line| !scenario.scenario.scripted_actions.contains(&line.task));
-    let requests = BTreeSet::from_iter(requests.map(|line| (line.at, line.task)));
-    // The plan also has the lines that the seed has generated.
-    let mut unsent = BTreeMap::from_iter(scenario.plan(rule.seed).script.into_iter().enumerate());
-    unsent.retain(|_, line| requests.contains(&(line.at, line.task)) && line.at <= rule.end);
+    let mut unsent = written_requests(scenario, rule);
     let (mut found, mut index) = (Vec::new(), 0);
     run.operations(&mut |operation| {
-        if let Some(line) = operation.script_line.and_then(|it| unsent.remove(&it))
+        let position = operation
+            .script_line
+            .map_or(ScriptPosition::Listed(operation.id), ScriptPosition::Line);
+        if unsent.remove(&position).is_some()
             && !(operation.has_expectation || has_response(operation))
+            && let Some(&node) = programs.receivers.get(&operation.id.client)
         {
-            found.push(Unanswered { index, node: line.through, sent: operation.invoked.time });
+            found.push(Unanswered { index, node, sent: operation.invoked.time });
         }
         index += 1;
     });
-    (found, unsent.values().next().map(|line| line.at))
+    (found, unsent.into_values().min())
+}
+
+/// Returns when each request of the script is due. This leaves out operators' actions, which may outlast their requests.
+fn written_requests(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+) -> BTreeMap<ScriptPosition, Time> {
+    let CompiledScenario { script, asks, scripted_actions, .. } = &scenario.scenario;
+    let mut requests = BTreeMap::new();
+    let mut add = |position: ScriptPosition, at: Time, task: TaskId| {
+        if at <= rule.end && !scripted_actions.contains(&task) {
+            requests.insert(position, at);
+        }
+    };
+    let written = BTreeSet::from_iter(script.iter().map(|line| (line.at, line.task)));
+    for (index, line) in scenario.plan(rule.seed).script.iter().enumerate() {
+        // The plan also has the lines that the seed has generated.
+        if written.contains(&(line.at, line.task)) {
+            add(ScriptPosition::Line(index), line.at, line.task);
+        }
+    }
+    for (client, lines) in (0..).map(ClientId).zip(asks) {
+        for (number, line) in (1..).zip(lines) {
+            add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task);
+        }
+    }
+    requests
 }
 
 impl Ending<'_> {

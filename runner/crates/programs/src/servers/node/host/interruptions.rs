@@ -23,7 +23,7 @@ impl Host {
     pub(super) fn note_interruption(&mut self) {
         // There is no current run if the host is dropped after its own.
         let has_control_runs = work::access(|run| run.programs.has_control_runs) == Some(true)
-            && self.plan.control_runs != Some(ControlRuns::None);
+            && self.plan.allows_control_runs();
         if self.is_installing || self.is_killed || !has_control_runs {
             return;
         }
