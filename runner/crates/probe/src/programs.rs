@@ -144,6 +144,8 @@ pub struct Programs {
     pub receivers: BTreeMap<ClientId, NodeId>,
     /// When the actions began, except on nodes with `control_runs: none`.
     pub action_times: Vec<Time>,
+    /// Whether such an action has begun in the current event, whose time is not known yet.
+    pub has_new_action: bool,
     /// Whether the interruptions of this run can get control runs. Only the runner changes this.
     pub has_control_runs: bool,
     /// Whether this is the part of a control run in which no action may stop a program. Only the runner changes this.

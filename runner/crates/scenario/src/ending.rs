@@ -43,8 +43,9 @@ pub struct EndingSettings {
     /// Whether the nodes are programs that receive no requests, apart from operators' actions. Only the ending can detect a
     /// hang in such a program.
     pub has_programs_without_requests: bool,
-    /// Whether the nodes are real servers, which receive requests through a `client`.
-    pub has_real_servers: bool,
+    /// Whether runs have an ending even if the script uses `by`. A real server needs one, because it can hang without violating
+    /// any invariant. Regressions and the saved failures of earlier releases rely on having none.
+    pub follows_client_scripts: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
@@ -78,10 +79,9 @@ impl CompiledScenario {
     pub fn has_ending(&self) -> bool {
         let (outline, expect) = (&self.outline, &self.outline.expect);
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
-        // Such a scenario describes one particular run, whose requests may well be meant to fail. A real server can
-        // hang without violating any invariant, so `by` alone does not remove its ending.
-        let is_scripted =
-            !outline.schedule.is_empty() || !self.asks.is_empty() && !self.ending.has_real_servers;
+        // Such a scenario describes one particular run, whose requests may well be meant to fail.
+        let is_scripted = !outline.schedule.is_empty()
+            || !self.asks.is_empty() && !self.ending.follows_client_scripts;
         let is_exact = !expect.violated.is_empty()
             || is_scripted && !self.ending.has_programs_without_requests;
         !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))

@@ -13,6 +13,10 @@ pub fn with_latest_kernel(text: &str) -> String {
     with_revision(text, LATEST).unwrap_or_else(|| text.to_owned())
 }
 
+pub(crate) fn has_first_kernel(tree: &Node) -> bool {
+    tree.get("config").and_then(|config| config.get("kernel")?.text()) == Some("1")
+}
+
 impl ScenarioSource {
     /// Makes programs run as they did before the key `config.kernel` existed.
     #[doc(hidden)]

@@ -1,6 +1,7 @@
 //! The interface through which the runner gives a run its ending. It is internal to `sim`.
 
 use super::{DrawnTask, OperationView, Simulator, TypedSimulator};
+use crate::engine::TaskId;
 use crate::observe::history::Value;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Activity, EndingStep, Simulation};
@@ -74,6 +75,8 @@ pub enum ProbeRequest {
     Read(Value),
     /// The client's [closing task](crate::client::Client::closing_task).
     Closing,
+    /// A task that is written in the scenario.
+    Written(TaskId),
 }
 
 /// The state of one node, as far as it matters to the ending.
@@ -117,6 +120,7 @@ impl<S: Subject> TypedSimulator<'_, S> {
             },
             ProbeRequest::Read(ref object) => return S::read_request(object),
             ProbeRequest::Closing => return simulation.closing_task(id.client),
+            ProbeRequest::Written(task) => return Some(self.terms.task_of(task).clone()),
         };
         let world = simulation.world();
         let limits = ArgumentLimits { keys: world.clients.keys, nodes: world.nodes };

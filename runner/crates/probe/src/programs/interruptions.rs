@@ -40,11 +40,14 @@ impl Programs {
         self.interruptions.push(Interruption { node, time: None, last_step, suspicion, silence });
     }
 
-    /// Records the time of the latest event and of its interruptions. A machine cannot do that, because it only knows its own clock, and
+    /// Records the time of the latest event, its interruptions and its action. A machine cannot do that, because it only knows its own clock, and
     /// executes no step when it crashes.
     pub fn finish_event(&mut self, now: Time) {
         for interruption in self.interruptions.iter_mut().rev().take_while(|it| it.time.is_none()) {
             interruption.time = Some(now);
+        }
+        if std::mem::take(&mut self.has_new_action) {
+            self.action_times.push(now);
         }
         for program in self.by_node.values_mut().filter(|it| it.state.is_running()) {
             program.last_running = now;

@@ -233,7 +233,7 @@ impl Protocol for Server {
             let may_stop_server = cx.may_stop_server();
             let run = ActionRun { id, name: intern(name), role: self.role, may_stop_server, draw };
             if self.plan.allows_control_runs() {
-                work::access(|it| it.programs.action_times.push(cx.now()));
+                work::access(|it| it.programs.has_new_action = true);
             }
             self.step(cx, HostInput::Action(run));
         } else if self.plan.client.is_some() {

@@ -289,9 +289,11 @@ fn a_request_is_repeated_on_the_node_that_received_it() {
 #[ignore = "needs ptrace"]
 fn a_later_action_does_not_hide_a_hang() {
     let server = server("[ $((n += 1)) != 2 ] || until [ -e /tmp/thawed ]; do sleep 1; done");
+    // The node's own clock then differs from that of the run.
+    let stop = "faults=[{ clock_stops: n0, at: 1500ms, until: 5900ms }]";
     let action = "config.actions={ thaw: { run: touch /tmp/thawed } }";
     for (second, control_runs, verdict, text) in [
-        ("at: 2s", "suspected", "inconclusive", "the script's request at 2s"),
+        ("at: 2s", "suspected", "inconclusive", "the script's request at 2000.000ms"),
         ("at: 2s", "none", "passed", ""),
         ("at: 2s, expect: not_ok", "suspected", "passed", ""),
     ] {
@@ -301,7 +303,7 @@ fn a_later_action_does_not_hide_a_hang() {
         );
         let control_runs = format!("config.control_runs={control_runs}");
         let settings =
-            [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, action, &control_runs];
+            [CLIENT, THROUGH_FIFO, PING, READY, "run.for=9s", &script, action, &control_runs, stop];
         expect(PROGRAM, &server, &settings, verdict, text);
     }
 }
@@ -336,5 +338,19 @@ fn a_simultaneous_action_does_not_excuse_an_ignored_request() {
             let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
             expect(PROGRAM, &server, &settings, verdict, text);
         }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_stored_reproduction_with_scripted_clients_gets_no_ending() {
+    let script = "script=[{ at: 1s, by: c1, do: ping 1 1 }, { at: 1900ms, by: c1, do: ping 1 1 }]";
+    for (origin, verdict) in [
+        ("about=new", "inconclusive"),
+        ("config.kernel=1", "passed"),
+        ("regression={ variations: 0 }", "passed"),
+    ] {
+        let settings = [CLIENT, THROUGH_FIFO, PING, READY, "clients={ count: 1 }", script, origin];
+        expect(PROGRAM, &server("[ $((n += 1)) != 2 ] || sleep 9d"), &settings, verdict, "");
     }
 }

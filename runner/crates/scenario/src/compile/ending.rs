@@ -14,6 +14,7 @@ use super::topology::Topology;
 use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
+use crate::kernel_revision::has_first_kernel;
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::splice::holds_anywhere;
 use crate::suggestion::{remove, write};
@@ -71,7 +72,9 @@ pub(super) fn ending(
         scripts_administration: scripted_operations(document)
             .any(|name| facts.fault_model.recoverable.contains(&name)),
         has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
-        has_real_servers,
+        follows_client_scripts: has_real_servers
+            && tree.get("regression").is_none()
+            && !has_first_kernel(tree),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),

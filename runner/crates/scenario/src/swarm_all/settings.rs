@@ -9,6 +9,7 @@ use sim_yaml::{Node, Value, list, map, scalar, with_span};
 use super::{EXTENDS, PresetVersion, at, requested};
 use crate::ConfigVariations;
 use crate::compile::{MAX_COMBINATIONS, MAX_NODES};
+use crate::kernel_revision::has_first_kernel;
 
 /// Returns the scenario with the model's `config` and the long form of `swarm: all`, or `None` if it has no preset.
 /// `model_of` returns the model of the written cluster, given its size.
@@ -25,8 +26,8 @@ pub(crate) fn configured(
         nodes.text().map_or_else(|| nodes.items().len().try_into().ok(), |count| count.parse().ok())
     });
     // The only default of programs is `pauses`, which neither the first preset nor the first kernel had.
-    let has_first_kernel = at(written, &["config", "kernel"]).and_then(Node::text) == Some("1");
-    if facts.runs_programs && (has_first_kernel || PresetVersion::of(written) == PresetVersion::V1)
+    if facts.runs_programs
+        && (has_first_kernel(written) || PresetVersion::of(written) == PresetVersion::V1)
     {
         return Some(tree);
     }

@@ -25,6 +25,7 @@ use crate::run::watch;
 struct Unanswered {
     /// The index of its operation.
     index: usize,
+    task: TaskId,
     node: NodeId,
     sent: Time,
 }
@@ -49,7 +50,7 @@ pub(super) fn find_ignored_request(
     let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
     for request in unanswered {
         let cure = cures.range((Excluded(request.sent), Unbounded)).next();
-        let end = cure.map_or(rule.end, |it| just_before(*it).min(rule.end));
+        let end = cure.map_or(rule.end, |it| just_before(*it));
         by_end.entry(end).or_default().push(request);
     }
     let problem = by_end.iter().find_map(|(end, requests)| {
@@ -64,8 +65,7 @@ pub(super) fn find_ignored_request(
     let ignored = problem.map(|(sent, text)| {
         format!(
             "the server may have hung: the script's request at {sent} got no response, and when a control run repeated it \
-             without faults or later actions, {text}\nif the request is meant to fail, give it `expect: not_ok`, or set \
-             `config.control_runs: none` if only a later action or restart is meant to end the outage"
+             without faults or later actions, {text}\nif the request is meant to fail, give it `expect: not_ok`"
         )
     });
     ignored.or_else(|| {
@@ -90,27 +90,31 @@ fn open_requests(
         let position = operation
             .script_line
             .map_or(ScriptPosition::Listed(operation.id), ScriptPosition::Line);
-        if unsent.remove(&position).is_some()
+        if let Some((_, task)) = unsent.remove(&position)
             && !(operation.has_expectation || has_response(operation))
             && let Some(&node) = programs.receivers.get(&operation.id.client)
         {
-            found.push(Unanswered { index, node, sent: operation.invoked.time });
+            found.push(Unanswered { index, task, node, sent: operation.invoked.time });
         }
         index += 1;
     });
-    (found, unsent.into_values().min())
+    // The shrinker turns a random workload into lines with `by`. Like that workload, they may stop at the end, if the ending
+    // has requests of its own.
+    unsent
+        .retain(|position, _| rule.kinds.is_empty() || matches!(position, ScriptPosition::Line(_)));
+    (found, unsent.into_values().map(|(at, _)| at).min())
 }
 
-/// Returns when each request of the script is due. This leaves out operators' actions, which may outlast their requests.
+/// Returns the time and task of each request of the script. This leaves out operators' actions, which may outlast their requests.
 fn written_requests(
     scenario: &RunnableScenario,
     rule: &EndingRule,
-) -> BTreeMap<ScriptPosition, Time> {
+) -> BTreeMap<ScriptPosition, (Time, TaskId)> {
     let CompiledScenario { script, asks, scripted_actions, .. } = &scenario.scenario;
     let mut requests = BTreeMap::new();
     let mut add = |position: ScriptPosition, at: Time, task: TaskId| {
         if at <= rule.end && !scripted_actions.contains(&task) {
-            requests.insert(position, at);
+            requests.insert(position, (at, task));
         }
     };
     let written = BTreeSet::from_iter(script.iter().map(|line| (line.at, line.task)));
@@ -138,7 +142,7 @@ impl Ending<'_> {
         // A node that does not become ready fails its request below.
         self.await_readiness(&ClusterState::of(self.prober.run, self.rule).core)?;
         let cluster = ClusterState::of(self.prober.run, self.rule);
-        for &Unanswered { index, node, sent } in requests {
+        for &Unanswered { index, task, node, sent } in requests {
             let is_excused = cluster.sufficiency == Sufficiency::Insufficient
                 || !cluster.core.contains(&node)
                 || cluster.has_damaged_disk(node)
@@ -147,7 +151,7 @@ impl Ending<'_> {
                 continue;
             }
             let route = Route::PinnedSuccess(node);
-            let probe = Probe::fixed(ProbeRequest::Repeat(index)).with_route(route);
+            let probe = Probe::fixed(ProbeRequest::Written(task)).with_route(route);
             if let Some(miss) = self.prober.send_all(&[probe])?.pop()
                 && !miss.operation.is_some_and(|it| has_response(&self.prober.run.operation(it)))
             {
