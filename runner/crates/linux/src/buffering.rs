@@ -108,8 +108,9 @@ impl Guest {
         }
     }
 
+    /// Python 2 is only recognised by its name.
     fn runs_cpython(&self) -> bool {
-        self.process.memory.borrow().traps.has_cpython()
+        runs(&self.process, "python") || self.process.memory.borrow().traps.has_cpython()
     }
 
     fn follows_inspection(&self, descriptor: u32) -> bool {

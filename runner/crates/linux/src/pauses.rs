@@ -156,11 +156,30 @@ impl Guest {
     /// Whether the threads of the current process can pause. If nobody else can see its memory, a pause would have the
     /// same effect as a stall at a system call.
     pub(crate) fn may_pause(&self) -> bool {
+        self.job_has_pauses() && self.shares_memory()
+    }
+
+    /// Whether any other thread can see some memory of the current one.
+    pub(crate) fn shares_memory(&self) -> bool {
         let memory = self.process.memory.borrow();
         let mut backings = memory.shared.iter().map(|it| it.first.backing);
-        self.job_has_pauses()
-            && (memory.traps.pauses.has_threads
-                || backings.any(|it| !matches!(it, MemoryBacking::CopyOnWrite(_))))
+        memory.traps.pauses.has_threads
+            || backings.any(|it| !matches!(it, MemoryBacking::CopyOnWrite(_)))
+    }
+
+    /// Fails if the current process should have pauses, but its executable can have none. Call this when it starts a thread.
+    pub(crate) fn require_pause_sites(&self) -> Result<(), Termination> {
+        let memory = self.process.memory.borrow();
+        let entry = memory.auxiliary_vector.chunks(2).find(|it| it[0] == libc::AT_ENTRY);
+        let code = entry.and_then(|it| memory.traps.mapping_at(it[1]));
+        if !self.job_has_pauses() || code.is_some_and(|it| it.file.pause_sites().has_functions) {
+            return Ok(());
+        }
+        Err(Termination::Unsupported(format!(
+            "the threads of `{}` cannot be paused, because no table delimits its functions; build it with symbols and without \
+             compression, or set `config.pauses` to false",
+            self.process.executable
+        )))
     }
 
     /// Sets and arms traps before the current thread runs.

@@ -57,6 +57,10 @@ const STALL_ODDS: [u64; 3] = [0, 256, 32];
 const FIRST_SPIN: u64 = 100;
 const LONGEST_SPIN: u64 = 8 * MILLISECOND;
 
+/// A thread that shares no memory and only yields is not waiting for another. Free-threaded Python 3.13 does so thousands of times
+/// while it imports modules. The number is limited, because a thread could be waiting for a signal or for the clock.
+const FREE_YIELDS: u32 = 20_000;
+
 /// The delay to which spinning threads return when their process looks up a new path.
 const HAND_OVER_SPIN: u64 = 100 * MICROSECOND;
 
@@ -470,7 +474,16 @@ impl Guest {
 
     pub(crate) fn sched_yield(&mut self) -> SyscallResult {
         self.scheduler.yields = true;
-        self.note_empty_poll();
+        let previous = self.thread().previous_call.map(|(number, _)| number.cast_signed());
+        if self.options.revision.has(Rule::FreeYields)
+            && previous == Some(libc::SYS_sched_yield)
+            && self.thread().free_yields < FREE_YIELDS
+            && !self.shares_memory()
+        {
+            self.thread_mut().free_yields += 1;
+        } else {
+            self.note_empty_poll();
+        }
         Ok(0)
     }
 }

@@ -41,6 +41,8 @@ pub(crate) struct Thread {
     pub(crate) has_relocked_mutex: bool,
     /// The number of its waits on futexes that have ended without a timeout or a signal.
     pub(crate) futex_wake_ups: u64,
+    /// How many of its calls of `sched_yield` have not counted as spinning.
+    pub(crate) free_yields: u32,
     pub(crate) settings: ThreadSettings,
     pub(crate) pauses: ThreadPauses,
     pub(crate) name: String,
@@ -64,6 +66,7 @@ impl Thread {
             robust_list: 0,
             has_relocked_mutex: false,
             futex_wake_ups: 0,
+            free_yields: 0,
             settings: ThreadSettings::default(),
             pauses: ThreadPauses::default(),
             name,

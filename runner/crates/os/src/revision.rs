@@ -31,6 +31,9 @@ pub enum Rule {
     /// A thread that keeps reading the clock is charged for its computation. Before, it only paid for its calls.
     ChargedComputation,
 
+    /// A thread that shares no memory may yield many times in a row without being slowed down. Before, each yield took longer.
+    FreeYields,
+
     /// Antithesis's SDKs find `libvoidstar.so` and an output directory, and their records are assembled for each thread.
     /// Before, they shared one line buffer, and no assertion had to be reached.
     SdkLibrary,
@@ -70,6 +73,7 @@ impl Rule {
             | Self::RepeatedDeclines
             | Self::UniformInstructions
             | Self::ChargedComputation
+            | Self::FreeYields
             | Self::SdkLibrary
             | Self::DeadlocksWithoutRequests
             | Self::Completion

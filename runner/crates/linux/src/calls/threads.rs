@@ -52,6 +52,9 @@ impl Guest {
         if self.threads.len() >= MAX_THREADS {
             return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }
+        if kind == THREAD_FLAGS {
+            self.require_pause_sites()?;
+        }
         self.last_tid += 1;
         let (tid, parent) = (self.last_tid, self.thread());
         let pid = if kind == THREAD_FLAGS { parent.pid } else { tid };

@@ -36,6 +36,8 @@ impl SiteKind {
 /// The sites of a file, in the order of their positions in it.
 #[derive(Default)]
 pub(crate) struct PauseSites {
+    /// Whether any function of the file is known, even one without a site.
+    pub(crate) has_functions: bool,
     pub(crate) accesses: Vec<u64>,
     pub(crate) others: Vec<(u64, SiteKind)>,
 }
@@ -52,6 +54,7 @@ impl PauseSites {
         let mut sites = Self::default();
         let Ok(elf) = Elf::parse(file) else { return sites };
         for function in functions(&elf, KernelRevision::LATEST, |_| true) {
+            sites.has_functions = true;
             let instructions = function.decode();
             for (index, instruction) in instructions.iter().enumerate() {
                 match classify(&instructions, index) {

@@ -1,6 +1,6 @@
 //! Tells a thread that waits for a lock from one that waits for work, by the way in which its library uses the futex.
 //!
-//! This needs no symbols.
+//! This needs no symbols, except for an unusual build of `parking_lot`.
 
 use std::ops::RangeInclusive;
 

@@ -124,7 +124,7 @@ fn the_locks_of_goroutines_are_recognised() {
 #[test]
 #[ignore = "needs ptrace and go"]
 fn obfuscation_does_not_hide_the_locks_of_goroutines() {
-    let program = &compile("go build -ldflags=-w", "mutexes/workers.go");
+    let program = &compile("go build -trimpath -ldflags=-s", "mutexes/workers.go");
     let original = fs::read(program).unwrap();
     for (name, text) in [
         ("runtime_SemacquireMutex", NOT_RELEASED),
@@ -145,6 +145,14 @@ fn obfuscation_does_not_hide_the_locks_of_goroutines() {
         expect_modes(changed, &["cycle"], &[], "inconclusive", text);
         expect_modes(changed, &["cycle"], &["config.allowed_lock_waits=[goroutine]"], "passed", "");
     }
+    let without_table = &format!("{program}-.gopclntab");
+    expect_modes(
+        without_table,
+        &["ordered"],
+        &["config.pauses=memory"],
+        "inconclusive",
+        "cannot be paused",
+    );
 }
 
 #[test]
