@@ -576,3 +576,21 @@ fn a_workload_that_sleeps_forever_needs_a_done_line() {
     expect(CRASH_TEST, script, &[], "inconclusive", "may have hung");
     expect(CRASH_TEST, script, &["config.done=saved"], "passed", "");
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_program_that_starts_in_the_ending_is_still_tested() {
+    for (rest, verdict) in [("true", "passed"), ("echo wrong", "failed"), ("sleep 9d", "failed")] {
+        let script = format!("echo up; sleep 3; while echo round; do sleep 1; {rest}; done");
+        expect(PROGRAM, &script, &["config.progress=round"], verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace and perl"]
+fn a_lone_thread_may_yield_often_or_wait_in_that_way() {
+    for condition in ["for 1..10000", "until time > $^T + 3"] {
+        let script = format!("perl -e 'syscall 24 {condition}'; echo finished");
+        expect(PROGRAM, &script, &["config.done=finished"], "passed", "");
+    }
+}

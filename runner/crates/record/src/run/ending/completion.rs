@@ -167,10 +167,14 @@ impl Ending<'_> {
 
     /// Call this if the run has continued after its programs were awaited.
     pub(super) fn record_failed_program(&mut self) {
-        let unfinished = Awaited::from_now(self.prober.run, self.rule).unfinished();
-        if let Some(program) = unfinished.filter(|it| !it.state.is_running()) {
+        if let Some(program) = self.failed_program() {
             self.record_unfinished(&program);
         }
+    }
+
+    fn failed_program(&self) -> Option<Unfinished> {
+        let unfinished = Awaited::from_now(self.prober.run, self.rule).unfinished();
+        unfinished.filter(|it| !it.state.is_running())
     }
 
     /// Whether the run has no requests, and a program must log a `done` or `progress` line instead.
@@ -192,6 +196,11 @@ impl Ending<'_> {
                 return Ok(());
             }
         }
+        if let Some(program) = self.await_first_progress()? {
+            // It may be waiting for one that has failed.
+            self.record_unfinished(&self.failed_program().unwrap_or(program));
+            return Ok(());
+        }
         self.watch_restarted_programs()?;
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         if awaited.unfinished().is_some_and(|it| it.role == Role::LogsProgress) {
@@ -209,6 +218,30 @@ impl Ending<'_> {
         Ok(())
     }
 
+    /// A program that is slow to start may not have worked at all so far. It counts as starting at its first `progress` line.
+    /// Returns a program that does not get that far.
+    fn await_first_progress(&mut self) -> Result<Option<Unfinished>, Stopped> {
+        let is_starting = |it: &Program| it.role == Role::LogsProgress && it.last_progress == 0;
+        let starting = Awaited::from_now(self.prober.run, self.rule).select(|node, step| {
+            with_programs(|programs| programs.get(node).is_some_and(is_starting)).then_some(step)
+        });
+        if !(self.expects_line() && starting.is_undecided()) {
+            return Ok(None);
+        }
+        self.watch_restarted_programs()?;
+        let limit = self.prober.patience();
+        let unfinished = starting.wait(&mut self.prober, limit)?;
+        if unfinished.is_none() {
+            self.prober.run_while(self.least_uptime(), |_| true)?;
+        }
+        Ok(unfinished)
+    }
+
+    /// Returns for how long an endless program must have run before its progress counts.
+    fn least_uptime(&self) -> Duration {
+        LINGERING.min(self.rule.end.since(Time::ZERO))
+    }
+
     /// A program may hang soon after its recovery, so its first sign of progress does not count if it has only just restarted.
     /// Likewise, a pause may have left it hardly any time to run.
     pub(super) fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
@@ -221,7 +254,7 @@ impl Ending<'_> {
             })
         };
         let Some(started) = last_start() else { return Ok(()) };
-        let least = LINGERING.min(self.rule.end.since(Time::ZERO));
+        let least = self.least_uptime();
         let uptime = self.prober.run.now().since(started);
         if uptime < least {
             with_programs(|programs| programs.are_awaited = true);
