@@ -176,6 +176,7 @@ fn the_locks_of_python_are_recognised() {
 
 #[test]
 #[ignore = "needs ptrace, and the prefix of an installation in FREE_THREADED_PYTHON"]
+#[expect(clippy::disallowed_methods, reason = "the variable only locates the program to test")]
 fn the_locks_of_free_threaded_python_are_recognised() {
     expect_python_locks(
         &std::env::var("FREE_THREADED_PYTHON").expect("FREE_THREADED_PYTHON is set"),
