@@ -39,6 +39,13 @@ pub(crate) enum MemoryBacking {
     CopyOnWrite(InodeId),
 }
 
+impl MemoryBacking {
+    /// Whether other processes that map the object see a write to it.
+    pub(crate) const fn is_shared(self) -> bool {
+        !matches!(self, Self::Private(_) | Self::CopyOnWrite(_))
+    }
+}
+
 /// Identifies a byte of memory independently of the address at which each process maps it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct MemoryLocation {
@@ -76,6 +83,11 @@ pub(crate) struct AddressSpace {
 }
 
 impl AddressSpace {
+    /// Returns the value of a key, such as `AT_ENTRY`, in the auxiliary vector.
+    pub(crate) fn auxiliary_value(&self, key: u64) -> Option<u64> {
+        self.auxiliary_vector.chunks(2).find(|it| it[0] == key).map(|it| it[1])
+    }
+
     /// Returns whether the given range is unmapped and available for a new mapping.
     pub(crate) fn is_free(&self, start: u64, length: u64) -> bool {
         let end = start.saturating_add(length);
@@ -103,6 +115,11 @@ impl AddressSpace {
     /// Returns the number of mapped bytes.
     pub(crate) fn size(&self) -> u64 {
         self.mapped.iter().map(|(start, end)| end - start).sum()
+    }
+
+    /// Whether more than one thread may be able to see some of this memory.
+    pub(crate) fn is_shared(&self) -> bool {
+        self.traps.pauses.has_threads || self.shared.iter().any(|it| it.first.backing.is_shared())
     }
 
     /// Iterates over the shared mappings that overlap the given range.

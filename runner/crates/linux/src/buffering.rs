@@ -57,7 +57,7 @@ impl Guest {
             let table = &self.process.memory.borrow().traps;
             table
                 .runtimes()
-                .any(|it| matches!(it, EmbeddedRuntime::Python { checks_file_type: true }))
+                .any(|it| matches!(it, EmbeddedRuntime::Python { checks_file_type: true, .. }))
         };
         Ok(self.options.is_line_buffered
             && self.pipe_of(handle).is_some()

@@ -13,6 +13,7 @@ mod listed;
 mod spinning;
 mod strategy;
 mod traps;
+mod unsupported;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -26,7 +27,6 @@ use self::strategy::{LOOP_VISITS, Strategy};
 pub(crate) use self::traps::PauseTraps;
 use self::traps::Trap;
 use crate::abi::MILLISECOND;
-use crate::address_space::MemoryBacking;
 use crate::guest::{Guest, JobId};
 use crate::scheduler::CALL_TIME;
 use crate::termination::Termination;
@@ -92,6 +92,10 @@ impl Pauses {
         Some(strategy)
     }
 
+    fn apply_to(&self, job: JobId) -> bool {
+        self.strategy.is_some() && !self.exempt_jobs.contains(&job.0)
+    }
+
     /// Whether any thread has paused or yielded yet.
     pub(crate) const fn have_begun(&self) -> bool {
         self.suspensions > 0
@@ -150,7 +154,7 @@ impl Guest {
     }
 
     pub(crate) fn job_has_pauses(&self) -> bool {
-        self.pauses.strategy.is_some() && !self.pauses.exempt_jobs.contains(&self.process.job.0)
+        self.pauses.apply_to(self.process.job)
     }
 
     /// Whether the threads of the current process can pause. If nobody else can see its memory, a pause would have the
@@ -161,25 +165,7 @@ impl Guest {
 
     /// Whether any other thread can see some memory of the current one.
     pub(crate) fn shares_memory(&self) -> bool {
-        let memory = self.process.memory.borrow();
-        let mut backings = memory.shared.iter().map(|it| it.first.backing);
-        memory.traps.pauses.has_threads
-            || backings.any(|it| !matches!(it, MemoryBacking::CopyOnWrite(_)))
-    }
-
-    /// Fails if the current process should have pauses, but its executable can have none. Call this when it starts a thread.
-    pub(crate) fn require_pause_sites(&self) -> Result<(), Termination> {
-        let memory = self.process.memory.borrow();
-        let entry = memory.auxiliary_vector.chunks(2).find(|it| it[0] == libc::AT_ENTRY);
-        let code = entry.and_then(|it| memory.traps.mapping_at(it[1]));
-        if !self.job_has_pauses() || code.is_some_and(|it| it.file.pause_sites().has_functions) {
-            return Ok(());
-        }
-        Err(Termination::Unsupported(format!(
-            "the threads of `{}` cannot be paused, because no table delimits its functions; build it with symbols and without \
-             compression, or set `config.pauses` to false",
-            self.process.executable
-        )))
+        self.process.memory.borrow().is_shared()
     }
 
     /// Sets and arms traps before the current thread runs.

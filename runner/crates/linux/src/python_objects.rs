@@ -3,6 +3,9 @@
 use crate::abi;
 use crate::unflushed::{Reader, read_word};
 
+/// The usual size of the header of an object.
+const HEADER_SIZE: u64 = 16;
+
 /// How much longer than usual the header of each object can be. A free-threaded build has two more words there.
 pub(crate) const HEADER_EXTENSIONS: [u64; 2] = [0, 16];
 
@@ -20,7 +23,8 @@ const MAX_LENGTH: u64 = 8_192;
 
 /// An object whose type has been checked.
 pub(crate) struct Object<'a> {
-    /// Its address plus the extension of its header, so that the usual offsets apply.
+    /// The address to which the offsets of fields are added. The offsets assume the usual header, so with a longer one, this is
+    /// past the object's own address by the difference.
     base: u64,
     read: Reader<'a>,
 }
@@ -48,6 +52,11 @@ impl<'a> Object<'a> {
     fn elements(&self, offset: u64, width: usize) -> Option<Vec<u8>> {
         (self.read)(self.base + offset, self.length()? as usize * width)
     }
+}
+
+/// Whether objects with a header of this size can be read.
+pub(crate) fn is_known_header(size: u64) -> bool {
+    HEADER_EXTENSIONS.iter().any(|extension| HEADER_SIZE + extension == size)
 }
 
 /// Returns the contents of a `bytes` or of an ASCII string.

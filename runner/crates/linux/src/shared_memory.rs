@@ -122,6 +122,9 @@ impl Guest {
         })?;
         self.process.memory.borrow_mut().insert_shared(start, length, first);
         self.note_protection(start, length, protection);
+        if first.backing.is_shared() {
+            self.require_pause_sites()?;
+        }
         Ok(start)
     }
 

@@ -211,7 +211,17 @@ impl Guest {
         if int(protection) & PROT_WRITE != 0 {
             self.release_code(&(start..start + pages(start, length)?))?;
         }
-        self.change_memory(Sysno::mprotect, start, length, protection)
+        let result = self.change_memory(Sysno::mprotect, start, length, protection)?;
+        if self
+            .process
+            .memory
+            .borrow()
+            .shared_within(start, length)
+            .any(|it| it.first.backing.is_shared())
+        {
+            self.require_pause_sites()?;
+        }
+        Ok(result)
     }
 
     /// Implements `msync`.

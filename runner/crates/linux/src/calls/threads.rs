@@ -52,9 +52,6 @@ impl Guest {
         if self.threads.len() >= MAX_THREADS {
             return Err(Termination::Failed("it exceeded the limit of 1,000 threads".into()).into());
         }
-        if kind == THREAD_FLAGS {
-            self.require_pause_sites()?;
-        }
         self.last_tid += 1;
         let (tid, parent) = (self.last_tid, self.thread());
         let pid = if kind == THREAD_FLAGS { parent.pid } else { tid };
@@ -95,6 +92,7 @@ impl Guest {
         self.other_processes.extend(process.map(|process| (pid, process)));
         self.threads.insert(tid, child);
         self.thread_mut().call.child = Some(tid);
+        self.require_pause_sites()?;
         if kind == VFORK {
             Err(SyscallError::Wait(WaitCondition::Vfork(pid)))
         } else {

@@ -1,6 +1,6 @@
 //! Recognises the runtimes of Go and CPython, whatever the name of their file.
 
-use object::{Object as _, ObjectSection as _, ReadRef};
+use object::{Object as _, ObjectSection as _, ObjectSymbol as _, ReadRef};
 
 use super::Elf;
 use super::go::{self, GoFunctions};
@@ -11,6 +11,8 @@ pub(crate) enum EmbeddedRuntime {
     Python {
         /// Whether `open` only calls `isatty` for a character device, as it does since Python 3.14.
         checks_file_type: bool,
+        /// The size of the header of each object, if a symbol shows it.
+        header_size: Option<u64>,
     },
 }
 
@@ -23,7 +25,16 @@ impl EmbeddedRuntime {
         let constants = elf.section_by_name(".rodata")?.data().ok()?;
         let contains = |name: &[u8]| memchr::memmem::find(constants, name).is_some();
         // These are the names of a type and of a method that are built into CPython.
-        contains(b"_thread.RLock\0")
-            .then(|| Self::Python { checks_file_type: contains(b"_isatty_open_only\0") })
+        contains(b"_thread.RLock\0").then(|| {
+            // `None` consists of nothing but a header.
+            let none = elf
+                .dynamic_symbols()
+                .chain(elf.symbols())
+                .find(|it| it.is_definition() && it.name() == Ok("_Py_NoneStruct"));
+            Self::Python {
+                checks_file_type: contains(b"_isatty_open_only\0"),
+                header_size: none.map(|it| it.size()),
+            }
+        })
     }
 }

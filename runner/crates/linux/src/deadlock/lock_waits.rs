@@ -157,6 +157,9 @@ impl Guest {
         }
         let (tracee, mut found) = (&*process.tracee, Vec::new());
         let runs_python = process.memory.borrow().traps.has_cpython();
+        if !futex_waits.is_empty() {
+            python::require_known_objects(process)?;
+        }
         for wait in &futex_waits {
             let FutexWait { tid, thread, futex } = *wait;
             let waiter = Waiter::Thread { tid, wake_ups: thread.futex_wake_ups };

@@ -3,9 +3,14 @@
 //! The thread's C stack contains pointers to the lock and to a `PyThreadState`. They are found by validating each word.
 
 use std::collections::BTreeSet;
+use std::io;
 
 use crate::abi::PAGE;
-use crate::python_objects::{HEADER_EXTENSIONS, Object, field, text, tuple_contains};
+use crate::code::EmbeddedRuntime;
+use crate::process::Process;
+use crate::python_objects::{
+    HEADER_EXTENSIONS, Object, field, is_known_header, text, tuple_contains,
+};
 use crate::thread::Thread;
 use crate::tracee::{Registers, Tracee};
 use crate::unflushed::Reader;
@@ -115,6 +120,18 @@ impl Layout {
         let name = text(code.field(self.co_name)?, self.unicode_contents, read)?;
         Some(Function { name, used_names: code.field(self.co_names)? })
     }
+}
+
+/// Fails if the process has a version of CPython whose locks would all be overlooked.
+pub(super) fn require_known_objects(process: &Process) -> io::Result<()> {
+    let is_unknown = |runtime: &EmbeddedRuntime| matches!(runtime, EmbeddedRuntime::Python { header_size: Some(size), .. } if !is_known_header(*size));
+    if process.memory.borrow().traps.runtimes().any(is_unknown) {
+        return Err(io::Error::other(format!(
+            "the Python objects of `{}` have an unknown layout; use a standard or free-threaded build of CPython 3.6 to 3.14",
+            process.executable
+        )));
+    }
+    Ok(())
 }
 
 /// Given a thread that is in the call `futex`, returns its functions if it waits for a lock. In an unknown version, the list

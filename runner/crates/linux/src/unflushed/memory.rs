@@ -44,13 +44,13 @@ impl ProcessMemory {
     fn new(process: &Process, tracee: Rc<Tracee>) -> io::Result<Self> {
         // The loader puts the strings between these random bytes and the end of the stack.
         let memory = process.memory.borrow();
-        let random = memory.auxiliary_vector.chunks(2).find(|it| it[0] == libc::AT_RANDOM);
+        let random = memory.auxiliary_value(libc::AT_RANDOM);
         let mappings = tracee.mappings()?;
         Ok(Self {
             tracee,
             runtime: Runtime::of(&mappings),
             mappings,
-            initial_strings: random.map_or(STACK.end, |it| it[1])..STACK.end,
+            initial_strings: random.unwrap_or(STACK.end)..STACK.end,
             arguments: process.arguments.clone(),
             origin: memory.origin.clone(),
             open_descriptors: process.descriptors.open().collect(),

@@ -15,6 +15,7 @@ mod mutexes;
 mod published;
 mod runtimes;
 mod servers;
+mod shared_page;
 mod shutdowns;
 mod stalls;
 mod starts;

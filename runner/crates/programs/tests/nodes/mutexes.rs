@@ -208,3 +208,12 @@ fn expect_python_locks(prefix: &str) {
         expect_modes(program, &["wait"], &[&files, settings[1]], "inconclusive", name);
     }
 }
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn an_unknown_layout_of_python_objects_prevents_a_pass() {
+    for (size, verdict, text) in [(16, "passed", ""), (24, "inconclusive", "unknown layout")] {
+        let program = compile(&format!("cc -pthread -DHEADER={size}"), "mutexes/unknown_python.c");
+        expect_modes(&program, &[""], &[], verdict, text);
+    }
+}
