@@ -157,6 +157,12 @@ impl Guest {
         self.sockets.network.has_neglected_connection()
     }
 
+    /// Returns whether a server has neither answered nor cancelled a request whose client has left.
+    #[must_use]
+    pub fn has_abandoned_request(&self) -> bool {
+        self.sockets.network.has_abandoned_request()
+    }
+
     fn awaited_futexes(&self, job: JobId) -> impl Iterator<Item = MemoryLocation> {
         self.threads_of(job).filter_map(|thread| match thread.call.wait {
             Some(WaitCondition::Futex { location, .. }) => Some(location),

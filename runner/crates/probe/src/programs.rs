@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
 use sim_core::id::ClientId;
-use sim_core::{Duration, NodeId, Time};
+use sim_core::{Duration, NodeId, RequestId, Time};
 
 pub use self::interruptions::{Interruption, Suspicion};
 pub use self::mutex_deadlock::{MutexDeadlock, MutexDeadlockKind};
@@ -74,6 +74,12 @@ pub trait RunningMachine {
     /// Returns the stack traces of the program, as lines to append to a message.
     fn stacks(&self) -> String;
 
+    /// Whether the machine has received this request, and its client program has not replied yet, not even with an error.
+    fn is_pending(&self, request: RequestId) -> bool;
+
+    /// Whether a server has neither answered nor cancelled a request whose client has closed the connection.
+    fn has_abandoned_request(&self) -> bool;
+
     /// Begins to follow the threads that are now waiting for a lock.
     fn watch_lock_waits(&self);
 
@@ -110,6 +116,8 @@ pub struct Program {
     pub log: String,
     /// When it last started, or continued after a pause.
     pub started: Time,
+    /// Whether it has yet to show progress since it last started.
+    pub is_starting: bool,
     /// The number of steps that the machine has taken, across restarts.
     pub steps: u64,
     /// The number of the latest step in which the program showed progress, or 0.
@@ -171,6 +179,7 @@ impl Programs {
             may_have_served: false,
             log: String::new(),
             started: Time::ZERO,
+            is_starting: true,
             steps: 0,
             last_progress: 0,
             silences: Silences::default(),

@@ -43,9 +43,10 @@ pub struct EndingSettings {
     /// Whether the nodes are programs that receive no requests, apart from operators' actions. Only the ending can detect a
     /// hang in such a program.
     pub has_programs_without_requests: bool,
-    /// Whether runs have an ending even if the script uses `by`. A real server needs one, because it can hang without violating
-    /// any invariant. Regressions and the saved failures of earlier releases rely on having none.
-    pub follows_client_scripts: bool,
+    /// Whether the nodes are programs that receive their requests through a `client`.
+    pub(crate) has_real_servers: bool,
+    /// Whether the scenario is a regression, or reproduces a run of programs from an earlier release.
+    pub(crate) is_reproduction: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
@@ -80,11 +81,22 @@ impl CompiledScenario {
         let (outline, expect) = (&self.outline, &self.outline.expect);
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
         // Such a scenario describes one particular run, whose requests may well be meant to fail.
-        let is_scripted = !outline.schedule.is_empty()
-            || !self.asks.is_empty() && !self.ending.follows_client_scripts;
-        let is_exact = !expect.violated.is_empty()
-            || is_scripted && !self.ending.has_programs_without_requests;
+        let is_scripted = !(outline.schedule.is_empty() && self.asks.is_empty());
+        // A program can hang without violating any invariant. However, shrinking may have removed a request or an action
+        // without which correct servers would fail the ending.
+        let keeps_ending = self.ending.has_programs_without_requests
+            || self.ending.has_real_servers && !self.ending.is_reproduction;
+        let is_exact = !expect.violated.is_empty() || is_scripted && !keeps_ending;
         !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
+    }
+
+    /// Whether real servers must respond to the script. A reproduction requires that even if it has no ending, so that a
+    /// correction cannot pass by hanging.
+    pub fn requires_responses_to_script(&self) -> bool {
+        let must_work = !self.is_evidence_optional && self.outline.expect.violated.is_empty();
+        self.ending.has_real_servers
+            && !(self.script.is_empty() && self.asks.is_empty())
+            && (self.has_ending() || self.ending.is_reproduction && must_work)
     }
 
     /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or

@@ -108,6 +108,8 @@ struct ReceiveState {
     /// The number of bytes already read from the first payload in `ready`.
     read: usize,
     unread: usize,
+    /// Whether data has arrived since the program last tried to write.
+    is_unanswered: bool,
     has_ended: bool,
     /// The sequence number at which the receive window ends, as last advertised to the peer.
     advertised: u64,
@@ -178,6 +180,13 @@ impl Connection {
     /// Returns whether the program has yet to react to the peer's data, or to its departure.
     pub(super) const fn awaits_program(&self) -> bool {
         self.can_read() && !self.is_closed
+    }
+
+    /// Returns whether the peer has sent data and left, and the program has neither replied nor closed its side.
+    pub(super) const fn has_abandoned_request(&self) -> bool {
+        self.incoming.is_unanswered
+            && self.is_read_closed()
+            && !(self.is_closed || self.outgoing.has_ended)
     }
 
     /// Marks the connection as failed with `error`. As on Linux, a reset that arrives after the peer's FIN is reported
@@ -334,6 +343,7 @@ impl Connection {
         interface: &mut ConnectionContext,
         bytes: &[u8],
     ) -> Result<usize> {
+        self.incoming.is_unanswered = false;
         if !self.can_write() {
             return Err(Errno::Again.into());
         }
@@ -479,6 +489,7 @@ impl Connection {
         match segment.packet_type {
             PacketType::Fin => self.incoming.has_ended = true,
             PacketType::Data => {
+                self.incoming.is_unanswered = true;
                 self.incoming.unacknowledged += 1;
                 self.incoming.unread += segment.bytes.as_ref().map_or(0, |bytes| bytes.len());
                 self.incoming.ready.push_back(segment.bytes);

@@ -83,8 +83,18 @@ impl NetworkStack {
     /// Whether a connection to a listener has unread data, or is still open although its client has left.
     #[must_use]
     pub fn has_neglected_connection(&self) -> bool {
-        let mut connections = self.connections.iter();
-        connections.any(|(_, it)| it.awaits_program() && self.listeners.has_port(it.route.local))
+        self.incoming_connections().any(Connection::awaits_program)
+    }
+
+    /// Whether a client has sent data to a listener and left, and the server has neither replied nor closed the connection.
+    #[must_use]
+    pub fn has_abandoned_request(&self) -> bool {
+        self.incoming_connections().any(Connection::has_abandoned_request)
+    }
+
+    fn incoming_connections(&self) -> impl Iterator<Item = &Connection> {
+        let connections = self.connections.iter().map(|(_, it)| it);
+        connections.filter(|it| self.listeners.has_port(it.route.local))
     }
 
     /// Closes a listener. As on Linux, any connections that are still waiting to be accepted are reset.

@@ -583,6 +583,17 @@ fn a_program_that_starts_in_the_ending_is_still_tested() {
     for (rest, verdict) in [("true", "passed"), ("echo wrong", "failed"), ("sleep 9d", "failed")] {
         let script = format!("echo up; sleep 3; while echo round; do sleep 1; {rest}; done");
         expect(PROGRAM, &script, &["config.progress=round"], verdict, "");
+        let restarted = format!(
+            "echo up; sleep 0.5; mkdir once && while echo round; do sleep 0.1; done; {script}"
+        );
+        let kill = "faults=[{ kill: n0, at: 1s, until: 1500ms }]";
+        expect(
+            PROGRAM,
+            &restarted,
+            &["config.progress=round", "config.ready=up", kill],
+            verdict,
+            "",
+        );
     }
 }
 

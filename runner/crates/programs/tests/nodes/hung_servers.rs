@@ -320,6 +320,11 @@ fn a_request_that_is_never_sent_prevents_a_pass() {
         {
             let settings = [CLIENT, THROUGH_FIFO, PING, READY, length, &script, clients];
             expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+            if sender.starts_with("by") {
+                let settings =
+                    [&settings[..], &["run.ending.limit=10s", "clients.mix={ ping: 1 }"]].concat();
+                expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+            }
         }
     }
 }
@@ -343,14 +348,72 @@ fn a_simultaneous_action_does_not_excuse_an_ignored_request() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn a_stored_reproduction_with_scripted_clients_gets_no_ending() {
+fn a_server_must_respond_to_the_script_of_a_reproduction() {
     let script = "script=[{ at: 1s, by: c1, do: ping 1 1 }, { at: 1900ms, by: c1, do: ping 1 1 }]";
-    for (origin, verdict) in [
-        ("about=new", "inconclusive"),
-        ("config.kernel=1", "passed"),
-        ("regression={ variations: 0 }", "passed"),
+    let regression = "regression={ variations: 0 }";
+    for origin in [
+        &["config.kernel=1"][..],
+        &[regression],
+        &[regression, "run.ending.enabled=false"],
+        &[regression, "faults=[{ kill: n0, at: 1950ms }]"],
+        &["schedule=[{ message: 'c1 -> n0 request#1', delay: 2ms }]"],
     ] {
-        let settings = [CLIENT, THROUGH_FIFO, PING, READY, "clients={ count: 1 }", script, origin];
-        expect(PROGRAM, &server("[ $((n += 1)) != 2 ] || sleep 9d"), &settings, verdict, "");
+        let settings =
+            [&[CLIENT, THROUGH_FIFO, PING, READY, "clients={ count: 1 }", script], origin].concat();
+        for (delay, verdict, text) in
+            [("4", "passed", ""), ("9d", "inconclusive", "the script's request")]
+        {
+            let server = server(&format!("[ $((n += 1)) != 2 ] || sleep {delay}"));
+            expect(PROGRAM, &server, &settings, verdict, text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_request_that_reached_no_node_is_repeated() {
+    let nodes = "nodes=[n0, { name: n1, config: { env: { SLOW: 'yes' } } }]";
+    let crash = "faults=[{ crash: n1, at: 500ms, until: 1500ms }]";
+    let script = "script=[{ at: 1s, by: c1, do: ping 1 1 }, { at: 1s, by: c2, do: ping 1 1 }]";
+    let settings =
+        [CLIENT, THROUGH_FIFO, PING, READY, "clients={ count: 2 }", script, nodes, crash];
+    for (delay, verdict, text) in [("1", "passed", ""), ("9d", "inconclusive", "a request to n1")] {
+        // The installation also sends requests, and is the first start.
+        let server =
+            server(&format!("[ -z $SLOW ] || [ $(wc -l <starts) -lt 3 ] || sleep {delay}"));
+        expect(PROGRAM, &format!("echo >>starts; sync; {server}"), &settings, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace, bash and perl"]
+fn a_successful_repetition_does_not_hide_a_hung_handler() {
+    let script =
+        "script=[{ at: 1s, through: n0, do: ping 1 1 }, { at: 2s, through: n0, do: ping 1 1 }]";
+    for (timeout, symptom) in
+        [("0", "still waiting for its result"), ("0.5", "neither answered nor closed")]
+    {
+        // Each request runs in the background, and has its own connection. The second `ping` shows that the server works.
+        let request = format!(
+            "timeout {timeout} bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read <&3'"
+        );
+        let client = format!(
+            "if [ $(field type) = ping ]; then (if {request}; then agree; else code=13; {ERROR}; fi) & continue; fi"
+        );
+        let client = format!("config.env.ON_REQUEST={}", serde_json::json!(client));
+        for (delay, verdict, text) in [("9", "passed", ""), ("", "inconclusive", symptom)] {
+            // This server never closes a connection, which must not count as a hang.
+            let server = format!(
+                "exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9, LocalPort => 80); system q(echo up); \
+                 while ($c = $s->accept) {{ $n++; next if fork; <$c>; sleep {delay} if $n == 1; print $c $/; sleep }}'"
+            );
+            expect(
+                PROGRAM,
+                &server,
+                &[CLIENT, &client, PING, READY, "run.for=8s", script],
+                verdict,
+                text,
+            );
+        }
     }
 }

@@ -277,7 +277,8 @@ impl<'a> SeedRunner<'a> {
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
             super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
-            if let Some(rule) = self.ending.as_deref().filter(|_| is_ending_complete)
+            if let Some(rule) = self.ending.as_deref()
+                && (is_ending_complete || rule.is_complete_at(simulation.now()))
                 && self.examines_interruptions
             {
                 interruptions::overrule(&mut report, simulation, &work, self.runs, rule);

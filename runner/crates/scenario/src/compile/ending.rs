@@ -72,9 +72,8 @@ pub(super) fn ending(
         scripts_administration: scripted_operations(document)
             .any(|name| facts.fault_model.recoverable.contains(&name)),
         has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
-        follows_client_scripts: has_real_servers
-            && tree.get("regression").is_none()
-            && !has_first_kernel(tree),
+        has_real_servers,
+        is_reproduction: tree.get("regression").is_some() || has_first_kernel(tree),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),

@@ -61,6 +61,15 @@ pub(super) fn for_regression(
             return draft;
         }
     }
+    if let Some(mut section) = search.original_ending.clone()
+        && servers::are_used_by(&draft)
+        && !draft.config_paths("client").is_empty()
+    {
+        // The control runs for the script still need the limit, and the nodes that need not respond.
+        section.set("strict", None);
+        section.set("enabled", Some(scalar("false")));
+        return draft.with_ending(Some(section));
+    }
     let plain = draft.with_ending(None);
     let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());
     let control_passes = || {

@@ -27,7 +27,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
 use sim_core::files::FileOperation;
-use sim_core::{Duration, Time};
+use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
@@ -142,6 +142,8 @@ pub(super) struct Host {
     /// client replies.
     handshake: Handshake,
     has_requests: bool,
+    /// The requests to which the client program has not replied yet, including those that have timed out.
+    pending_requests: BTreeSet<RequestId>,
     is_installing: bool,
     is_killed: bool,
     /// Whether the machine is in the run's start-up, or is waiting for it.
@@ -188,6 +190,7 @@ impl Host {
                 None,
             ),
             has_requests: false,
+            pending_requests: BTreeSet::new(),
             events: Vec::new(),
             is_installing: false,
             is_killed: false,
@@ -408,6 +411,7 @@ impl Host {
                 let admitted = self.handshake.admit(from, body);
                 self.send_to_client(admitted);
                 self.has_requests = true;
+                self.pending_requests.insert(id);
             }
             HostInput::Synced { ticket, is_durable } => {
                 self.pending_syncs = self.pending_syncs.saturating_sub(1);

@@ -196,12 +196,11 @@ impl Ending<'_> {
                 return Ok(());
             }
         }
-        if let Some(program) = self.await_first_progress()? {
-            // It may be waiting for one that has failed.
+        if let Some(program) = self.await_uptime()? {
+            // If another program has failed, that is the likely cause, and so the better report.
             self.record_unfinished(&self.failed_program().unwrap_or(program));
             return Ok(());
         }
-        self.watch_restarted_programs()?;
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         if awaited.unfinished().is_some_and(|it| it.role == Role::LogsProgress) {
             // A server may only log its progress when it gets a request.
@@ -218,17 +217,17 @@ impl Ending<'_> {
         Ok(())
     }
 
-    /// A program that is slow to start may not have worked at all so far. It counts as starting at its first `progress` line.
-    /// Returns a program that does not get that far.
-    fn await_first_progress(&mut self) -> Result<Option<Unfinished>, Stopped> {
-        let is_starting = |it: &Program| it.role == Role::LogsProgress && it.last_progress == 0;
+    /// Lets each endless program run until its progress counts. If one has not logged a `progress` line since its last start, its
+    /// uptime begins at that line. Returns a program that does not get that far.
+    pub(super) fn await_uptime(&mut self) -> Result<Option<Unfinished>, Stopped> {
+        self.watch_restarted_programs()?;
+        let is_starting = |it: &Program| it.role == Role::LogsProgress && it.is_starting;
         let starting = Awaited::from_now(self.prober.run, self.rule).select(|node, step| {
             with_programs(|programs| programs.get(node).is_some_and(is_starting)).then_some(step)
         });
         if !(self.expects_line() && starting.is_undecided()) {
             return Ok(None);
         }
-        self.watch_restarted_programs()?;
         let limit = self.prober.patience();
         let unfinished = starting.wait(&mut self.prober, limit)?;
         if unfinished.is_none() {
@@ -244,7 +243,7 @@ impl Ending<'_> {
 
     /// A program may hang soon after its recovery, so its first sign of progress does not count if it has only just restarted.
     /// Likewise, a pause may have left it hardly any time to run.
-    pub(super) fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
+    fn watch_restarted_programs(&mut self) -> Result<(), Stopped> {
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         let last_start = || {
             with_programs(|programs| {

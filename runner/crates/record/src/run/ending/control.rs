@@ -71,7 +71,7 @@ pub(super) fn repeat<T>(
     plan.decider = scenario.schedule().map(|schedule| schedule as _);
     plan.world.end = end;
     scenario.hidden_session(plan, |simulation| {
-        work(simulation.continuation().expect("the original run has had an ending"))
+        work(simulation.continuation().expect("a run of programs can continue"))
     })
 }
 

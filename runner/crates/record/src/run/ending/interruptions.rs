@@ -29,7 +29,7 @@ const MANY_CONTROL_RUNS: usize = 20;
 /// events, or until its next line.
 const WORKLOAD_EVENTS: u64 = 256;
 
-/// Call this before the first event of a run. One without an ending has no control runs either.
+/// Call this before the first event of a run. Without a rule, it has no control runs.
 pub(in crate::run) fn prepare(rule: Option<&EndingRule>) {
     with_programs(|programs| programs.has_control_runs = rule.is_some_and(|it| !it.may_be_stuck));
 }
@@ -51,7 +51,10 @@ pub(in crate::run) fn overrule(
     if !report.has_passed() || !programs.has_control_runs || !programs.has_machines() {
         return;
     }
-    let chosen = suspects::choose(run, work, rule, scenario.outline().swarm.is_some());
+    let chosen = match rule.only_checks_script {
+        true => Vec::new(),
+        false => suspects::choose(run, work, rule, scenario.outline().swarm.is_some()),
+    };
     let was_available = !report.ending.remarks.contains(&EndingRemark::UnavailableUnderFault);
     let runs = Vec::from_iter(chosen.iter().map(|interruptions| ControlRun {
         scenario,
@@ -145,7 +148,8 @@ impl ControlRun<'_> {
         // However late a program has started, it gets as long as in a run without faults.
         let limit = rule.end.since(Time::ZERO).saturating_add(prober.patience());
         if self.interruptions.iter().any(|it| it.suspicion == Suspicion::UnreportedFailure) {
-            ending.watch_restarted_programs()?;
+            // A program that makes no progress at all is reported below, after a longer wait.
+            ending.await_uptime()?;
         }
         let awaited = self.awaited(ending.prober.run);
         self.send_requests(ending, limit)?;

@@ -49,6 +49,8 @@ pub(in crate::run) struct EndingRule {
     pub(super) may_be_stuck: bool,
     /// Whether a failure is a violation even if the scenario does not list its property.
     pub(super) is_strict: bool,
+    /// Whether the run itself has no ending, and these settings only apply to the control runs for its script.
+    pub(super) only_checks_script: bool,
 }
 
 /// The nodes that are declared to be enough for every request.
@@ -62,7 +64,7 @@ pub(super) enum Needs {
 }
 
 impl EndingRule {
-    /// Returns the rule for a run, or `None` if it has no ending.
+    /// Returns the rule for a run, or `None` if it has neither an ending nor control runs.
     pub(in crate::run) fn of(
         scenario: &RunnableScenario,
         plan: &RunPlan,
@@ -82,7 +84,8 @@ impl EndingRule {
         let is_optional = scenario.scenario.is_evidence_optional
             || sim_scenario::may_stop_serving(plan.admin.as_ref(), facts)
             || plan.world.safety_only && !facts.runs_programs;
-        if !scenario.scenario.has_ending()
+        let has_ending = scenario.scenario.has_ending();
+        if !(has_ending || scenario.scenario.requires_responses_to_script())
             || cutoff <= plan.world.end
             || is_optional && !settings.is_listed
         {
@@ -128,7 +131,13 @@ impl EndingRule {
             lists_still_works,
             may_be_stuck: is_optional && !lists_still_works,
             is_strict: settings.is_strict,
+            only_checks_script: !has_ending,
         }))
+    }
+
+    /// Whether a run that has stopped at `time` is complete without an ending.
+    pub(in crate::run) fn is_complete_at(&self, time: Time) -> bool {
+        self.only_checks_script && time == self.end
     }
 }
 

@@ -15,20 +15,33 @@ use sim_probe::work;
 use sim_scenario::CompiledScenario;
 
 use super::cluster::{ClusterState, Sufficiency};
+use super::completion::with_programs;
 use super::control::{self, NoResults, end_faults, just_before};
 use super::prober::{Probe, Route, Stopped};
 use super::{Ending, EndingRule};
 use crate::run::runnable::RunnableScenario;
 use crate::run::watch;
 
+/// A request as the script describes it.
+struct Written {
+    at: Time,
+    task: TaskId,
+    /// The node to which its client sends it first. One without a client program redirects it.
+    node: NodeId,
+}
+
 /// A request of the script that has neither an expectation nor a response.
 struct Unanswered {
     /// The index of its operation.
     index: usize,
+    id: RequestId,
     task: TaskId,
     node: NodeId,
     sent: Time,
 }
+
+/// The time of a request that the server seems to ignore, and what the control run has observed.
+type Ignored = (Time, String);
 
 const fn has_response(operation: &OperationView<'_>) -> bool {
     operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
@@ -41,7 +54,7 @@ pub(super) fn find_ignored_request(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> Option<String> {
-    if scenario.scenario.script.is_empty() && scenario.scenario.asks.is_empty() {
+    if !scenario.scenario.requires_responses_to_script() {
         return None;
     }
     let (unanswered, first_unsent) = open_requests(run, programs, scenario, rule);
@@ -57,14 +70,14 @@ pub(super) fn find_ignored_request(
         control::repeat(scenario, rule, *end, |run| {
             let (result, _) = work::collect(|| {
                 watch::resume(run);
-                Ending::new(scenario, rule, run, &mut NoResults).repeat_requests(requests)
+                Ending::new(scenario, rule, run, &mut NoResults).examine_requests(requests)
             });
             result.unwrap_or_else(|_| Some((requests[0].sent, run.violation()?.message.clone())))
         })
     });
     let ignored = problem.map(|(sent, text)| {
         format!(
-            "the server may have hung: the script's request at {sent} got no response, and when a control run repeated it \
+            "the server may have hung: the script's request at {sent} got no response, and in a control run \
              without faults or later actions, {text}\nif the request is meant to fail, give it `expect: not_ok`"
         )
     });
@@ -90,74 +103,108 @@ fn open_requests(
         let position = operation
             .script_line
             .map_or(ScriptPosition::Listed(operation.id), ScriptPosition::Line);
-        if let Some((_, task)) = unsent.remove(&position)
+        if let Some(Written { task, node, .. }) = unsent.remove(&position)
             && !(operation.has_expectation || has_response(operation))
-            && let Some(&node) = programs.receivers.get(&operation.id.client)
         {
-            found.push(Unanswered { index, task, node, sent: operation.invoked.time });
+            let (id, sent) = (operation.id, operation.invoked.time);
+            let node = programs.receivers.get(&id.client).copied().unwrap_or(node);
+            found.push(Unanswered { index, id, task, node, sent });
         }
         index += 1;
     });
-    // The shrinker turns a random workload into lines with `by`. Like that workload, they may stop at the end, if the ending
-    // has requests of its own.
-    unsent
-        .retain(|position, _| rule.kinds.is_empty() || matches!(position, ScriptPosition::Line(_)));
-    (found, unsent.into_values().map(|(at, _)| at).min())
+    (found, unsent.into_values().map(|it| it.at).min())
 }
 
-/// Returns the time and task of each request of the script. This leaves out operators' actions, which may outlast their requests.
+/// Returns each request of the script. This leaves out operators' actions, which may outlast their requests.
 fn written_requests(
     scenario: &RunnableScenario,
     rule: &EndingRule,
-) -> BTreeMap<ScriptPosition, (Time, TaskId)> {
+) -> BTreeMap<ScriptPosition, Written> {
     let CompiledScenario { script, asks, scripted_actions, .. } = &scenario.scenario;
     let mut requests = BTreeMap::new();
-    let mut add = |position: ScriptPosition, at: Time, task: TaskId| {
+    let mut add = |position: ScriptPosition, at: Time, task: TaskId, node: NodeId| {
         if at <= rule.end && !scripted_actions.contains(&task) {
-            requests.insert(position, (at, task));
+            requests.insert(position, Written { at, task, node });
         }
     };
     let written = BTreeSet::from_iter(script.iter().map(|line| (line.at, line.task)));
-    for (index, line) in scenario.plan(rule.seed).script.iter().enumerate() {
+    let plan = scenario.plan(rule.seed);
+    for (index, line) in plan.script.iter().enumerate() {
         // The plan also has the lines that the seed has generated.
         if written.contains(&(line.at, line.task)) {
-            add(ScriptPosition::Line(index), line.at, line.task);
+            add(ScriptPosition::Line(index), line.at, line.task, line.through);
         }
     }
     for (client, lines) in (0..).map(ClientId).zip(asks) {
+        let node = NodeId(client.0 % plan.world.nodes);
         for (number, line) in (1..).zip(lines) {
-            add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task);
+            add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task, node);
         }
     }
     requests
 }
 
 impl Ending<'_> {
-    /// Returns the time of the first request that still gets no response, and a description of the attempts.
-    fn repeat_requests(
-        &mut self,
-        requests: &[Unanswered],
-    ) -> Result<Option<(Time, String)>, Stopped> {
+    fn examine_requests(&mut self, requests: &[Unanswered]) -> Result<Option<Ignored>, Stopped> {
         end_faults(&mut self.prober, self.rule)?;
         // A node that does not become ready fails its request below.
         self.await_readiness(&ClusterState::of(self.prober.run, self.rule).core)?;
         let cluster = ClusterState::of(self.prober.run, self.rule);
-        for &Unanswered { index, task, node, sent } in requests {
-            let is_excused = cluster.sufficiency == Sufficiency::Insufficient
-                || !cluster.core.contains(&node)
-                || cluster.has_damaged_disk(node)
-                || self.rule.ignored.contains(&node);
-            if is_excused || has_response(&self.prober.run.operation(index)) {
-                continue;
-            }
-            let route = Route::PinnedSuccess(node);
-            let probe = Probe::fixed(ProbeRequest::Written(task)).with_route(route);
-            if let Some(miss) = self.prober.send_all(&[probe])?.pop()
-                && !miss.operation.is_some_and(|it| has_response(&self.prober.run.operation(it)))
-            {
-                return Ok(Some((sent, self.describe_miss(&miss, route))));
+        if cluster.sufficiency == Sufficiency::Insufficient {
+            return Ok(None);
+        }
+        let mut nodes = cluster.core.clone();
+        nodes.retain(|node| !(cluster.has_damaged_disk(*node) || self.rule.ignored.contains(node)));
+        let requests = Vec::from_iter(requests.iter().filter(|it| {
+            nodes.contains(&it.node) && !has_response(&self.prober.run.operation(it.index))
+        }));
+        for request in &requests {
+            if let Some(text) = self.repeat_request(request)? {
+                return Ok(Some((request.sent, text)));
             }
         }
-        Ok(None)
+        self.await_original_requests(&requests, &nodes)
+    }
+
+    /// Describes the attempts if none of them gets a response.
+    fn repeat_request(&mut self, request: &Unanswered) -> Result<Option<String>, Stopped> {
+        let route = Route::PinnedSuccess(request.node);
+        let probe = Probe::fixed(ProbeRequest::Written(request.task)).with_route(route);
+        let miss = self.prober.send_all(&[probe])?.pop().filter(|miss| {
+            !miss.operation.is_some_and(|it| has_response(&self.prober.run.operation(it)))
+        });
+        Ok(miss.map(|miss| {
+            format!("a new client repeated it, but {}", self.describe_miss(&miss, route))
+        }))
+    }
+
+    /// A successful repetition does not show that the handler of the original request has returned. If it has not, either the
+    /// client program is still waiting, or it has given up and left an open connection on one of `nodes`.
+    fn await_original_requests(
+        &mut self,
+        requests: &[&Unanswered],
+        nodes: &[NodeId],
+    ) -> Result<Option<Ignored>, Stopped> {
+        let Some(first) = requests.first() else { return Ok(None) };
+        let machine = |node: NodeId| with_programs(|it| it.machine(node));
+        let (mut pending, mut nodes) = (requests.to_vec(), nodes.to_vec());
+        self.prober.wait_until(|_| {
+            pending.retain(|request| {
+                machine(request.node).is_some_and(|it| it.is_pending(request.id))
+            });
+            nodes.retain(|node| machine(*node).is_some_and(|it| it.has_abandoned_request()));
+            pending.is_empty() && nodes.is_empty()
+        })?;
+        let (sent, node, state) = match (pending.first(), nodes.first()) {
+            (Some(request), _) => (request.sent, request.node, "was still waiting for its result"),
+            (None, Some(node)) => (
+                first.sent,
+                *node,
+                "had neither answered nor closed a connection whose client had given up",
+            ),
+            (None, None) => return Ok(None),
+        };
+        let (name, now) = (self.scenario.names().node(node), self.prober.run.now());
+        Ok(Some((sent, format!("{name} {state} at {now} (`run.ending.limit` extends that)"))))
     }
 }

@@ -26,10 +26,9 @@ impl Host {
             return self.handshake.on_reply(line.body.get());
         }
         let (client, number) = client(&line.dest).zip(line.in_reply_to()).ok_or_else(invalid)?;
-        self.events.push(HostOutput::Reply(
-            RequestId { client, number },
-            Request::from_text(line.body.get()),
-        ));
+        let id = RequestId { client, number };
+        self.pending_requests.remove(&id);
+        self.events.push(HostOutput::Reply(id, Request::from_text(line.body.get())));
         self.reach_if_declared(REPLIED);
         Ok(())
     }

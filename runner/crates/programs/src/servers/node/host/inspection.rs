@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::ops::Deref;
 
+use sim_core::RequestId;
 use sim_probe::programs::{MutexDeadlock, RunningMachine};
 use tracing::Dispatch;
 
@@ -30,6 +31,14 @@ impl RunningMachine for SharedHost {
         let host = self.borrow();
         let job = host.crash_test.job().or_else(|| host.phase.job());
         job.map(|job| host.guest.stacks(job)).unwrap_or_default()
+    }
+
+    fn is_pending(&self, request: RequestId) -> bool {
+        self.borrow().pending_requests.contains(&request)
+    }
+
+    fn has_abandoned_request(&self) -> bool {
+        self.borrow().guest.has_abandoned_request()
     }
 
     fn watch_lock_waits(&self) {

@@ -133,6 +133,7 @@ impl Host {
         work::access(|run| {
             let program = run.programs.step(self.plan.node(), role, state, has_progressed);
             (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
+            program.is_starting = !self.progress.has_progressed;
             program.may_have_served =
                 program.may_have_served || role == Role::Server && self.guest.may_have_served();
             if role == Role::LogsProgress {
