@@ -1,7 +1,7 @@
 //! The boundaries of the functions in an ELF file.
 
 use addr2line::gimli::{self, BaseAddresses, CieOrFde, EhFrame, UnwindSection as _};
-use iced_x86::{Decoder, DecoderOptions, Instruction};
+use iced_x86::{Decoder, DecoderOptions, Instruction, Mnemonic, Register};
 use object::{
     Object as _, ObjectSection as _, ObjectSymbol as _, ReadRef, SectionKind, SymbolKind,
 };
@@ -43,6 +43,25 @@ pub(super) fn functions<'a, R: ReadRef<'a>>(
         }
     }
     found
+}
+
+/// Returns the position of `main` in the file, if the start-up code shows it. In glibc and musl, that code passes it as the first
+/// argument to `__libc_start_main`.
+pub(super) fn main_offset<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<u64> {
+    const START_UP_INSTRUCTIONS: usize = 24;
+    let text = elf.section_by_name(".text")?;
+    let in_text = |address: u64| address.checked_sub(text.address()).filter(|it| *it < text.size());
+    let code = text.data().ok()?.get(in_text(elf.entry())? as usize..)?;
+    let decoder = Decoder::with_ip(64, code, elf.entry(), DecoderOptions::NONE);
+    let start_up = decoder.into_iter().take(START_UP_INSTRUCTIONS);
+    let mut arguments =
+        start_up.filter(|it| matches!(it.op0_register(), Register::RDI | Register::EDI));
+    let main = arguments.find_map(|it| match it.mnemonic() {
+        Mnemonic::Lea if it.is_ip_rel_memory_operand() => in_text(it.ip_rel_memory_address()),
+        Mnemonic::Mov => in_text(it.try_immediate(1).ok()?),
+        _ => None,
+    })?;
+    Some(text.file_range()?.0 + main)
 }
 
 /// Returns the address and size of each function.

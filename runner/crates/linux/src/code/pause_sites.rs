@@ -7,7 +7,7 @@ use object::ReadRef;
 use sim_os::KernelRevision;
 
 use super::Elf;
-use super::functions::functions;
+use super::functions::{functions, main_offset};
 
 /// The maximum number of instructions in a [polling loop](SiteKind::PollingLoop).
 const LONGEST_LOOP: usize = 24;
@@ -36,7 +36,8 @@ impl SiteKind {
 /// The sites of a file, in the order of their positions in it.
 #[derive(Default)]
 pub(crate) struct PauseSites {
-    /// Whether any function of the file is known, even one without a site.
+    /// Whether the file's own functions are known, even if they have no site. The C library brings unwind entries of its own,
+    /// so where `main` can be found, only that function counts.
     pub(crate) has_functions: bool,
     pub(crate) accesses: Vec<u64>,
     pub(crate) others: Vec<(u64, SiteKind)>,
@@ -53,8 +54,9 @@ impl PauseSites {
     pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Self {
         let mut sites = Self::default();
         let Ok(elf) = Elf::parse(file) else { return sites };
+        let main = main_offset(&elf);
         for function in functions(&elf, KernelRevision::LATEST, |_| true) {
-            sites.has_functions = true;
+            sites.has_functions |= main.is_none_or(|offset| offset == function.offset);
             let instructions = function.decode();
             for (index, instruction) in instructions.iter().enumerate() {
                 match classify(&instructions, index) {

@@ -2,29 +2,46 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use std::process::Command;
-
 use crate::compilers::compile;
 use crate::completion::{PROGRAM, expect};
+
+const WITHOUT_TABLES: &str = "-s -fno-asynchronous-unwind-tables";
+
+#[track_caller]
+fn expect_mode(program: &str, mode: &str, verdict: &str) {
+    let command = format!("config.command={program} {mode}");
+    let text = if verdict == "passed" { "" } else { "cannot be paused" };
+    expect(
+        PROGRAM,
+        mode,
+        &[&command, "config.progress=round", "config.pauses=memory"],
+        verdict,
+        text,
+    );
+}
 
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn only_memory_that_another_process_can_change_needs_pauses() {
-    let program = compile("cc", "shared_page.c");
-    let status = Command::new("strip").args(["--remove-section=.eh_frame*", &program]).status();
-    assert!(status.expect("`strip` is installed").success());
-    for (modes, verdict, text) in [
-        (["alone", "inherited-read", "inherited-private"], "passed", ""),
-        (
-            ["inherited", "separate", "inherited-read-then-write"],
-            "inconclusive",
-            "cannot be paused",
-        ),
-    ] {
-        for mode in modes {
-            let command = format!("config.command={program} {mode}");
-            let settings = [&command, "config.progress=round", "config.pauses=memory"];
-            expect(PROGRAM, mode, &settings, verdict, text);
+    let program = compile(&format!("cc {WITHOUT_TABLES}"), "shared_page.c");
+    for mode in ["alone", "inherited-read", "inherited-private"] {
+        expect_mode(&program, mode, "passed");
+    }
+    for mode in ["inherited", "separate", "inherited-read-then-write"] {
+        expect_mode(&program, mode, "inconclusive");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace, cc and musl-gcc"]
+fn the_unwind_entries_of_glibc_or_musl_are_not_enough() {
+    for compiler in ["cc -no-pie", "cc -O2 -static", "musl-gcc", "musl-gcc -static"] {
+        for (flags, verdict) in [("-s", "passed"), (WITHOUT_TABLES, "inconclusive")] {
+            expect_mode(
+                &compile(&format!("{compiler} {flags}"), "shared_page.c"),
+                "inherited",
+                verdict,
+            );
         }
     }
 }
