@@ -9,7 +9,7 @@ mod python;
 
 use std::collections::BTreeSet;
 
-use sim_core::Time;
+use sim_core::{NodeId, Time};
 use sim_os::{FileHandle, FileKind, Readiness, Rule};
 
 pub use self::lock_waits::LockWaitFilter;
@@ -161,6 +161,11 @@ impl Guest {
     #[must_use]
     pub fn has_abandoned_request(&self) -> bool {
         self.sockets.network.has_abandoned_request()
+    }
+
+    /// Makes [`has_abandoned_request`](Self::has_abandoned_request) disregard what has been sent to `peer` so far.
+    pub fn forget_replies_to(&mut self, peer: NodeId) {
+        self.sockets.network.forget_replies_to(peer);
     }
 
     fn awaited_futexes(&self, job: JobId) -> impl Iterator<Item = MemoryLocation> {

@@ -101,9 +101,14 @@ struct ConnectionContext {
 }
 
 impl ConnectionContext {
+    /// Returns the node on which a peer runs. The loopback address and Unix sockets have IDs that belong to no node.
+    fn node_of(&self, peer: NodeId) -> NodeId {
+        if [LOOPBACK, PATHS].contains(&peer) { self.me } else { peer }
+    }
+
     #[inline(always)]
     fn send(&mut self, to: NodeId, packet: Packet) {
-        if [self.me, LOOPBACK, PATHS].contains(&to) {
+        if self.node_of(to) == self.me {
             self.loopback.push_back((to, packet));
         } else {
             self.report(NetworkEvent::Send(to, packet));

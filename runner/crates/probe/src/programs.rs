@@ -80,6 +80,9 @@ pub trait RunningMachine {
     /// Whether a server has neither answered nor cancelled a request whose client has closed the connection.
     fn has_abandoned_request(&self) -> bool;
 
+    /// Counts the current connections from `peer` as unanswered, whatever the server has sent on them so far.
+    fn forget_replies_to(&self, peer: NodeId);
+
     /// Begins to follow the threads that are now waiting for a lock.
     fn watch_lock_waits(&self);
 

@@ -108,7 +108,7 @@ struct ReceiveState {
     /// The number of bytes already read from the first payload in `ready`.
     read: usize,
     unread: usize,
-    /// Whether data has arrived since the program last tried to write.
+    /// Whether the peer may be waiting for a reply. Its data sets this, and the program's next attempt to write clears it.
     is_unanswered: bool,
     has_ended: bool,
     /// The sequence number at which the receive window ends, as last advertised to the peer.
@@ -180,6 +180,10 @@ impl Connection {
     /// Returns whether the program has yet to react to the peer's data, or to its departure.
     pub(super) const fn awaits_program(&self) -> bool {
         self.can_read() && !self.is_closed
+    }
+
+    pub(super) const fn forget_reply(&mut self) {
+        self.incoming.is_unanswered = true;
     }
 
     /// Returns whether the peer has sent data and left, and the program has neither replied nor closed its side.

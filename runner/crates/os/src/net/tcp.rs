@@ -92,6 +92,15 @@ impl NetworkStack {
         self.incoming_connections().any(Connection::has_abandoned_request)
     }
 
+    /// Makes [`has_abandoned_request`](Self::has_abandoned_request) disregard what has been sent to `peer` so far.
+    pub fn forget_replies_to(&mut self, peer: NodeId) {
+        let connections =
+            self.connections.iter().filter(|(_, it)| self.interface.node_of(it.route.peer) == peer);
+        for slot in Vec::from_iter(connections.map(|(slot, _)| slot)) {
+            self.connections[slot].forget_reply();
+        }
+    }
+
     fn incoming_connections(&self) -> impl Iterator<Item = &Connection> {
         let connections = self.connections.iter().map(|(_, it)| it);
         connections.filter(|it| self.listeners.has_port(it.route.local))

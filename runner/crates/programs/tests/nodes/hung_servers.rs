@@ -320,6 +320,7 @@ fn a_request_that_is_never_sent_prevents_a_pass() {
         {
             let settings = [CLIENT, THROUGH_FIFO, PING, READY, length, &script, clients];
             expect(PROGRAM, &server("sleep 0.3"), &settings, verdict, text);
+            // An ending that has requests of its own does not make up for those of the script.
             if sender.starts_with("by") {
                 let settings =
                     [&settings[..], &["run.ending.limit=10s", "clients.mix={ ping: 1 }"]].concat();
@@ -391,7 +392,7 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
     let script =
         "script=[{ at: 1s, through: n0, do: ping 1 1 }, { at: 2s, through: n0, do: ping 1 1 }]";
     for (timeout, symptom) in
-        [("0", "still waiting for its result"), ("0.5", "neither answered nor closed")]
+        [("0", "still waiting for its result"), ("0.5", "not closed"), ("12", "not closed")]
     {
         // Each request runs in the background, and has its own connection. The second `ping` shows that the server works.
         let request = format!(
@@ -401,11 +402,16 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
             "if [ $(field type) = ping ]; then (if {request}; then agree; else code=13; {ERROR}; fi) & continue; fi"
         );
         let client = format!("config.env.ON_REQUEST={}", serde_json::json!(client));
-        for (delay, verdict, text) in [("9", "passed", ""), ("", "inconclusive", symptom)] {
-            // This server never closes a connection, which must not count as a hang.
+        for (first, verdict, text) in [
+            ("sleep 9", "passed", ""),
+            ("sleep", "inconclusive", symptom),
+            ("print $c 1; sleep", "inconclusive", symptom),
+        ] {
+            // This server keeps its last connection open, which must not count as a hang.
             let server = format!(
                 "exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9, LocalPort => 80); system q(echo up); \
-                 while ($c = $s->accept) {{ $n++; next if fork; <$c>; sleep {delay} if $n == 1; print $c $/; sleep }}'"
+                 $SIG{{PIPE}} = q(IGNORE); while ($c = $s->accept) {{ $n++; next if fork; <$c>; if ($n == 1) {{ {first} }} \
+                 print $c $/; exit }}'"
             );
             expect(
                 PROGRAM,

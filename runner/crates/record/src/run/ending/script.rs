@@ -5,12 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
+use std::rc::Rc;
 
 use sim_core::client::{ErrorReply, ScriptPosition};
 use sim_core::engine::{OperationView, ProbeRequest, Simulator, TaskId};
 use sim_core::id::ClientId;
 use sim_core::{NodeId, RequestId, Time};
-use sim_probe::programs::Programs;
+use sim_probe::programs::{Programs, RunningMachine};
 use sim_probe::work;
 use sim_scenario::CompiledScenario;
 
@@ -78,7 +79,8 @@ pub(super) fn find_ignored_request(
     let ignored = problem.map(|(sent, text)| {
         format!(
             "the server may have hung: the script's request at {sent} got no response, and in a control run \
-             without faults or later actions, {text}\nif the request is meant to fail, give it `expect: not_ok`"
+             without faults or later actions, {text}\nif the server is only slow, raise `run.ending.limit` and the client \
+             program's own timeout; if the request is meant to fail, give it `expect: not_ok`"
         )
     });
     ignored.or_else(|| {
@@ -144,6 +146,10 @@ fn written_requests(
     requests
 }
 
+fn machine(node: NodeId) -> Option<Rc<dyn RunningMachine>> {
+    with_programs(|programs| programs.machine(node))
+}
+
 impl Ending<'_> {
     fn examine_requests(&mut self, requests: &[Unanswered]) -> Result<Option<Ignored>, Stopped> {
         end_faults(&mut self.prober, self.rule)?;
@@ -158,6 +164,14 @@ impl Ending<'_> {
         let requests = Vec::from_iter(requests.iter().filter(|it| {
             nodes.contains(&it.node) && !has_response(&self.prober.run.operation(it.index))
         }));
+        // A handler may have hung in the middle of its reply. The connections of the repetitions are not suspected of that,
+        // because some servers only close a connection when they accept the next one.
+        for peer in BTreeSet::from_iter(requests.iter().map(|it| it.node)) {
+            nodes
+                .iter()
+                .filter_map(|node| machine(*node))
+                .for_each(|it| it.forget_replies_to(peer));
+        }
         for request in &requests {
             if let Some(text) = self.repeat_request(request)? {
                 return Ok(Some((request.sent, text)));
@@ -186,25 +200,30 @@ impl Ending<'_> {
         nodes: &[NodeId],
     ) -> Result<Option<Ignored>, Stopped> {
         let Some(first) = requests.first() else { return Ok(None) };
-        let machine = |node: NodeId| with_programs(|it| it.machine(node));
-        let (mut pending, mut nodes) = (requests.to_vec(), nodes.to_vec());
-        self.prober.wait_until(|_| {
-            pending.retain(|request| {
-                machine(request.node).is_some_and(|it| it.is_pending(request.id))
-            });
-            nodes.retain(|node| machine(*node).is_some_and(|it| it.has_abandoned_request()));
-            pending.is_empty() && nodes.is_empty()
-        })?;
-        let (sent, node, state) = match (pending.first(), nodes.first()) {
-            (Some(request), _) => (request.sent, request.node, "was still waiting for its result"),
-            (None, Some(node)) => (
-                first.sent,
-                *node,
-                "had neither answered nor closed a connection whose client had given up",
-            ),
-            (None, None) => return Ok(None),
+        let find_pending = || {
+            requests
+                .iter()
+                .find(|request| machine(request.node).is_some_and(|it| it.is_pending(request.id)))
         };
-        let (name, now) = (self.scenario.names().node(node), self.prober.run.now());
-        Ok(Some((sent, format!("{name} {state} at {now} (`run.ending.limit` extends that)"))))
+        self.prober.wait_until(|_| find_pending().is_none())?;
+        if let Some(request) = find_pending() {
+            return Ok(Some((
+                request.sent,
+                self.describe_now(request.node, "was still waiting for its result"),
+            )));
+        }
+        // A client program may report its failure before the server learns that the connection is closed.
+        self.prober.pause(self.rule.timeout)?;
+        let mut suspects = nodes.to_vec();
+        self.prober.wait_until(|_| {
+            suspects.retain(|node| machine(*node).is_some_and(|it| it.has_abandoned_request()));
+            suspects.is_empty()
+        })?;
+        let state = "had still not closed a connection whose client had given up";
+        Ok(suspects.first().map(|node| (first.sent, self.describe_now(*node, state))))
+    }
+
+    fn describe_now(&self, node: NodeId, state: &str) -> String {
+        format!("at {}, {} {state}", self.prober.run.now(), self.scenario.names().node(node))
     }
 }

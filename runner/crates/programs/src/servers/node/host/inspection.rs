@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::ops::Deref;
 
-use sim_core::RequestId;
+use sim_core::{NodeId, RequestId};
 use sim_probe::programs::{MutexDeadlock, RunningMachine};
 use tracing::Dispatch;
 
@@ -39,6 +39,10 @@ impl RunningMachine for SharedHost {
 
     fn has_abandoned_request(&self) -> bool {
         self.borrow().guest.has_abandoned_request()
+    }
+
+    fn forget_replies_to(&self, peer: NodeId) {
+        self.borrow_mut().guest.forget_replies_to(peer);
     }
 
     fn watch_lock_waits(&self) {
