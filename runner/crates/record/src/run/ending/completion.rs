@@ -220,20 +220,19 @@ impl Ending<'_> {
     /// Lets each endless program run until its progress counts. If one has not logged a `progress` line since its last start, its
     /// uptime begins at that line. Returns a program that does not get that far.
     pub(super) fn await_uptime(&mut self) -> Result<Option<Unfinished>, Stopped> {
-        self.watch_restarted_programs()?;
         let is_starting = |it: &Program| it.role == Role::LogsProgress && it.is_starting;
         let starting = Awaited::from_now(self.prober.run, self.rule).select(|node, step| {
             with_programs(|programs| programs.get(node).is_some_and(is_starting)).then_some(step)
         });
-        if !(self.expects_line() && starting.is_undecided()) {
-            return Ok(None);
-        }
-        let limit = self.prober.patience();
-        let unfinished = starting.wait(&mut self.prober, limit)?;
-        if unfinished.is_none() {
+        if self.expects_line() && starting.is_undecided() {
+            let limit = self.prober.patience().saturating_add(self.least_uptime());
+            if let Some(program) = starting.wait(&mut self.prober, limit)? {
+                return Ok(Some(program));
+            }
             self.prober.run_while(self.least_uptime(), |_| true)?;
         }
-        Ok(unfinished)
+        self.watch_restarted_programs()?;
+        Ok(None)
     }
 
     /// Returns for how long an endless program must have run before its progress counts.
