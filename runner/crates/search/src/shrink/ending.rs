@@ -62,8 +62,7 @@ pub(super) fn for_regression(
         }
     }
     if let Some(mut section) = search.original_ending.clone()
-        && servers::are_used_by(&draft)
-        && !draft.config_paths("client").is_empty()
+        && servers::has_client(&draft)
     {
         // The control runs for the script still need the limit, and the nodes that need not respond.
         section.set("strict", None);
@@ -88,7 +87,7 @@ fn with_removed_actions(
     written: &[Node],
     failure: &RunReport,
 ) -> CandidateScenario {
-    if !draft.config_paths("client").is_empty() {
+    if servers::has_client(draft) {
         return draft.clone();
     }
     let (mut script, mut removed) = (draft.list("script").to_vec(), written.to_vec());

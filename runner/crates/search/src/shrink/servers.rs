@@ -116,6 +116,11 @@ pub(super) fn ending_at_violation(
     if end < draft.duration() { times::ending_at(&draft, end) } else { draft }
 }
 
+/// Whether the nodes are real servers that get their requests through a client program.
+pub(super) fn has_client(draft: &CandidateScenario) -> bool {
+    are_used_by(draft) && !draft.config_paths("client").is_empty()
+}
+
 /// Whether a program does work that neither requests nor test commands give it.
 pub(super) fn has_own_workload(draft: &CandidateScenario) -> bool {
     let has = |key| !draft.config_paths(key).is_empty();
