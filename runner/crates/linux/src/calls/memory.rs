@@ -212,13 +212,8 @@ impl Guest {
             self.release_code(&(start..start + pages(start, length)?))?;
         }
         let result = self.change_memory(Sysno::mprotect, start, length, protection)?;
-        if self
-            .process
-            .memory
-            .borrow()
-            .shared_within(start, length)
-            .any(|it| it.first.backing.is_shared())
-        {
+        let memory = self.process.memory.borrow();
+        if memory.shared_within(start, length).any(|it| it.first.backing.is_shared()) {
             self.require_pause_sites()?;
         }
         Ok(result)

@@ -45,9 +45,37 @@ pub(super) fn functions<'a, R: ReadRef<'a>>(
     found
 }
 
+/// Whether `known`, which is in ascending order, has the functions of the program itself. The C library brings unwind entries
+/// of its own, so a program without any still has some functions.
+pub(super) fn includes_own_code<'a, R: ReadRef<'a>>(
+    elf: &Elf<'a, R>,
+    known: &[Function<'_>],
+) -> bool {
+    match main_offset(elf) {
+        Some(main) => known.iter().any(|it| it.offset == main),
+        None if elf.symbol_table().is_some() || go::boundaries(elf).is_some() => !known.is_empty(),
+        None => covers_text(elf, known),
+    }
+}
+
+fn covers_text<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>, known: &[Function<'_>]) -> bool {
+    /// This allows for the helpers in GCC's `crtbegin.o`, which take about 200 bytes and have no unwind entries.
+    const LONGEST_GAP: u64 = 256;
+    let Some((start, size)) = elf.section_by_name(".text").and_then(|it| it.file_range()) else {
+        return false;
+    };
+    let mut covered = start;
+    for function in known {
+        if function.offset.saturating_sub(covered) <= LONGEST_GAP {
+            covered = covered.max(function.offset + function.code.len() as u64);
+        }
+    }
+    covered > start && size.saturating_sub(covered - start) <= LONGEST_GAP
+}
+
 /// Returns the position of `main` in the file, if the start-up code shows it. In glibc and musl, that code passes it as the first
 /// argument to `__libc_start_main`.
-pub(super) fn main_offset<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<u64> {
+fn main_offset<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<u64> {
     const START_UP_INSTRUCTIONS: usize = 24;
     let text = elf.section_by_name(".text")?;
     let in_text = |address: u64| address.checked_sub(text.address()).filter(|it| *it < text.size());

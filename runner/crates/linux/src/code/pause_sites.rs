@@ -7,7 +7,7 @@ use object::ReadRef;
 use sim_os::KernelRevision;
 
 use super::Elf;
-use super::functions::{functions, main_offset};
+use super::functions::{functions, includes_own_code};
 
 /// The maximum number of instructions in a [polling loop](SiteKind::PollingLoop).
 const LONGEST_LOOP: usize = 24;
@@ -36,8 +36,7 @@ impl SiteKind {
 /// The sites of a file, in the order of their positions in it.
 #[derive(Default)]
 pub(crate) struct PauseSites {
-    /// Whether the file's own functions are known, even if they have no site. The C library brings unwind entries of its own,
-    /// so where `main` can be found, only that function counts.
+    /// Whether the file's own functions are known, even if they have no site.
     pub(crate) has_functions: bool,
     pub(crate) accesses: Vec<u64>,
     pub(crate) others: Vec<(u64, SiteKind)>,
@@ -54,9 +53,9 @@ impl PauseSites {
     pub(super) fn find<'a>(file: impl ReadRef<'a>) -> Self {
         let mut sites = Self::default();
         let Ok(elf) = Elf::parse(file) else { return sites };
-        let main = main_offset(&elf);
-        for function in functions(&elf, KernelRevision::LATEST, |_| true) {
-            sites.has_functions |= main.is_none_or(|offset| offset == function.offset);
+        let known = functions(&elf, KernelRevision::LATEST, |_| true);
+        sites.has_functions = includes_own_code(&elf, &known);
+        for function in known {
             let instructions = function.decode();
             for (index, instruction) in instructions.iter().enumerate() {
                 match classify(&instructions, index) {

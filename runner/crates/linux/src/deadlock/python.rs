@@ -124,8 +124,13 @@ impl Layout {
 
 /// Fails if the process has a version of CPython whose locks would all be overlooked.
 pub(super) fn require_known_objects(process: &Process) -> io::Result<()> {
-    let is_unknown = |runtime: &EmbeddedRuntime| matches!(runtime, EmbeddedRuntime::Python { header_size: Some(size), .. } if !is_known_header(*size));
-    if process.memory.borrow().traps.runtimes().any(is_unknown) {
+    let traps = &process.memory.borrow().traps;
+    // An extension module can look like an interpreter, but does not define its objects.
+    let header_size = traps.runtimes().find_map(|runtime| match runtime {
+        EmbeddedRuntime::Python { header_size, .. } => *header_size,
+        EmbeddedRuntime::Go(_) => None,
+    });
+    if traps.has_cpython() && !header_size.is_some_and(is_known_header) {
         return Err(io::Error::other(format!(
             "the Python objects of `{}` have an unknown layout; use a standard or free-threaded build of CPython 3.6 to 3.14",
             process.executable

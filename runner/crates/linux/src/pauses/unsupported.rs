@@ -19,6 +19,7 @@ impl Guest {
     }
 
     fn find_race_without_pauses(&self) -> Option<&Process> {
+        self.pauses.strategy.as_ref()?;
         let current = &self.process;
         if current.memory.borrow().traps.pauses.has_threads && self.lacks_pause_sites(current) {
             return Some(current);

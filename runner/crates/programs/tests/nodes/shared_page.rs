@@ -35,7 +35,10 @@ fn only_memory_that_another_process_can_change_needs_pauses() {
 #[test]
 #[ignore = "needs ptrace, cc and musl-gcc"]
 fn the_unwind_entries_of_glibc_or_musl_are_not_enough() {
-    for compiler in ["cc -no-pie", "cc -O2 -static", "musl-gcc", "musl-gcc -static"] {
+    // Without relaxation, the start-up code loads the address of `main` from memory.
+    for compiler in
+        ["cc -Wl,--no-relax", "cc -no-pie", "cc -O2 -static", "musl-gcc", "musl-gcc -static"]
+    {
         for (flags, verdict) in [("-s", "passed"), (WITHOUT_TABLES, "inconclusive")] {
             expect_mode(
                 &compile(&format!("{compiler} {flags}"), "shared_page.c"),
