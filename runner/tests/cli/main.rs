@@ -49,6 +49,7 @@ mod sabotage;
 mod scenarios;
 mod schedules;
 mod scripts;
+mod server_regressions;
 mod servers;
 mod settings;
 mod shards;

@@ -64,8 +64,12 @@ pub enum Observation<'a> {
     Yielded(&'a Pause),
     /// A thread has made a system call. Calls before the machine's first pause may be left out.
     Called(&'a dyn ThreadImage, SystemCall),
-    /// The test command with this name is due at the given time. The first and the final command have no time.
+    /// The test command with this name is due at the given time. The first command has no time.
     TestCommand(&'a str, Option<Time>),
+    /// The test command with this name will run in the ending, if the run gets that far.
+    FinalTestCommand(&'a str),
+    /// The run's test commands include a driver, so the run only passes if one starts.
+    DriverRequired,
     /// The run is over, so whatever is dropped from now on belongs to its final state.
     End,
     /// A process is dropped, because its machine has crashed or the run is over.

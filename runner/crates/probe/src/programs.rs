@@ -69,6 +69,12 @@ impl State {
     }
 }
 
+/// Returns the node to which a client of programs sends its first request. The clients are assigned to the `nodes` in turn.
+#[must_use]
+pub const fn home_node(client: ClientId, nodes: u32) -> NodeId {
+    NodeId(client.0 % nodes)
+}
+
 /// Answers the questions about a machine that are too expensive to answer after each step.
 pub trait RunningMachine {
     /// Returns the stack traces of the program, as lines to append to a message.

@@ -107,7 +107,8 @@ impl_client!(Server, ServerWorkloadClient, 0);
 
 impl WorkloadClient {
     fn at_start(setup: &ClientSetup) -> Self {
-        let node = setup.beside.unwrap_or(NodeId(setup.me.0 % setup.nodes));
+        let node =
+            setup.beside.unwrap_or_else(|| sim_probe::programs::home_node(setup.me, setup.nodes));
         let (offsets, processed, drained, contexts) = Default::default();
         Self {
             node,

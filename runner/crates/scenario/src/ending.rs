@@ -38,15 +38,17 @@ pub struct EndingSettings {
     /// Whether a failure of the ending is a violation even if its property is not listed. This follows from
     /// `swarm: all`, `reply`, `stays_up` or `run.ending.strict`.
     pub is_strict: bool,
+    /// Whether the scenario has `run.ending.strict: false`, which takes precedence over the other three.
+    pub(crate) is_lenient: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,
     /// Whether the nodes are programs that receive no requests, apart from operators' actions. Only the ending can detect a
     /// hang in such a program.
     pub has_programs_without_requests: bool,
     /// Whether the nodes are programs that receive their requests through a `client`.
-    pub(crate) has_real_servers: bool,
-    /// Whether the scenario is a regression, or reproduces a run of programs from an earlier release.
-    pub(crate) is_reproduction: bool,
+    pub has_real_servers: bool,
+    /// Whether the scenario has `clients.mix`.
+    pub(crate) has_mix: bool,
     /// Whether the script has an administrative request, such as a membership change.
     pub scripts_administration: bool,
     /// How long the ending keeps sending a request that fails. The default is the limit of `reply`, or else the fault
@@ -82,27 +84,27 @@ impl CompiledScenario {
         let EndingSettings { is_disabled, is_listed, is_written, .. } = self.ending;
         // Such a scenario describes one particular run, whose requests may well be meant to fail.
         let is_scripted = !(outline.schedule.is_empty() && self.asks.is_empty());
-        // A program can hang without violating any invariant. However, shrinking may have removed a request or an action
-        // without which correct servers would fail the ending.
-        let keeps_ending = self.ending.has_programs_without_requests
-            || self.ending.has_real_servers && !self.ending.is_reproduction;
+        // A program can hang without violating any invariant.
+        let keeps_ending =
+            self.ending.has_programs_without_requests || self.ending.has_real_servers;
         let is_exact = !expect.violated.is_empty() || is_scripted && !keeps_ending;
         !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
     }
 
-    /// Whether real servers must respond to the script. A reproduction requires that even if it has no ending, so that a
-    /// correction cannot pass by hanging.
-    pub fn requires_responses_to_script(&self) -> bool {
-        let must_work = !self.is_evidence_optional && self.outline.expect.violated.is_empty();
-        self.ending.has_real_servers
-            && !(self.script.is_empty() && self.asks.is_empty())
-            && (self.has_ending() || self.ending.is_reproduction && must_work)
+    /// Whether the ending may send requests from the mix. Clients with a script need not implement any others, so their
+    /// scenario has to ask for that.
+    pub const fn draws_requests_in_ending(&self) -> bool {
+        let EndingSettings { is_written, is_listed, has_real_servers, has_mix, .. } = self.ending;
+        // Real servers have an ending anyway, so `run.ending` may only be there to change its limit.
+        let is_wanted = is_listed || if has_real_servers { has_mix } else { is_written };
+        (self.asks.is_empty() || is_wanted) && !self.ending.has_programs_without_requests
     }
 
     /// Returns a `run.ending` that keeps the ending the same when `swarm`, `expect` or the workload is rewritten, or
     /// `None` if there is no ending.
     pub fn ending_section(&self) -> Option<Node> {
-        let EndingSettings { is_strict, limit, startup, needs, ignore, .. } = &self.ending;
+        let EndingSettings { is_strict, is_lenient, limit, startup, needs, ignore, .. } =
+            &self.ending;
         let names = |nodes: &[NodeId]| {
             list(nodes.iter().map(|node| scalar(self.outline.names.node(*node))).collect())
         };
@@ -117,7 +119,7 @@ impl CompiledScenario {
             ("needs", needs),
             ("ignore", (!ignore.is_empty()).then(|| names(ignore))),
             ("startup", startup.map(|time| scalar(time.to_string()))),
-            ("strict", is_strict.then(|| scalar("true"))),
+            ("strict", (*is_strict || *is_lenient).then(|| scalar(is_strict.to_string()))),
         ];
         let entries = entries.into_iter().filter_map(|(key, value)| Some((key, value?)));
         self.has_ending().then(|| map(entries))

@@ -39,6 +39,7 @@ mod regression;
 mod regression_plan;
 mod requests;
 mod search;
+mod server_ending;
 mod servers;
 mod settings;
 mod signature;
@@ -270,6 +271,7 @@ impl<'a> Shrinker<'a> {
         let scenario = original.prepare(options.catalogue);
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
         let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
+        let original = server_ending::with_written_mix(original, scenario.as_deref());
         let mut first = ending::for_candidates(&original.with("regression", None), options);
         let ShrinkOptions { property, has_drawn_faults, .. } = *options;
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
@@ -338,6 +340,7 @@ impl<'a> Shrinker<'a> {
             model_limits,
             earlier_regression,
             original_ending,
+            original_clients: original.get("clients").cloned(),
             written_script: if has_drawn_faults {
                 Vec::new()
             } else {

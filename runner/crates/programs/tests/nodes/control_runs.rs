@@ -346,3 +346,16 @@ fn a_control_run_makes_up_for_a_pause() {
         expect(PROGRAM, &script(report, ROUNDS), &[ENDLESS, &[faults]].concat(), verdict, "");
     }
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_hang_after_further_progress_is_not_hidden() {
+    for start in ["0", "8"] {
+        for (report, verdict, text) in
+            [("true", "passed", ""), (POLL, "inconclusive", "may have hung")]
+        {
+            let script = script(report, ROUNDS).replace("sync;", &format!("sync; sleep {start};"));
+            expect(PROGRAM, &script, &[ENDLESS, &[CRASH]].concat(), verdict, text);
+        }
+    }
+}

@@ -8,10 +8,10 @@ use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
 /// With clients, only suspected interruptions get a control run in this seed.
 const UNSAMPLED: &str = "run.seeds=1..2";
 
-const CLIENT: &str =
+pub(crate) const CLIENT: &str =
     concat!("config.client=", env!("CARGO_MANIFEST_DIR"), "/tests/nodes/agreeing_client.sh");
 
-const PING: &str = "config.operations=[ping]";
+pub(crate) const PING: &str = "config.operations=[ping]";
 const READY: &str = "config.ready=up";
 
 /// Each request waits until the server has read it from a FIFO.
@@ -355,7 +355,7 @@ fn a_server_must_respond_to_the_script_of_a_reproduction() {
     for origin in [
         &["config.kernel=1"][..],
         &[regression],
-        &[regression, "run.ending.enabled=false"],
+        &[regression, "run.ending.limit=9s"],
         &[regression, "faults=[{ kill: n0, at: 1950ms }]"],
         &["schedule=[{ message: 'c1 -> n0 request#1', delay: 2ms }]"],
     ] {

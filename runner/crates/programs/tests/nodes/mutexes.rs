@@ -6,6 +6,7 @@ use std::fs;
 
 use crate::compilers::{compile, compile_with_crates};
 use crate::completion::{PROGRAM, expect};
+use crate::hung_servers::{CLIENT, PING};
 
 const NOT_RELEASED: &str = "its lock was not released";
 
@@ -212,8 +213,31 @@ fn expect_python_locks(prefix: &str) {
 #[test]
 #[ignore = "needs ptrace and cc"]
 fn an_unknown_layout_of_python_objects_prevents_a_pass() {
-    for (size, verdict, text) in [(16, "passed", ""), (24, "inconclusive", "unknown layout")] {
-        let program = compile(&format!("cc -pthread -DHEADER={size}"), "mutexes/unknown_python.c");
-        expect_modes(&program, &[""], &[], verdict, text);
+    let compile = |flags: &str, size: u32, name: &str| {
+        compile(
+            &format!("cc -pthread {flags} -DHEADER={size} -DNAME={name:?}"),
+            "mutexes/unknown_python.c",
+        )
+    };
+    for flags in ["-g", "-s", "-s -no-pie"] {
+        expect_modes(&compile(flags, 16, "type"), &[""], &[], "passed", "");
+        expect_modes(&compile(flags, 24, "type"), &[""], &[], "inconclusive", "unknown layout");
+    }
+    expect_modes(&compile("-s", 16, "other"), &[""], &[], "inconclusive", "unknown layout");
+}
+
+#[test]
+#[ignore = "needs ptrace and cc"]
+fn the_threads_of_a_scripted_server_are_checked_in_a_reproduction() {
+    let program = compile("cc -O1 -pthread", "mutexes/workers.c");
+    let script = "script=[{ at: 1s, by: c1, do: ping 1 1 }]";
+    // The installation is the first start.
+    let command = format!("sh -c 'rmdir started; exec $0 $@' {program}");
+    let image = format!("config.image=[{program}]");
+    for origin in ["regression={ variations: 0 }", "config.kernel=1"] {
+        let settings =
+            [CLIENT, PING, "config.ready=round", "clients={ count: 1 }", script, origin, &image];
+        expect_modes(&command, &["ordered"], &settings, "passed", "");
+        expect_modes(&command, &["cycle"], &settings, "failed", "still_works");
     }
 }

@@ -278,7 +278,7 @@ impl<'a> SeedRunner<'a> {
             super::stalls::overrule(&mut report, &stalls, self.runs);
             super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
             if let Some(rule) = self.ending.as_deref()
-                && (is_ending_complete || rule.is_complete_at(simulation.now()))
+                && is_ending_complete
                 && self.examines_interruptions
             {
                 interruptions::overrule(&mut report, simulation, &work, self.runs, rule);

@@ -14,7 +14,6 @@ use super::topology::Topology;
 use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
-use crate::kernel_revision::has_first_kernel;
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
 use crate::splice::holds_anywhere;
 use crate::suggestion::{remove, write};
@@ -55,25 +54,22 @@ pub(super) fn ending(
         .saturating_add(model.longest_task)
         .saturating_add(if awaits_line { length } else { Duration::ZERO });
 
-    let must_be_strict =
+    let is_strict_by_default =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
-    if let Some(at) = spec.strict.as_ref().filter(|at| must_be_strict && at.value == Some(false)) {
-        let what = "the ending is always strict with `swarm: all`, `reply` or `stays_up`";
-        diagnostics.error(&at.span, what, remove("strict"));
-    }
     let has_real_servers = facts.runs_programs && has_config_key(tree, "client");
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),
         is_disabled: given(&spec.enabled) == Some(false),
-        is_strict: must_be_strict || given(&spec.strict) == Some(true),
+        is_strict: given(&spec.strict).unwrap_or(is_strict_by_default),
+        is_lenient: given(&spec.strict) == Some(false),
         allows_data_loss: listed_properties(document).any(is_not_durable)
             && !expect.judges(builtin::DURABLE),
         scripts_administration: scripted_operations(document)
             .any(|name| facts.fault_model.recoverable.contains(&name)),
         has_programs_without_requests: facts.runs_programs && !has_requests && !has_real_servers,
         has_real_servers,
-        is_reproduction: tree.get("regression").is_some() || has_first_kernel(tree),
+        has_mix: section(&document.clients).is_some_and(|it| it.mix.is_some()),
         limit: Some(limit.unwrap_or(default_limit).min(MAX_DURATION)),
         startup,
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),

@@ -58,7 +58,8 @@ pub(super) fn drop_request_groups(search: &mut Shrinker<'_>) {
     }
 }
 
-fn operation(line: &Node) -> Option<&str> {
+/// Returns the name of the operation in a line of the script.
+pub(super) fn operation(line: &Node) -> Option<&str> {
     line.get("do")?.text()?.split([' ', '(']).next()
 }
 

@@ -4,17 +4,15 @@
 //! are removed. Any other failure is shrunk without an ending, which would only slow down the candidates that pass.
 
 use sim_core::check::builtin;
-use sim_core::{Duration, Time};
 use sim_record::run::report::RunReport;
 use sim_scenario::ending::{disabled_section, is_not_durable};
 use sim_yaml::{Node, list, scalar};
 
 use super::control::ReferenceRunResult;
-use super::draft::{CandidateScenario, length, path};
+use super::draft::{CandidateScenario, path};
 use super::requests::has_client_requests;
 use super::search::Shrinker;
-use super::times::round_up;
-use super::{CONTROL_SEEDS, ShrinkOptions, recovery, servers};
+use super::{CONTROL_SEEDS, ShrinkOptions, server_ending, servers};
 
 /// Returns the original scenario with the ending that its candidates need.
 pub(super) fn for_candidates(
@@ -38,8 +36,7 @@ pub(super) fn for_candidates(
 /// A search without an ending may leave a cluster that cannot work, so the ending stays disabled unless the corrected
 /// code is known to pass it. Most shrunk scenarios have no ending anyway, and need no such key.
 ///
-/// A program that does its own work is the exception, because nothing else would notice that a correction makes it hang.
-/// Its config is never shrunk, so it gets the ending and the time that it had in the original run.
+/// Linux programs [keep their ending](server_ending) in any case.
 pub(super) fn for_regression(
     search: &Shrinker<'_>,
     draft: CandidateScenario,
@@ -49,25 +46,8 @@ pub(super) fn for_regression(
     if oracle.preconditions.keeps_ending {
         return draft;
     }
-    if search.original_ending.is_some() && servers::has_own_workload(&draft) {
-        let draft = draft.with_ending(search.original_ending.clone());
-        // A violation that is only found at the end of a run may not survive its extension.
-        if failure.ended < Time::ZERO + draft.duration() {
-            let least = draft.duration().max(oracle.original_length);
-            let longer = recovery::with_time_to_recover(&draft, failure, least);
-            return with_removed_actions(&longer, &search.written_script, failure);
-        }
-        if draft.duration() >= oracle.original_length {
-            return draft;
-        }
-    }
-    if let Some(mut section) = search.original_ending.clone()
-        && servers::has_client(&draft)
-    {
-        // The control runs for the script still need the limit, and the nodes that need not respond.
-        section.set("strict", None);
-        section.set("enabled", Some(scalar("false")));
-        return draft.with_ending(Some(section));
+    if let Some(section) = search.original_ending.clone().filter(|_| servers::are_used_by(&draft)) {
+        return server_ending::restore(search, &draft, section, failure);
     }
     let plain = draft.with_ending(None);
     let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());
@@ -79,36 +59,6 @@ pub(super) fn for_regression(
         true => plain,
         false => draft.with_ending(Some(disabled_section())),
     }
-}
-
-/// Puts the actions that the failure does not need after it, because the program may need them in order to finish.
-fn with_removed_actions(
-    draft: &CandidateScenario,
-    written: &[Node],
-    failure: &RunReport,
-) -> CandidateScenario {
-    if servers::has_client(draft) {
-        return draft.clone();
-    }
-    let (mut script, mut removed) = (draft.list("script").to_vec(), written.to_vec());
-    for kept in &script {
-        let is_same = |line: &Node| {
-            ["do", "through"]
-                .iter()
-                .all(|key| line.get(key).and_then(Node::text) == kept.get(key).and_then(Node::text))
-        };
-        if let Some(index) = removed.iter().position(is_same) {
-            removed.remove(index);
-        }
-    }
-    let earliest = Duration::from_nanos(round_up(failure.ended.as_nanos() + 1));
-    for mut line in removed {
-        if length(line.get("at")).is_some_and(|at| at < earliest) {
-            line.set("at", Some(scalar(earliest.to_string())));
-        }
-        script.push(line);
-    }
-    draft.with_list("script", script)
 }
 
 /// Returns the shortest `expect.always` that detects a violation of `property` in the ending, without asking more of

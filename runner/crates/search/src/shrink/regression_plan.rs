@@ -70,8 +70,7 @@ pub(super) fn plan(
 ) -> Option<RegressionPlan> {
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
-        // The failure may be that of a variation, which has no variations of its own.
-        let earlier = search.earlier_regression.clone().filter(|it| it.variations > 0);
+        let earlier = search.earlier_regression.clone();
         let mut settings =
             earlier.unwrap_or_else(|| unmeasured_settings(search, options, original, draft));
         settings.assertion = violated_assertion(&found.outcome);

@@ -35,7 +35,7 @@ pub(super) fn drop_workload(search: &mut Shrinker<'_>) -> bool {
 /// The keys of `clients` that configure the generated workload.
 const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
 /// The keys of `clients` from which the ending draws its requests.
-const USED_BY_ENDING: [&str; 2] = ["mix", "keys"];
+pub(super) const USED_BY_ENDING: [&str; 2] = ["mix", "keys"];
 
 /// Removes the generated workload, but keeps the script and the client timeouts. Returns `None` if there is no
 /// workload.

@@ -54,6 +54,8 @@ pub(super) struct Shrinker<'a> {
     pub(super) earlier_regression: Option<RegressionSettings>,
     /// The `run.ending` of the original scenario, if its runs have an ending.
     pub(super) original_ending: Option<Node>,
+    /// The `clients` of the original scenario.
+    pub(super) original_clients: Option<Node>,
     /// The script of the original scenario, unless a swarm has added to it.
     pub(super) written_script: Vec<Node>,
 }

@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use sim_core::{Duration, Time};
-use sim_scenario::ending::STAYS_UP;
+use sim_scenario::ending::{STAYS_UP, is_ending_property};
 use sim_yaml::{Node, list, scalar};
 
 use super::batches::{BatchSearch, Edit, edited};
@@ -81,6 +81,11 @@ fn make_first_cuts(batches: &mut BatchSearch<'_, '_>, has_drawn_faults: bool) {
 
 /// Removes the other expectations, except `stays_up`. Without that, a correction could pass by crashing.
 fn expecting_less(search: &Shrinker<'_>, draft: CandidateScenario) -> CandidateScenario {
+    // Listing a property of the ending would add requests that a client for one script need not implement.
+    let has_only_script = requests::has_client_requests(&draft) && !preconditions::has_mix(&draft);
+    if has_only_script && is_ending_property(search.oracle.property) {
+        return draft;
+    }
     let always = path(&["expect", "always"]);
     let reduced = super::expecting_only_the_property(&search.oracle, &draft);
     let checks_exits = |draft: &CandidateScenario| {
@@ -121,10 +126,19 @@ pub(super) fn has_client(draft: &CandidateScenario) -> bool {
     are_used_by(draft) && !draft.config_paths("client").is_empty()
 }
 
+/// Whether a line of the script is an operator's action.
+pub(super) fn is_action(draft: &CandidateScenario, line: &Node) -> bool {
+    let name = coarse::operation(line).unwrap_or_default();
+    draft
+        .config_paths("actions")
+        .iter()
+        .any(|it| draft.at(it).is_some_and(|all| all.get(name).is_some()))
+}
+
 /// Whether a program does work that neither requests nor test commands give it.
 pub(super) fn has_own_workload(draft: &CandidateScenario) -> bool {
     let has = |key| !draft.config_paths(key).is_empty();
-    let is_driven = has("client") || test_commands::count(draft) > 0;
+    let is_driven = has_client(draft) || test_commands::count(draft) > 0;
     are_used_by(draft) && (has("done") || has("progress") || !is_driven)
 }
 
@@ -222,8 +236,14 @@ fn drop_requests(batches: &mut BatchSearch<'_, '_>) {
     test_commands::shrink(batches);
     let Shrinker { best, outcome, .. } = &*batches.search;
     let times: BTreeSet<Time> = outcome.offenders.iter().map(|it| it.request.at).collect();
-    let (offending, others): (Vec<Node>, Vec<Node>) = (best.list("script").iter().cloned())
+    let (offending, mut others): (Vec<Node>, Vec<Node>) = (best.list("script").iter().cloned())
         .partition(|line| time_of(line).is_some_and(|at| times.contains(&at)));
+    // One request must stay. The first is the least likely to be blocked by a fault or an action, so it is removed last.
+    if offending.is_empty()
+        && let Some(first) = others.iter().position(|it| !is_action(best, it))
+    {
+        others[first..].rotate_left(1);
+    }
     drop_entries(batches, &["script"], &others);
     // An anomaly between two requests cannot occur with only one of them.
     if batches.search.best.list("script").len() > 2 {

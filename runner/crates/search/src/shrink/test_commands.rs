@@ -1,6 +1,6 @@
 //! Removes the test commands that a failure does not need.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use sim_core::Time;
 use sim_probe::{Listener, Observation};
@@ -38,23 +38,33 @@ pub(super) fn write_out(batches: &mut BatchSearch<'_, '_>) {
         search.best.seed,
         &Inspection { listener: Some(recorder.clone()), ..Inspection::default() },
     );
-    let entries = recorder.entries();
-    if !entries.is_empty() && batches.accepts(with_only(&batches.search.best, entries)) {
+    if let Some(entries) = recorder.commands().entries()
+        && batches.accepts(with_only(&batches.search.best, entries))
+    {
         batches.search.before.commands = count(&batches.search.best);
     }
 }
 
-/// The first and the final command stay, because the others rely on the one, and the other checks them.
+/// The first and the final command stay, because the others rely on the one, and the other checks them. One driver
+/// stays too, because a corrected system could not pass without it.
 pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     let timed = listed(&batches.search.best).iter().filter(|entry| entry.get("at").is_some());
     // Removing a late command changes less of the run.
     let timed: Vec<Node> = timed.rev().cloned().collect();
     batches.apply(&timed, &|search, dropped| {
-        let kept = listed(&search.best)
-            .iter()
-            .filter(|entry| !dropped.iter().any(|it| it.says_the_same_as(entry)));
-        with_only(&search.best, kept.cloned().collect())
+        let all = listed(&search.best);
+        let is_kept = |entry: &Node| !dropped.iter().any(|it| it.says_the_same_as(entry));
+        let driver =
+            (0..all.len()).filter(|it| is_driver(&all[*it])).min_by_key(|it| !is_kept(&all[*it]));
+        let kept =
+            all.iter().enumerate().filter(|(index, it)| is_kept(it) || Some(*index) == driver);
+        with_only(&search.best, kept.map(|(_, it)| it.clone()).collect())
     });
+}
+
+/// The kind of a command is part of its name, as in `serial_driver_a`.
+fn is_driver(entry: &Node) -> bool {
+    entry.get("run").and_then(Node::text).is_some_and(|name| name.contains("_driver_"))
 }
 
 fn with_only(draft: &CandidateScenario, entries: Vec<Node>) -> CandidateScenario {
@@ -63,26 +73,46 @@ fn with_only(draft: &CandidateScenario, entries: Vec<Node>) -> CandidateScenario
     draft.with(LIST[0], Some(config))
 }
 
+/// The test commands of one run.
 #[derive(Default)]
-struct CommandRecorder(Mutex<Vec<(Option<Time>, String)>>);
+struct Commands {
+    /// The commands that were due. The first command has no time.
+    due: Vec<(Option<Time>, String)>,
+    last: Option<String>,
+    needs_driver: bool,
+}
 
-impl CommandRecorder {
-    fn entries(&self) -> Vec<Node> {
-        let mut commands = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+impl Commands {
+    /// Returns `None` if the run has ended before it had enough commands for a corrected system to pass.
+    fn entries(&self) -> Option<Vec<Node>> {
+        let mut commands = self.due.clone();
         // A paused node reports its commands late.
-        commands.split_mut(|(at, _)| at.is_none()).for_each(<[_]>::sort);
-        let entry = |(at, name): &(Option<Time>, String)| {
+        commands.sort();
+        commands.extend(self.last.clone().map(|name| (None, name)));
+        let entries = Vec::from_iter(commands.into_iter().map(|(at, name)| {
             let at = at.map(|at| ("at", scalar(at.since(Time::ZERO).to_string())));
             map(at.into_iter().chain([("run", scalar(name))]))
-        };
-        commands.iter().map(entry).collect()
+        }));
+        entries.iter().any(|it| is_driver(it) || !self.needs_driver).then_some(entries)
+    }
+}
+
+#[derive(Default)]
+struct CommandRecorder(Mutex<Commands>);
+
+impl CommandRecorder {
+    fn commands(&self) -> MutexGuard<'_, Commands> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Listener for CommandRecorder {
     fn observe(&self, _: &str, observation: Observation<'_>) {
-        if let Observation::TestCommand(name, at) = observation {
-            self.0.lock().unwrap_or_else(PoisonError::into_inner).push((at, name.into()));
+        match observation {
+            Observation::TestCommand(name, at) => self.commands().due.push((at, name.into())),
+            Observation::FinalTestCommand(name) => self.commands().last = Some(name.into()),
+            Observation::DriverRequired => self.commands().needs_driver = true,
+            _ => {}
         }
     }
 }

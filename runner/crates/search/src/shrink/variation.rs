@@ -12,7 +12,7 @@ use sim_core::rng::{KeyedRng, RngKey};
 use sim_scenario::ending::disabled_section;
 use sim_scenario::regression::{DELAY, RegressionSettings, VariedPart};
 use sim_scenario::{ScenarioErrors, ScenarioSource};
-use sim_yaml::{Node, map, scalar};
+use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, kind, length, node_as_map, path};
 use super::outages::time;
@@ -37,10 +37,8 @@ impl Variations {
         let mut schedule = draft.list("schedule").to_vec();
         // With another seed, the step of a pinned crash may come so late that no system could meet the deadline.
         schedule.retain(|pin| pin.get("crash").is_none() || !has_deadline(draft));
-        // Without an ending, servers only have to respond to their script if the scenario is still a regression.
-        let regression = servers::has_client(draft).then(|| map([("variations", scalar("0"))]));
         // A listed pause names an address in one build, so it would miss the race in any other.
-        let mut exact = pauses::unpinned(draft.with("regression", regression))
+        let mut exact = pauses::unpinned(draft.with("regression", None))
             .with_list("schedule", schedule.clone());
         if !has_ending {
             // Leaving out the schedule must not add an ending, for which the scenario was not shrunk.
@@ -241,16 +239,6 @@ const fn scaled(nanos: u64, factor: u64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_variation_of_a_server_is_a_regression_without_further_variations() {
-        let text =
-            "protocol: linux\nconfig: { client: a }\nregression: { variations: 2, only: 1 }\n";
-        let draft = CandidateScenario::new(text, 0);
-        let variations = Variations::new(&draft, &RegressionSettings::of_seeds(2), false).unwrap();
-        let section = sim_yaml::in_brackets(variations.draw(1).get("regression").unwrap());
-        assert_eq!(section, "{ variations: 0 }");
-    }
 
     #[test]
     fn variations_keep_the_order_of_events_the_limits_and_the_deadline() {

@@ -1,4 +1,5 @@
-// Resembles a build of CPython whose objects have a header of HEADER bytes. One of its threads is idle.
+// Resembles a build of CPython whose objects have a header of HEADER bytes, and whose type of types is called NAME.
+// One of its threads is idle.
 
 #include <pthread.h>
 #include <semaphore.h>
@@ -7,6 +8,13 @@
 
 const char type_name[] = "_thread.RLock";
 char _Py_NoneStruct[HEADER];
+
+struct {
+    char references[HEADER - sizeof(void *)];
+    void *type;
+    long length;
+    const char *name;
+} PyType_Type = {.type = &PyType_Type, .name = NAME};
 
 static void *wait_for(void *jobs) {
     sem_wait(jobs);

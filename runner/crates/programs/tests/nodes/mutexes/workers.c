@@ -73,6 +73,7 @@ int main(int count, char **arguments) {
         if (is("semaphore")) pthread_mutex_unlock(locks);
         usleep(200000);
         puts("round");
+        fflush(stdout);
         if (is("exits")) return 0;
         if (is("executes")) execlp("true", "true", NULL);
     }

@@ -5,11 +5,12 @@
 //! not a pass either.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use sim_core::engine::{Continuation, NodeView};
 use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
-use sim_probe::programs::{LONGEST_SLEEP, Program, Programs, Role, State};
+use sim_probe::programs::{LONGEST_SLEEP, Program, Programs, Role, RunningMachine, State};
 use sim_probe::work;
 use sim_text::names::NodeNames;
 
@@ -144,6 +145,16 @@ pub(super) fn with_programs<T: Default>(access: impl FnOnce(&mut Programs) -> T)
     work::access(|run| access(&mut run.programs)).unwrap_or_default()
 }
 
+/// Returns the machine of a node that is up.
+pub(super) fn machine(node: NodeId) -> Option<Rc<dyn RunningMachine>> {
+    with_programs(|programs| programs.machine(node))
+}
+
+/// Whether a program is still at work, and has no last line that the ending could wait for.
+pub(super) fn is_endless(program: &Program) -> bool {
+    matches!(program.role, Role::Driver | Role::LogsProgress) && program.state == State::Unfinished
+}
+
 impl Ending<'_> {
     pub(super) fn await_completion(&mut self) -> Result<(), Stopped> {
         if !self.needs_evidence() {
@@ -247,8 +258,7 @@ impl Ending<'_> {
         let last_start = || {
             with_programs(|programs| {
                 let all = awaited.0.keys().filter_map(|node| programs.get(*node));
-                let endless = all.filter(|it| matches!(it.role, Role::Driver | Role::LogsProgress));
-                endless.filter(|it| it.state == State::Unfinished).map(|it| it.started).max()
+                all.filter(|it| is_endless(it)).map(|it| it.started).max()
             })
         };
         let Some(started) = last_start() else { return Ok(()) };
@@ -314,11 +324,10 @@ impl Unfinished {
                 format!("the program on {node} {how}")
             }
             (State::Lingering, _) => {
-                let machine = with_programs(|programs| programs.machine(self.node));
                 format!(
                     "the program on {node} may have hung after its `done` line: it did not finish {when}; let it exit, \
                      or give a `command` that must keep running a `config.progress` line{}",
-                    machine.map(|it| it.stacks()).unwrap_or_default()
+                    machine(self.node).map(|it| it.stacks()).unwrap_or_default()
                 )
             }
             (_, Role::Workload) => format!(

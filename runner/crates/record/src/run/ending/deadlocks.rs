@@ -5,7 +5,7 @@ use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind, RunningMachine};
 use sim_text::durations::length;
 
 use super::cluster::{ClusterState, stopped_clock};
-use super::completion::with_programs;
+use super::completion::{machine, with_programs};
 use super::prober::Stopped;
 use super::problem::{Stuck, Symptom};
 use super::{Ending, EndingRemark};
@@ -18,7 +18,7 @@ fn find<T>(
     nodes: &[NodeId],
     examine: impl Fn(&dyn RunningMachine) -> Option<T>,
 ) -> Option<(NodeId, T)> {
-    nodes.iter().find_map(|&node| Some((node, examine(&*with_programs(|it| it.machine(node))?)?)))
+    nodes.iter().find_map(|&node| Some((node, examine(&*machine(node)?)?)))
 }
 
 /// Prefers a cycle, which is a proof, to a doubt about an earlier node.
@@ -47,7 +47,7 @@ impl Ending<'_> {
 
     /// Continues the run until each lock for which a thread is waiting has been released.
     fn await_locks(&mut self, nodes: &[NodeId]) -> Result<(), Stopped> {
-        let machines = nodes.iter().filter_map(|node| with_programs(|it| it.machine(*node)));
+        let machines = nodes.iter().filter_map(|node| machine(*node));
         machines.for_each(|machine| machine.watch_lock_waits());
         let has_waits = || find(nodes, |machine| machine.has_lock_waits().then_some(())).is_some();
         if !has_waits() {

@@ -12,7 +12,7 @@ use sim_probe::unflushed::BufferCheck;
 use sim_probe::work::{self, RunWork, Stage};
 
 use super::cluster::{ClusterState, Sufficiency, stopped_clock};
-use super::completion::{Awaited, with_programs};
+use super::completion::{Awaited, is_endless, with_programs};
 use super::control::{self, NoResults, end_faults, just_before};
 use super::prober::{Prober, Stopped};
 use super::problem::Problem;
@@ -51,10 +51,7 @@ pub(in crate::run) fn overrule(
     if !report.has_passed() || !programs.has_control_runs || !programs.has_machines() {
         return;
     }
-    let chosen = match rule.only_checks_script {
-        true => Vec::new(),
-        false => suspects::choose(run, work, rule, scenario.outline().swarm.is_some()),
-    };
+    let chosen = suspects::choose(run, work, rule, scenario.outline().swarm.is_some());
     let was_available = !report.ending.remarks.contains(&EndingRemark::UnavailableUnderFault);
     let runs = Vec::from_iter(chosen.iter().map(|interruptions| ControlRun {
         scenario,
@@ -231,7 +228,10 @@ impl ControlRun<'_> {
             // A client that is retired after its server cannot make progress in between.
             let is_retired =
                 has_node_left(run) && self.original.get(node)?.steps == interruption.last_step;
-            (self.must_show_progress(node) && !is_retired).then_some(interruption.last_step)
+            // An endless program may have hung after the progress that it has made in this control run so far.
+            let is_endless = with_programs(|it| it.get(node).is_some_and(is_endless));
+            let step = if is_endless { current_step } else { interruption.last_step };
+            (self.must_show_progress(node) && !is_retired).then_some(step)
         })
     }
 

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use sim_core::engine::{Continuation, ProbeRequest};
 use sim_core::{NodeId, Time};
+use sim_probe::programs::home_node;
 
 use super::cluster::{ClusterState, first_fault};
 use super::completion::with_programs;
@@ -48,8 +49,7 @@ fn services(
         let is_of_workload =
             is_required(&request, rule) && request.id.client.0 < world.clients.count;
         let Some(ended) = request.ended.filter(|_| is_of_workload) else { continue };
-        // The clients of programs are assigned to the nodes in turn.
-        let node = NodeId(request.id.client.0 % world.nodes);
+        let node = home_node(request.id.client, world.nodes);
         let service = kinds.entry(request.kind).or_default().entry(node).or_default();
         // Among the many seeds of a swarm, some promote a replica before it has had a request to reject.
         let may_be_promoted = ended.time >= first_fault && (is_swarm || service.has_early_error);

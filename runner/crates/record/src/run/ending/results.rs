@@ -24,8 +24,7 @@ impl RunResults<'_> {
         run: &mut dyn Continuation,
     ) -> Option<Findings> {
         let is_complete = run.violation().is_none() && self.violation().is_none();
-        let rule =
-            rule.filter(|rule| is_complete && run.now() == rule.end && !rule.only_checks_script);
+        let rule = rule.filter(|rule| is_complete && run.now() == rule.end);
         let findings = rule.map(|rule| super::run(scenario, rule, run, &mut self));
         if let Some(evidence) = self.violation() {
             name_lost_write(run, evidence);

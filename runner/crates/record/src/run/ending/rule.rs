@@ -49,8 +49,6 @@ pub(in crate::run) struct EndingRule {
     pub(super) may_be_stuck: bool,
     /// Whether a failure is a violation even if the scenario does not list its property.
     pub(super) is_strict: bool,
-    /// Whether the run itself has no ending, and these settings only apply to the control runs for its script.
-    pub(super) only_checks_script: bool,
 }
 
 /// The nodes that are declared to be enough for every request.
@@ -64,7 +62,7 @@ pub(super) enum Needs {
 }
 
 impl EndingRule {
-    /// Returns the rule for a run, or `None` if it has neither an ending nor control runs.
+    /// Returns the rule for a run, or `None` if it has no ending.
     pub(in crate::run) fn of(
         scenario: &RunnableScenario,
         plan: &RunPlan,
@@ -84,8 +82,7 @@ impl EndingRule {
         let is_optional = scenario.scenario.is_evidence_optional
             || sim_scenario::may_stop_serving(plan.admin.as_ref(), facts)
             || plan.world.safety_only && !facts.runs_programs;
-        let has_ending = scenario.scenario.has_ending();
-        if !(has_ending || scenario.scenario.requires_responses_to_script())
+        if !scenario.scenario.has_ending()
             || cutoff <= plan.world.end
             || is_optional && !settings.is_listed
         {
@@ -99,12 +96,8 @@ impl EndingRule {
         let may_lose_data = settings.allows_data_loss
             || model.unguaranteed.contains(&builtin::DURABLE)
             || is_own(builtin::DURABLE);
-        // A client that was written for one script need not implement the rest of its workload.
-        let has_only_script =
-            !(scenario.scenario.asks.is_empty() || settings.is_written || settings.is_listed);
-        let generates = plan.world.clients.count > 0
-            && !has_only_script
-            && !settings.has_programs_without_requests;
+        let generates =
+            plan.world.clients.count > 0 && scenario.scenario.draws_requests_in_ending();
         // A fault model only guarantees recovery from administrative requests if every node returns. After a membership
         // change, a majority of the nodes need not be a majority of the members.
         let all = sends_administrative_requests(scenario, plan).then_some(NeededNodes::All);
@@ -131,13 +124,7 @@ impl EndingRule {
             lists_still_works,
             may_be_stuck: is_optional && !lists_still_works,
             is_strict: settings.is_strict,
-            only_checks_script: !has_ending,
         }))
-    }
-
-    /// Whether a run that has stopped at `time` is complete without an ending.
-    pub(in crate::run) fn is_complete_at(&self, time: Time) -> bool {
-        self.only_checks_script && time == self.end
     }
 }
 

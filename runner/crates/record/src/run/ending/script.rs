@@ -5,18 +5,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
-use std::rc::Rc;
 
 use sim_core::client::{ErrorReply, ScriptPosition};
-use sim_core::engine::{OperationView, ProbeRequest, Simulator, TaskId};
+use sim_core::engine::{Continuation, OperationView, ProbeRequest, Simulator, TaskId};
 use sim_core::id::ClientId;
 use sim_core::{NodeId, RequestId, Time};
-use sim_probe::programs::{Programs, RunningMachine};
+use sim_probe::programs::{Programs, home_node};
 use sim_probe::work;
 use sim_scenario::CompiledScenario;
 
 use super::cluster::{ClusterState, Sufficiency};
-use super::completion::with_programs;
+use super::completion::machine;
 use super::control::{self, NoResults, end_faults, just_before};
 use super::prober::{Probe, Route, Stopped};
 use super::{Ending, EndingRule};
@@ -35,7 +34,6 @@ struct Written {
 struct Unanswered {
     /// The index of its operation.
     index: usize,
-    id: RequestId,
     task: TaskId,
     node: NodeId,
     sent: Time,
@@ -55,7 +53,7 @@ pub(super) fn find_ignored_request(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> Option<String> {
-    if !scenario.scenario.requires_responses_to_script() {
+    if !scenario.scenario.ending.has_real_servers {
         return None;
     }
     let (unanswered, first_unsent) = open_requests(run, programs, scenario, rule);
@@ -108,16 +106,17 @@ fn open_requests(
         if let Some(Written { task, node, .. }) = unsent.remove(&position)
             && !(operation.has_expectation || has_response(operation))
         {
-            let (id, sent) = (operation.id, operation.invoked.time);
-            let node = programs.receivers.get(&id.client).copied().unwrap_or(node);
-            found.push(Unanswered { index, id, task, node, sent });
+            let sent = operation.invoked.time;
+            let node = programs.receivers.get(&operation.id.client).copied().unwrap_or(node);
+            found.push(Unanswered { index, task, node, sent });
         }
         index += 1;
     });
     (found, unsent.into_values().map(|it| it.at).min())
 }
 
-/// Returns each request of the script. This leaves out operators' actions, which may outlast their requests.
+/// Returns each request of the script. This leaves out operators' actions, which can correctly take longer than a
+/// client's timeout.
 fn written_requests(
     scenario: &RunnableScenario,
     rule: &EndingRule,
@@ -138,16 +137,12 @@ fn written_requests(
         }
     }
     for (client, lines) in (0..).map(ClientId).zip(asks) {
-        let node = NodeId(client.0 % plan.world.nodes);
+        let node = home_node(client, plan.world.nodes);
         for (number, line) in (1..).zip(lines) {
             add(ScriptPosition::Listed(RequestId { client, number }), line.at, line.task, node);
         }
     }
     requests
-}
-
-fn machine(node: NodeId) -> Option<Rc<dyn RunningMachine>> {
-    with_programs(|programs| programs.machine(node))
 }
 
 impl Ending<'_> {
@@ -200,13 +195,14 @@ impl Ending<'_> {
         nodes: &[NodeId],
     ) -> Result<Option<Ignored>, Stopped> {
         let Some(first) = requests.first() else { return Ok(None) };
-        let find_pending = || {
-            requests
-                .iter()
-                .find(|request| machine(request.node).is_some_and(|it| it.is_pending(request.id)))
+        let find_pending = |run: &dyn Continuation| {
+            requests.iter().find(|request| {
+                machine(request.node)
+                    .is_some_and(|it| it.is_pending(run.operation(request.index).id))
+            })
         };
-        self.prober.wait_until(|_| find_pending().is_none())?;
-        if let Some(request) = find_pending() {
+        self.prober.wait_until(|run| find_pending(run).is_none())?;
+        if let Some(request) = find_pending(self.prober.run) {
             return Ok(Some((
                 request.sent,
                 self.describe_now(request.node, "was still waiting for its result"),

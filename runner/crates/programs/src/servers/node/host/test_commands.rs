@@ -69,7 +69,19 @@ impl Host {
         self.is_starting_up = false;
         self.tests.next_poll = Some(from + self.head_start);
         self.plan_next_test(from);
+        self.report_schedule();
         true
+    }
+
+    fn report_schedule(&self) {
+        let Some(probe) = &self.probe else { return };
+        let schedule = &self.tests.shared().schedule;
+        if let Some(test) = &schedule.last {
+            probe.report(Observation::FinalTestCommand(&test.name));
+        }
+        if schedule.needs_driver {
+            probe.report(Observation::DriverRequired);
+        }
     }
 
     fn plan_next_test(&mut self, from: Time) {
@@ -110,7 +122,6 @@ impl Host {
                 let obstacle =
                     shared.lacks_driver().then_some("no driver was started; make the run longer");
                 drop(shared);
-                self.report_test(&test, None);
                 match obstacle {
                     Some(why) => drop(work::access(|run| run.note_idleness(why))),
                     None => self.start_test(test)?,
