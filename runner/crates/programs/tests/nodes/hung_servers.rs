@@ -391,9 +391,11 @@ fn a_request_that_reached_no_node_is_repeated() {
 fn a_successful_repetition_does_not_hide_a_hung_handler() {
     let script =
         "script=[{ at: 1s, through: n0, do: ping 1 1 }, { at: 2s, through: n0, do: ping 1 1 }]";
-    for (timeout, symptom) in
-        [("0", "still waiting for its result"), ("0.5", "not closed"), ("12", "not closed")]
-    {
+    for (timeout, symptom, load) in [
+        ("0", "still waiting for its result", &[LOAD][..]),
+        ("0.5", "not closed", &[LOAD, KILL]),
+        ("12", "not closed", &[LOAD]),
+    ] {
         // Each request runs in the background, and has its own connection. The second `ping` shows that the server works.
         let request = format!(
             "timeout {timeout} bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read <&3'"
@@ -413,13 +415,10 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
                  $SIG{{PIPE}} = q(IGNORE); while ($c = $s->accept) {{ $n++; next if fork; <$c>; if ($n == 1) {{ {first} }} \
                  print $c $/; exit }}'"
             );
-            expect(
-                PROGRAM,
-                &server,
-                &[CLIENT, &client, PING, READY, "run.for=8s", script],
-                verdict,
-                text,
-            );
+            for requests in [&[script][..], &[load, &["run.for=4s"]].concat()] {
+                let settings = [&[CLIENT, &client, PING, READY, "run.for=8s"], requests].concat();
+                expect(PROGRAM, &server, &settings, verdict, text);
+            }
         }
     }
 }

@@ -5,7 +5,7 @@
 //! - `survey` and `stored` find what the run has not shown already.
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
 //! - `control` repeats a seed without faults, where that tells a bug from a design.
-//! - `script` and `rejections` examine the failed requests of real servers.
+//! - `script`, `handlers` and `rejections` examine the failed requests of real servers.
 //! - `final_check` lets health checks and test commands decide.
 //! - `completion` waits for the programs that get no requests, and `deadlocks` examines their threads.
 //! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
@@ -16,6 +16,7 @@ mod completion;
 mod control;
 mod deadlocks;
 mod final_check;
+mod handlers;
 pub(super) mod interruptions;
 mod prober;
 mod problem;
@@ -137,6 +138,7 @@ impl<'a> Ending<'a> {
             self.run_final_check()?;
             self.await_completion()?;
             self.check_locks()?;
+            self.check_handlers()?;
         }
         if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {
             self.check_again()?;

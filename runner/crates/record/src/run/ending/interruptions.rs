@@ -155,6 +155,7 @@ impl ControlRun<'_> {
             ending.findings.doubt = self.find_unfinished(&awaited, &mut ending.prober, limit)?;
         }
         ending.check_locks()?;
+        ending.check_handlers()?;
         let stuck = ending.findings.stuck.as_ref();
         let stuck = stuck.map(|it| it.evidence(self.scenario.names()).text);
         Ok(stuck.or_else(|| ending.findings.doubt.take()))

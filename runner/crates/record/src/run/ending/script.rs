@@ -6,17 +6,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Unbounded};
 
-use sim_core::client::{ErrorReply, ScriptPosition};
-use sim_core::engine::{Continuation, OperationView, ProbeRequest, Simulator, TaskId};
+use sim_core::client::ScriptPosition;
+use sim_core::engine::{ProbeRequest, Simulator, TaskId};
 use sim_core::id::ClientId;
 use sim_core::{NodeId, RequestId, Time};
 use sim_probe::programs::{Programs, home_node};
 use sim_probe::work;
 use sim_scenario::CompiledScenario;
 
-use super::cluster::{ClusterState, Sufficiency};
-use super::completion::machine;
 use super::control::{self, NoResults, end_faults, just_before};
+use super::handlers::{Ignored, OpenRequest, forget_replies, has_response};
 use super::prober::{Probe, Route, Stopped};
 use super::{Ending, EndingRule};
 use crate::run::runnable::RunnableScenario;
@@ -26,24 +25,14 @@ use crate::run::watch;
 struct Written {
     at: Time,
     task: TaskId,
-    /// The node to which its client sends it first. One without a client program redirects it.
+    /// The node to which its client sends it first.
     node: NodeId,
 }
 
 /// A request of the script that has neither an expectation nor a response.
 struct Unanswered {
-    /// The index of its operation.
-    index: usize,
+    request: OpenRequest,
     task: TaskId,
-    node: NodeId,
-    sent: Time,
-}
-
-/// The time of a request that the server seems to ignore, and what the control run has observed.
-type Ignored = (Time, String);
-
-const fn has_response(operation: &OperationView<'_>) -> bool {
-    operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
 }
 
 /// Describes a request that was never sent, or that gets no response even without faults. This must not be called during a run.
@@ -60,10 +49,10 @@ pub(super) fn find_ignored_request(
     let mut cures = BTreeSet::from_iter(programs.action_times.iter().copied());
     cures.extend(programs.interruptions().iter().filter_map(|it| it.time));
     let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
-    for request in unanswered {
-        let cure = cures.range((Excluded(request.sent), Unbounded)).next();
+    for line in unanswered {
+        let cure = cures.range((Excluded(line.request.sent), Unbounded)).next();
         let end = cure.map_or(rule.end, |it| just_before(*it));
-        by_end.entry(end).or_default().push(request);
+        by_end.entry(end).or_default().push(line);
     }
     let problem = by_end.iter().find_map(|(end, requests)| {
         control::repeat(scenario, rule, *end, |run| {
@@ -71,7 +60,9 @@ pub(super) fn find_ignored_request(
                 watch::resume(run);
                 Ending::new(scenario, rule, run, &mut NoResults).examine_requests(requests)
             });
-            result.unwrap_or_else(|_| Some((requests[0].sent, run.violation()?.message.clone())))
+            result.unwrap_or_else(|_| {
+                Some((requests[0].request.sent, run.violation()?.message.clone()))
+            })
         })
     });
     let ignored = problem.map(|(sent, text)| {
@@ -106,9 +97,10 @@ fn open_requests(
         if let Some(Written { task, node, .. }) = unsent.remove(&position)
             && !(operation.has_expectation || has_response(operation))
         {
-            let sent = operation.invoked.time;
-            let node = programs.receivers.get(&operation.id.client).copied().unwrap_or(node);
-            found.push(Unanswered { index, task, node, sent });
+            found.push(Unanswered {
+                request: OpenRequest::new(index, operation, node, programs),
+                task,
+            });
         }
         index += 1;
     });
@@ -146,80 +138,33 @@ fn written_requests(
 }
 
 impl Ending<'_> {
-    fn examine_requests(&mut self, requests: &[Unanswered]) -> Result<Option<Ignored>, Stopped> {
+    fn examine_requests(&mut self, lines: &[Unanswered]) -> Result<Option<Ignored>, Stopped> {
         end_faults(&mut self.prober, self.rule)?;
-        // A node that does not become ready fails its request below.
-        self.await_readiness(&ClusterState::of(self.prober.run, self.rule).core)?;
-        let cluster = ClusterState::of(self.prober.run, self.rule);
-        if cluster.sufficiency == Sufficiency::Insufficient {
-            return Ok(None);
-        }
-        let mut nodes = cluster.core.clone();
-        nodes.retain(|node| !(cluster.has_damaged_disk(*node) || self.rule.ignored.contains(node)));
-        let requests = Vec::from_iter(requests.iter().filter(|it| {
-            nodes.contains(&it.node) && !has_response(&self.prober.run.operation(it.index))
+        let nodes = self.await_responsible_nodes()?;
+        let lines = Vec::from_iter(lines.iter().filter(|Unanswered { request, .. }| {
+            nodes.contains(&request.node)
+                && !has_response(&self.prober.run.operation(request.index))
         }));
-        // A handler may have hung in the middle of its reply. The connections of the repetitions are not suspected of that,
-        // because some servers only close a connection when they accept the next one.
-        for peer in BTreeSet::from_iter(requests.iter().map(|it| it.node)) {
-            nodes
-                .iter()
-                .filter_map(|node| machine(*node))
-                .for_each(|it| it.forget_replies_to(peer));
-        }
-        for request in &requests {
-            if let Some(text) = self.repeat_request(request)? {
-                return Ok(Some((request.sent, text)));
+        let requests = Vec::from_iter(lines.iter().map(|it| it.request));
+        forget_replies(&requests, &nodes);
+        for line in lines {
+            if let Some(text) = self.repeat_request(line)? {
+                return Ok(Some((line.request.sent, text)));
             }
         }
-        self.await_original_requests(&requests, &nodes)
+        // A successful repetition does not show that the handler of the original request has returned.
+        self.await_handlers(&requests, &nodes)
     }
 
     /// Describes the attempts if none of them gets a response.
-    fn repeat_request(&mut self, request: &Unanswered) -> Result<Option<String>, Stopped> {
-        let route = Route::PinnedSuccess(request.node);
-        let probe = Probe::fixed(ProbeRequest::Written(request.task)).with_route(route);
+    fn repeat_request(&mut self, line: &Unanswered) -> Result<Option<String>, Stopped> {
+        let route = Route::PinnedSuccess(line.request.node);
+        let probe = Probe::fixed(ProbeRequest::Written(line.task)).with_route(route);
         let miss = self.prober.send_all(&[probe])?.pop().filter(|miss| {
             !miss.operation.is_some_and(|it| has_response(&self.prober.run.operation(it)))
         });
         Ok(miss.map(|miss| {
             format!("a new client repeated it, but {}", self.describe_miss(&miss, route))
         }))
-    }
-
-    /// A successful repetition does not show that the handler of the original request has returned. If it has not, either the
-    /// client program is still waiting, or it has given up and left an open connection on one of `nodes`.
-    fn await_original_requests(
-        &mut self,
-        requests: &[&Unanswered],
-        nodes: &[NodeId],
-    ) -> Result<Option<Ignored>, Stopped> {
-        let Some(first) = requests.first() else { return Ok(None) };
-        let find_pending = |run: &dyn Continuation| {
-            requests.iter().find(|request| {
-                machine(request.node)
-                    .is_some_and(|it| it.is_pending(run.operation(request.index).id))
-            })
-        };
-        self.prober.wait_until(|run| find_pending(run).is_none())?;
-        if let Some(request) = find_pending(self.prober.run) {
-            return Ok(Some((
-                request.sent,
-                self.describe_now(request.node, "was still waiting for its result"),
-            )));
-        }
-        // A client program may report its failure before the server learns that the connection is closed.
-        self.prober.pause(self.rule.timeout)?;
-        let mut suspects = nodes.to_vec();
-        self.prober.wait_until(|_| {
-            suspects.retain(|node| machine(*node).is_some_and(|it| it.has_abandoned_request()));
-            suspects.is_empty()
-        })?;
-        let state = "had still not closed a connection whose client had given up";
-        Ok(suspects.first().map(|node| (first.sent, self.describe_now(*node, state))))
-    }
-
-    fn describe_now(&self, node: NodeId, state: &str) -> String {
-        format!("at {}, {} {state}", self.prober.run.now(), self.scenario.names().node(node))
     }
 }

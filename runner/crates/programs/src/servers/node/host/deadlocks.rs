@@ -3,7 +3,7 @@
 use sim_core::{Duration, Time};
 use sim_linux::JobId;
 use sim_os::Rule;
-use sim_probe::programs::{MutexDeadlock, Role};
+use sim_probe::programs::Role;
 
 use super::{ConfigError, CrashTestPhase, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::linux::DEADLOCKED;
@@ -55,16 +55,11 @@ impl Host {
     }
 
     pub(super) fn watch_lock_waits(&mut self) {
-        if self.plan.machine.revision.has(Rule::DeadlocksWithoutRequests) && !self.is_installing {
+        if !self.is_installing {
             let patterns = &self.plan.allowed_lock_waits;
             let is_allowed = |line: &str| patterns.iter().any(|it| it.is_match(line));
             self.guest.watch_lock_waits((!patterns.is_empty()).then_some(&is_allowed));
         }
-    }
-
-    pub(super) fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
-        let is_checked = self.plan.machine.revision.has(Rule::DeadlocksWithoutRequests);
-        is_checked.then(|| self.guest.find_mutex_deadlock())?
     }
 
     /// Given a server whose threads all wait forever, returns why that is a failure, if it is one.

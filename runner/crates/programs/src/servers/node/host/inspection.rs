@@ -61,7 +61,7 @@ impl RunningMachine for SharedHost {
     }
 
     fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
-        self.borrow().find_mutex_deadlock()
+        self.borrow().guest.find_mutex_deadlock()
     }
 
     fn find_unflushed_line(&self) -> Option<String> {

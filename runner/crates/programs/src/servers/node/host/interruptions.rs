@@ -46,7 +46,7 @@ impl Host {
     fn looks_hung(&mut self) -> bool {
         // Computing takes no time, so a working server rarely leaves a connection or a thread waiting, unless it is syncing.
         self.pending_syncs == 0 && (self.guest.has_neglected_connection() || self.awaits_lock())
-            || self.find_mutex_deadlock().is_some()
+            || self.guest.find_mutex_deadlock().is_some()
     }
 
     /// Forgets the waits afterwards, because a fault may prolong them until the program exits. A control run checks them instead.
