@@ -101,3 +101,37 @@ fn a_client_for_one_script_gets_no_other_requests_under_ptrace() {
     let script = format!("script=[{}]", lines.join(", "));
     expect(&[CLIENT, &["clients={ count: 1 }", &script]], "THEN", &[(CORRECT, 0)]);
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn the_variations_expect_what_the_script_did_under_ptrace() {
+    let lines = [1, 2, 3, 4].map(|it| format!("{{ at: {it}s, by: c1, do: ping 1 1, expect: ok }}"));
+    let script = format!("script=[{}]", lines.join(", "));
+    let settings = ["clients={ count: 1, timeout: 1s }", &script];
+    expect(&[CLIENT, &settings], "THEN", &[(CORRECT, 0), ("sleep 3", 1)]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_final_command_may_depend_on_a_written_schedule_under_ptrace() {
+    let settings = [
+        "config.tests={ serial_driver_a: sh -c '$BUG', serial_driver_b: touch /data/b, finally_c: test -e /data/b }",
+        "config.test_schedule=[{ at: 1s, run: serial_driver_a on n0 }, { at: 5s, run: serial_driver_b on n0 }, { run: finally_c on n0 }]",
+        "config.env.BUG=false",
+    ];
+    expect(&[&settings], "BUG", &[(CORRECT, 0)]);
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_restored_trigger_must_fire_under_ptrace() {
+    let settings = [
+        r#"config.command=sh -c 'eval "$BUG"; if mkdir once; then sync; echo fresh; sleep 1; else echo $word; fi; echo finished'"#,
+        "config.env.BUG=word=wrong",
+        "config.ready=~",
+        "config.done=finished",
+        "config.points={ fresh: fresh }",
+        "faults=[{ crash: n0, when: { reached: fresh, after: 100ms, times: 1 }, lasting: 100ms }]",
+    ];
+    expect(&[&settings], "BUG", &[(CORRECT, 0), ("word=wrong; sleep 7", 3)]);
+}

@@ -338,6 +338,8 @@ impl<'a> Shrinker<'a> {
             is_control_unsuitable: false,
             outage_limits: None,
             model_limits,
+            keeps_test_commands: earlier_regression.is_none()
+                && test_commands::lists_final_command(&original),
             earlier_regression,
             original_ending,
             original_clients: original.get("clients").cloned(),

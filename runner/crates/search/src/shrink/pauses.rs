@@ -22,6 +22,8 @@ use super::search::Shrinker;
 
 const MODE: &str = "pauses";
 const LIST: &str = "pause_only";
+/// The mode that shrinking gives to a scenario with a list.
+const LISTING_MODE: &str = "atomics";
 
 /// A failure that needs no pause may still disappear with them, so it is looked for on these seeds too.
 const SEEDS_WITHOUT_PAUSES: SeedPolicy = SeedPolicy::Any { from: 0, others: 3 };
@@ -115,9 +117,12 @@ pub(crate) fn without_pauses(text: &str, seed: u64) -> Option<String> {
     (!draft.config_paths(MODE).is_empty()).then(|| switched_off(&draft).text())
 }
 
-/// Returns a copy in which the seed draws the pauses again, if the scenario lists any.
+/// Returns a copy in which the seed draws the pauses again, if they have been shrunk.
 pub(super) fn unpinned(draft: CandidateScenario) -> CandidateScenario {
-    if count(&draft) == 0 {
+    // The user may have deleted an outdated list, but the mode that it came with may be too weak for the race.
+    let has_listing_mode =
+        draft.config_paths(MODE).iter().any(|it| draft.text_at(it) == Some(LISTING_MODE));
+    if count(&draft) == 0 && !has_listing_mode {
         return draft;
     }
     let lists = draft.config_paths(LIST).into_iter();
@@ -231,7 +236,7 @@ impl PauseSearch<'_, '_, '_> {
 
     /// A listed pause sets its own trap, so the cheapest mode is enough. Unlike a drawn one, it applies to every seed.
     fn use_fewest_traps(&mut self) {
-        self.batches.edit(&[&|_, draft| with_mode(draft, "atomics")]);
+        self.batches.edit(&[&|_, draft| with_mode(draft, LISTING_MODE)]);
     }
 
     /// Looks for a few places at which pauses cause the failure without the others, starting with the last ones.

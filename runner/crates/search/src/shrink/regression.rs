@@ -3,13 +3,14 @@
 //! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
 //! to show that the system works, except in a crash test, where any variation can. Like any other run, however, a
 //! variation prevents a pass if it is stuck, loses data or cannot be simulated. If an assertion of an SDK had failed, some run
-//! must also reach that assertion.
+//! must also reach that assertion. If the variations replace the exact faults with triggers, each kind must occur in one of them.
 
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
 use sim_core::Duration;
 use sim_core::check::builtin::ASSERTIONS;
+use sim_core::fault::FaultCategory;
 use sim_core::report::{PropertyResult, Reason, ReasonKind};
 use sim_record::run::catalogue::Catalogue;
 use sim_record::run::prepared::PreparedScenario;
@@ -31,6 +32,8 @@ pub struct RegressionSweep<'a> {
     /// Whether the scenario is a crash test that relies on its variations.
     needs_evidence: bool,
     assertion: Option<String>,
+    /// The kinds of faults that some variation must inject.
+    required_faults: Vec<FaultCategory>,
 }
 
 /// A variation as a scenario of its own.
@@ -75,7 +78,23 @@ impl<'a> RegressionSweep<'a> {
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
         let needs_evidence = settings.variations > 0 && !draft.config_paths("workload").is_empty();
         let assertion = settings.assertion.clone();
-        Ok(Self { catalogue, source, variations, numbers, needs_evidence, assertion })
+        let has_triggers = |it: &CandidateScenario| {
+            it.list("faults").iter().any(|fault| fault.get("when").is_some())
+        };
+        let restores_triggers = has_triggers(&variations.unpinned) && !has_triggers(&draft);
+        let mut required_faults = Vec::new();
+        if restores_triggers && settings.variations > 0 && settings.only.is_none() {
+            required_faults.extend(scenario.expectations().planned);
+        }
+        Ok(Self {
+            catalogue,
+            source,
+            variations,
+            numbers,
+            needs_evidence,
+            assertion,
+            required_faults,
+        })
     }
 
     /// Returns the variation with this number.
@@ -108,17 +127,18 @@ impl<'a> RegressionSweep<'a> {
         let deadline = Deadline::new(budget.left().unwrap_or(Duration::MAX), stop);
         let (mut undecided, mut why_unchecked, mut has_evidence) =
             (None, None, !self.needs_evidence);
-        let mut has_reached_assertion = false;
+        let (mut has_reached_assertion, mut missing_faults) = (false, self.required_faults.clone());
         for first in self.numbers.clone().step_by(BATCH) {
             let numbers: Vec<u32> = (first..self.numbers.end).take(BATCH).collect();
             let task = |index: usize| deadline.run(|| self.outcome(numbers[index]));
             let is_enough = |it: &Result<_, _>| matches!(it, Ok((Outcome::Violated, _)) | Err(_));
             let results = in_parallel(jobs, numbers.len(), || task, is_enough);
             for (&number, result) in numbers.iter().zip(results) {
-                let Some((outcome, has_reached)) = result.transpose()? else {
+                let Some((outcome, reached)) = result.transpose()? else {
                     return Ok(RegressionResult::Stopped(number - self.numbers.start));
                 };
-                has_reached_assertion |= has_reached;
+                has_reached_assertion |= reached.assertion;
+                missing_faults.retain(|kind| !reached.faults.contains(kind));
                 match outcome {
                     Outcome::Passed => has_evidence = true,
                     Outcome::Unchecked(why) => why_unchecked = why_unchecked.or(Some(why)),
@@ -129,7 +149,12 @@ impl<'a> RegressionSweep<'a> {
                 }
             }
         }
-        let mut undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence));
+        let mut undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence)).or_else(|| {
+            Some(format!(
+                "no variation injected a `{}` fault; check the triggers under `regression.unpinned`, or make `run.for` longer",
+                missing_faults.first()?.name()
+            ))
+        });
         if undecided.is_none() && !has_reached_assertion {
             undecided = self.unreached_assertion()?;
         }
@@ -157,8 +182,8 @@ impl<'a> RegressionSweep<'a> {
             .any(|it| Some(&it.message) == self.assertion.as_ref() && it.held + it.violated > 0)
     }
 
-    /// Runs a variation. Also returns whether it has reached the required assertion.
-    fn outcome(&self, number: u32) -> Result<(Outcome, bool), ScenarioErrors> {
+    /// Runs a variation. Also returns which of the requirements it has met.
+    fn outcome(&self, number: u32) -> Result<(Outcome, Reached), ScenarioErrors> {
         let draft = self.variations.draw(number);
         // Parsing the text would take longer than most of these runs.
         let scenario = match draft.prepare(self.catalogue) {
@@ -185,8 +210,16 @@ impl<'a> RegressionSweep<'a> {
                 _ => Outcome::Passed,
             },
         };
-        Ok((outcome, self.reaches_assertion(&report)))
+        let mut faults = self.required_faults.clone();
+        faults.retain(|kind| report.counters.faults[*kind as usize] > 0);
+        Ok((outcome, Reached { assertion: self.reaches_assertion(&report), faults }))
     }
+}
+
+/// What a variation has reached of the required assertion and faults.
+struct Reached {
+    assertion: bool,
+    faults: Vec<FaultCategory>,
 }
 
 /// The result of one variation.

@@ -13,7 +13,7 @@ use sim_scenario::regression::VariedPart::{LongerGaps, Schedule, ShorterGaps};
 use sim_scenario::regression::{DELAY, RegressionSettings, VariedPart};
 use sim_yaml::{Node, in_brackets};
 
-use super::draft::{CandidateScenario, PAUSE, PathSegment, kind, length, path};
+use super::draft::{CandidateScenario, PAUSE, PathSegment, kind, length};
 use super::outages::{is_outage, longest_disruption};
 use super::regression::obstacle;
 use super::search::Shrinker;
@@ -131,15 +131,16 @@ fn unmeasured_settings(
     // Most triggers of a swarm never fire, so restoring them would not move a command's faults.
     let has_triggers = original.list("faults").iter().any(|it| it.get("when").is_some())
         && (has_config("workload") || !options.has_drawn_faults);
-    if is_timed && has_triggers {
-        let restored = |keys: &[&str]| {
-            Some(format!("{}={}", keys.join("."), in_brackets(original.at(&path(keys))?)))
-        };
+    let has_expectations =
+        |it: &CandidateScenario| it.list("script").iter().any(|line| line.get("expect").is_some());
+    if servers::has_client(draft) && has_expectations(original) && !has_expectations(draft) {
+        // Without them, a correction could refuse the requests. They only hold for the scenario as the user wrote it.
         settings.vary = vec![Schedule];
-        settings.unpinned = [&["faults"][..], &["disk"], &["run", "for"]]
-            .into_iter()
-            .filter_map(restored)
-            .collect();
+        settings.unpinned =
+            restored(original, draft, &["script", "clients", "faults", "network", "disk"]);
+    } else if is_timed && has_triggers {
+        settings.vary = vec![Schedule];
+        settings.unpinned = restored(original, draft, &["faults", "disk"]);
     } else if is_timed {
         // Without a line to wait for, the ending would not make up for a shorter run.
         let may_be_shorter = ["done", "progress", "workload"].into_iter().any(has_config);
@@ -159,6 +160,23 @@ fn unmeasured_settings(
     }
     settings.unpinned.extend(removed_pauses);
     settings
+}
+
+/// Returns the overrides that give `shrunk` these `sections` of `original` again, and at least its length.
+///
+/// They take precedence over the user's own edits, so they leave out whatever is the same in both.
+fn restored(
+    original: &CandidateScenario,
+    shrunk: &CandidateScenario,
+    sections: &[&str],
+) -> Vec<String> {
+    let changed = sections.iter().filter_map(|key| {
+        let written = original.get(key)?;
+        let is_same = shrunk.get(key).is_some_and(|it| it.says_the_same_as(written));
+        (!is_same).then(|| format!("{key}={}", in_brackets(written)))
+    });
+    let length = Some(original.duration()).filter(|it| *it > shrunk.duration());
+    changed.chain(length.map(|it| format!("run.for={it}"))).collect()
 }
 
 /// Returns the message of the assertion that has failed, if a correct program has to reach it.

@@ -56,6 +56,8 @@ pub(super) struct Shrinker<'a> {
     pub(super) original_ending: Option<Node>,
     /// The `clients` of the original scenario.
     pub(super) original_clients: Option<Node>,
+    /// Whether the user has listed the test commands, including a final one that may depend on any of the others.
+    pub(super) keeps_test_commands: bool,
     /// The script of the original scenario, unless a swarm has added to it.
     pub(super) written_script: Vec<Node>,
 }

@@ -42,7 +42,7 @@ pub(super) fn restore(
     }
     let draft = with_original_mix(search, draft.with_ending(Some(section)));
     let actions = removed_actions(&draft, &search.written_script, failure);
-    if actions.is_empty() && !servers::has_own_workload(&draft) {
+    if actions.is_empty() && !search.keeps_test_commands && !servers::has_own_workload(&draft) {
         return draft;
     }
     let least = draft.duration().max(search.oracle.original_length);

@@ -27,7 +27,9 @@ pub(super) fn write_out(batches: &mut BatchSearch<'_, '_>) {
     let configs = search.best.list("nodes").iter().filter_map(|node| node.get("config"));
     let may_have_commands =
         |config: &Node| ["tests", "compose", "root"].iter().any(|key| config.get(key).is_some());
-    if !configs.chain(search.best.get("config")).any(may_have_commands) {
+    if search.keeps_test_commands
+        || !configs.chain(search.best.get("config")).any(may_have_commands)
+    {
         return;
     }
     let Some(scenario) = search.oracle.load(&search.best).filter(|_| !search.is_over()) else {
@@ -48,6 +50,9 @@ pub(super) fn write_out(batches: &mut BatchSearch<'_, '_>) {
 /// The first and the final command stay, because the others rely on the one, and the other checks them. One driver
 /// stays too, because a corrected system could not pass without it.
 pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
+    if batches.search.keeps_test_commands {
+        return;
+    }
     let timed = listed(&batches.search.best).iter().filter(|entry| entry.get("at").is_some());
     // Removing a late command changes less of the run.
     let timed: Vec<Node> = timed.rev().cloned().collect();
@@ -62,9 +67,19 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
     });
 }
 
-/// The kind of a command is part of its name, as in `serial_driver_a`.
+/// Whether the list of a scenario has an `eventually_` or `finally_` command.
+pub(super) fn lists_final_command(draft: &CandidateScenario) -> bool {
+    listed(draft).iter().any(|entry| has_kind(entry, &["eventually_", "finally_"]))
+}
+
 fn is_driver(entry: &Node) -> bool {
-    entry.get("run").and_then(Node::text).is_some_and(|name| name.contains("_driver_"))
+    has_kind(entry, &["parallel_driver_", "serial_driver_", "singleton_driver_"])
+}
+
+/// The name of a command begins with its kind, after the name of its template if it has one.
+fn has_kind(entry: &Node, kinds: &[&str]) -> bool {
+    let name = entry.get("run").and_then(|it| it.text()?.rsplit('/').next());
+    name.is_some_and(|name| kinds.iter().any(|kind| name.starts_with(kind)))
 }
 
 fn with_only(draft: &CandidateScenario, entries: Vec<Node>) -> CandidateScenario {

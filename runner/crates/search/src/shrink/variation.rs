@@ -241,6 +241,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_race_is_looked_for_at_all_accesses_even_without_its_list() {
+        let draft = CandidateScenario::new("protocol: linux\nconfig: { pauses: atomics }\n", 0);
+        let variations = Variations::new(&draft, &RegressionSettings::of_seeds(2), true).unwrap();
+        assert_eq!(variations.draw(1).text_at(&path(&["config", "pauses"])), Some("memory"));
+    }
+
+    #[test]
     fn variations_keep_the_order_of_events_the_limits_and_the_deadline() {
         let text = "\
 script: [{ at: 1500ms, through: A, do: a }, { at: 5s, through: A, do: b }]
