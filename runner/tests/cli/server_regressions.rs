@@ -106,8 +106,10 @@ fn a_client_for_one_script_gets_no_other_requests_under_ptrace() {
 #[ignore = "needs ptrace"]
 fn the_variations_expect_what_the_script_did_under_ptrace() {
     let lines = [1, 2, 3, 4].map(|it| format!("{{ at: {it}s, by: c1, do: ping 1 1, expect: ok }}"));
-    let script = format!("script=[{}]", lines.join(", "));
-    let settings = ["clients={ count: 1, timeout: 1s }", &script];
+    let script =
+        format!("script=[{}, {{ at: 5s, through: n0, do: note, expect: ok }}]", lines.join(", "));
+    let settings =
+        ["clients={ count: 1, timeout: 1s }", "config.actions={ note: { run: echo } }", &script];
     expect(&[CLIENT, &settings], "THEN", &[(CORRECT, 0), ("sleep 3", 1)]);
 }
 

@@ -386,15 +386,36 @@ fn a_request_that_reached_no_node_is_repeated() {
     }
 }
 
+/// Returns a server whose first handler executes `first`. It keeps its last connection open, which must not count as a hang.
+fn forking_server(first: &str) -> String {
+    format!(
+        "exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9, LocalPort => 80); system q(echo up); \
+         $SIG{{PIPE}} = q(IGNORE); while ($c = $s->accept) {{ $n++; next if fork; <$c>; if ($n == 1) {{ {first} }} \
+         print $c $/; exit }}'"
+    )
+}
+
+#[test]
+#[ignore = "needs ptrace, bash and perl"]
+fn a_driver_that_tolerates_a_timeout_does_not_hide_a_hung_handler() {
+    let tests = "config.tests={ serial_driver_a: bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read -t 1 <&3; true' }";
+    for (first, verdict, text) in
+        [("sleep 9", "passed", ""), ("sleep", "inconclusive", "not closed")]
+    {
+        let settings = [tests, READY, "config.test_interval=500ms", "run.for=4s"];
+        expect(PROGRAM, &forking_server(first), &settings, verdict, text);
+    }
+}
+
 #[test]
 #[ignore = "needs ptrace, bash and perl"]
 fn a_successful_repetition_does_not_hide_a_hung_handler() {
     let script =
         "script=[{ at: 1s, through: n0, do: ping 1 1 }, { at: 2s, through: n0, do: ping 1 1 }]";
     for (timeout, symptom, load) in [
-        ("0", "still waiting for its result", &[LOAD][..]),
+        ("0", "still waiting for the result", &[LOAD][..]),
         ("0.5", "not closed", &[LOAD, KILL]),
-        ("12", "not closed", &[LOAD]),
+        ("12", "not closed", &[LOAD, "faults=[{ pause: n0, at: 0s, until: 1ms }]"]),
     ] {
         // Each request runs in the background, and has its own connection. The second `ping` shows that the server works.
         let request = format!(
@@ -409,14 +430,9 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
             ("sleep", "inconclusive", symptom),
             ("print $c 1; sleep", "inconclusive", symptom),
         ] {
-            // This server keeps its last connection open, which must not count as a hang.
-            let server = format!(
-                "exec perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9, LocalPort => 80); system q(echo up); \
-                 $SIG{{PIPE}} = q(IGNORE); while ($c = $s->accept) {{ $n++; next if fork; <$c>; if ($n == 1) {{ {first} }} \
-                 print $c $/; exit }}'"
-            );
-            for requests in [&[script][..], &[load, &["run.for=4s"]].concat()] {
-                let settings = [&[CLIENT, &client, PING, READY, "run.for=8s"], requests].concat();
+            let server = forking_server(first);
+            for requests in [&[script, "run.for=8s"][..], &[load, &["run.for=4s"]].concat()] {
+                let settings = [&[CLIENT, &client, PING, READY], requests].concat();
                 expect(PROGRAM, &server, &settings, verdict, text);
             }
         }

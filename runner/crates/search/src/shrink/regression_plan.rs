@@ -16,6 +16,7 @@ use sim_yaml::{Node, in_brackets};
 use super::draft::{CandidateScenario, PAUSE, PathSegment, kind, length};
 use super::outages::{is_outage, longest_disruption};
 use super::regression::obstacle;
+use super::requests::has_random_workload;
 use super::search::Shrinker;
 use super::times::round_down;
 use super::variation::{PINNED_DURATIONS, Variations, has_deadline};
@@ -131,10 +132,9 @@ fn unmeasured_settings(
     // Most triggers of a swarm never fire, so restoring them would not move a command's faults.
     let has_triggers = original.list("faults").iter().any(|it| it.get("when").is_some())
         && (has_config("workload") || !options.has_drawn_faults);
-    let has_expectations =
-        |it: &CandidateScenario| it.list("script").iter().any(|line| line.get("expect").is_some());
-    if servers::has_client(draft) && has_expectations(original) && !has_expectations(draft) {
-        // Without them, a correction could refuse the requests. They only hold for the scenario as the user wrote it.
+    if servers::has_client(draft) && is_tested_by_script(original) {
+        // A correction could otherwise fail the requests or the expectations that were removed. Those only hold for the
+        // scenario as the user wrote it.
         settings.vary = vec![Schedule];
         settings.unpinned =
             restored(original, draft, &["script", "clients", "faults", "network", "disk"]);
@@ -160,6 +160,12 @@ fn unmeasured_settings(
     }
     settings.unpinned.extend(removed_pauses);
     settings
+}
+
+/// Whether the script checks something that a random workload does not.
+fn is_tested_by_script(draft: &CandidateScenario) -> bool {
+    !has_random_workload(draft)
+        || draft.list("script").iter().any(|line| line.get("expect").is_some())
 }
 
 /// Returns the overrides that give `shrunk` these `sections` of `original` again, and at least its length.

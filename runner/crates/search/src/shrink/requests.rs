@@ -37,13 +37,17 @@ const WORKLOAD: [&str; 6] = ["rate", "think", "mix", "from", "until", "keys"];
 /// The keys of `clients` from which the ending draws its requests.
 pub(super) const USED_BY_ENDING: [&str; 2] = ["mix", "keys"];
 
+/// Whether the clients generate their requests.
+pub(super) fn has_random_workload(draft: &CandidateScenario) -> bool {
+    ["rate", "think"].into_iter().any(|key| draft.at(&path(&["clients", key])).is_some())
+}
+
 /// Removes the generated workload, but keeps the script and the client timeouts. Returns `None` if there is no
 /// workload.
 fn without_workload(draft: &CandidateScenario) -> Option<CandidateScenario> {
-    let has = |key: &str| draft.at(&path(&["clients", key])).is_some();
     let keys = WORKLOAD.into_iter().chain(["queue"]);
     let keys = keys.chain((!has_client_requests(draft)).then_some("count"));
-    (has("rate") || has("think")).then(|| {
+    has_random_workload(draft).then(|| {
         keys.fold(draft.clone(), |draft, key| draft.with_at(&path(&["clients", key]), None))
     })
 }

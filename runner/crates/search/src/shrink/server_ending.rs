@@ -9,7 +9,7 @@ use sim_yaml::{Node, map, scalar};
 
 use super::draft::{CandidateScenario, length, path};
 use super::preconditions::has_mix;
-use super::requests::{USED_BY_ENDING, has_client_requests};
+use super::requests::{USED_BY_ENDING, has_client_requests, has_random_workload};
 use super::search::Shrinker;
 use super::times::round_up;
 use super::{recovery, servers};
@@ -19,9 +19,8 @@ pub(super) fn with_written_mix(
     draft: CandidateScenario,
     scenario: Option<&dyn PreparedScenario>,
 ) -> CandidateScenario {
-    let is_random =
-        draft.at(&path(&["clients", "count"])).is_some() && !has_client_requests(&draft);
-    let uses_default = servers::has_client(&draft) && is_random && !has_mix(&draft);
+    let uses_default =
+        servers::has_client(&draft) && has_random_workload(&draft) && !has_mix(&draft);
     let Some(scenario) = scenario.filter(|_| uses_default) else { return draft };
     let words = scenario.expectations().words;
     let mix =
@@ -82,6 +81,8 @@ fn removed_actions(draft: &CandidateScenario, written: &[Node], failure: &RunRep
     }
     let earliest = Duration::from_nanos(round_up(failure.ended.as_nanos() + 1));
     for line in &mut removed {
+        // The result may depend on something that has been removed.
+        line.set("expect", None);
         if length(line.get("at")).is_some_and(|at| at < earliest) {
             line.set("at", Some(scalar(earliest.to_string())));
         }

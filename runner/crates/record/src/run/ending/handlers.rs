@@ -8,13 +8,13 @@ use sim_core::client::ErrorReply;
 use sim_core::engine::{Continuation, OperationView};
 use sim_core::{NodeId, Time};
 use sim_probe::programs::{Programs, home_node};
+use sim_probe::work;
 
 use super::Ending;
 use super::cluster::{ClusterState, Sufficiency};
 use super::completion::{machine, with_programs};
 use super::prober::Stopped;
 use super::survey::{is_required, median_latency};
-use super::suspects::had_recent_fault;
 
 /// A request that got no response.
 #[derive(Clone, Copy)]
@@ -42,9 +42,6 @@ impl OpenRequest {
     }
 }
 
-/// The time of a request that the server seems to ignore, and what has been observed.
-pub(super) type Ignored = (Time, String);
-
 pub(super) const fn has_response(operation: &OperationView<'_>) -> bool {
     operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
 }
@@ -63,17 +60,23 @@ pub(super) fn forget_replies(requests: &[OpenRequest], nodes: &[NodeId]) {
 }
 
 impl Ending<'_> {
-    /// Examines the generated requests that have timed out without a fault. The run only continues if one is still open.
+    /// Examines the requests of the workload, of test commands and of other programs. The run only continues if one is open.
     pub(super) fn check_handlers(&mut self) -> Result<(), Stopped> {
-        let has_servers = self.scenario.scenario.ending.has_real_servers;
-        if !has_servers || !self.needs_evidence() || self.findings.doubt.is_some() {
+        if !self.needs_evidence()
+            || self.findings.doubt.is_some()
+            || !with_programs(|it| it.has_machines())
+        {
             return Ok(());
         }
-        let mut requests = self.unexplained_timeouts();
+        let mut requests = self.timed_out_requests();
         let all = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
         forget_replies(&requests, &all);
+        // If the history has every request and none has timed out, an open connection has merely been leaked.
+        let has_hidden_requests = !self.scenario.scenario.ending.has_real_servers
+            || work::access(|run| run.has_final_check()) == Some(true);
+        let may_have_timeout = has_hidden_requests || !requests.is_empty();
         let is_open = requests.iter().any(|it| it.is_pending(self.prober.run))
-            || !requests.is_empty() && all.into_iter().any(has_abandoned_request);
+            || may_have_timeout && all.into_iter().any(has_abandoned_request);
         if !is_open {
             return Ok(());
         }
@@ -82,27 +85,24 @@ impl Ending<'_> {
         let nodes = self.await_responsible_nodes()?;
         requests.retain(|it| nodes.contains(&it.node));
         self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
-        self.findings.doubt = self.await_handlers(&requests, &nodes)?.map(|(sent, text)| {
+        self.findings.doubt = self.await_handlers(&requests, &nodes)?.map(|text| {
             format!(
-                "the server may have hung on a request: the one at {sent} got no response, although there was no fault, and \
-                 {text}; if the server is only slow, raise `run.ending.limit`"
+                "a server may have hung on one request: {text}; if it is only slow, raise `run.ending.limit`"
             )
         });
+        self.record_failed_program();
         Ok(())
     }
 
-    /// A request that fails at once has not hung. After a fault, a correct handler may wait for hours on a dead connection.
-    fn unexplained_timeouts(&self) -> Vec<OpenRequest> {
+    /// Returns the generated requests without a response, except those that have failed too quickly to have hung.
+    fn timed_out_requests(&self) -> Vec<OpenRequest> {
         let (run, rule) = (&*self.prober.run, self.rule);
         let median = median_latency(run, rule).unwrap_or_default();
-        let is_unexplained = |operation: &OperationView<'_>| {
-            let overdue = operation.invoked.time.saturating_add(median.saturating_add(median));
-            operation.ended.is_none_or(|it| it.time > overdue)
-                && !had_recent_fault(overdue, rule.limit, run)
+        let is_slow = |it: &OperationView<'_>| {
+            it.ended.is_none_or(|ended| ended.time.since(it.invoked.time) > median)
         };
         let all = (0..run.operation_count()).map(|index| (index, run.operation(index)));
-        let found =
-            all.filter(|(_, it)| is_required(it, rule) && !has_response(it) && is_unexplained(it));
+        let found = all.filter(|(_, it)| is_required(it, rule) && !has_response(it) && is_slow(it));
         with_programs(|programs| {
             let home = |it: &OperationView<'_>| home_node(it.id.client, run.world().nodes);
             found.map(|(index, it)| OpenRequest::new(index, &it, home(&it), programs)).collect()
@@ -121,17 +121,18 @@ impl Ending<'_> {
         Ok(nodes)
     }
 
-    /// Waits until the servers on `nodes` have finished or cancelled the `requests`, and describes one that remains open.
+    /// Waits until the servers on `nodes` have finished or cancelled the `requests`, and all others whose clients have
+    /// left. Describes one that remains open.
     pub(super) fn await_handlers(
         &mut self,
         requests: &[OpenRequest],
         nodes: &[NodeId],
-    ) -> Result<Option<Ignored>, Stopped> {
-        let Some(first) = requests.first() else { return Ok(None) };
+    ) -> Result<Option<String>, Stopped> {
         let find_pending = |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run));
         self.prober.wait_until(|run| find_pending(run).is_none())?;
         if let Some(OpenRequest { node, sent, .. }) = find_pending(self.prober.run) {
-            return Ok(Some((*sent, self.describe_now(*node, "was still waiting for its result"))));
+            let state = format!("was still waiting for the result of the request at {sent}");
+            return Ok(Some(self.describe_now(*node, &state)));
         }
         // A client program may report its failure before the server learns that the connection is closed.
         self.prober.pause(self.rule.timeout)?;
@@ -141,7 +142,7 @@ impl Ending<'_> {
             suspects.is_empty()
         })?;
         let state = "had still not closed a connection whose client had given up";
-        Ok(suspects.first().map(|node| (first.sent, self.describe_now(*node, state))))
+        Ok(suspects.first().map(|node| self.describe_now(*node, state)))
     }
 
     fn describe_now(&self, node: NodeId, state: &str) -> String {

@@ -15,7 +15,7 @@ use sim_probe::work;
 use sim_scenario::CompiledScenario;
 
 use super::control::{self, NoResults, end_faults, just_before};
-use super::handlers::{Ignored, OpenRequest, forget_replies, has_response};
+use super::handlers::{OpenRequest, forget_replies, has_response};
 use super::prober::{Probe, Route, Stopped};
 use super::{Ending, EndingRule};
 use crate::run::runnable::RunnableScenario;
@@ -34,6 +34,9 @@ struct Unanswered {
     request: OpenRequest,
     task: TaskId,
 }
+
+/// The time of a request that the server seems to ignore, and what the control run has observed.
+type Ignored = (Time, String);
 
 /// Describes a request that was never sent, or that gets no response even without faults. This must not be called during a run.
 pub(super) fn find_ignored_request(
@@ -146,6 +149,7 @@ impl Ending<'_> {
                 && !has_response(&self.prober.run.operation(request.index))
         }));
         let requests = Vec::from_iter(lines.iter().map(|it| it.request));
+        let Some(first) = requests.first() else { return Ok(None) };
         forget_replies(&requests, &nodes);
         for line in lines {
             if let Some(text) = self.repeat_request(line)? {
@@ -153,7 +157,7 @@ impl Ending<'_> {
             }
         }
         // A successful repetition does not show that the handler of the original request has returned.
-        self.await_handlers(&requests, &nodes)
+        Ok(self.await_handlers(&requests, &nodes)?.map(|text| (first.sent, text)))
     }
 
     /// Describes the attempts if none of them gets a response.

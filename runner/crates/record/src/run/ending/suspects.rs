@@ -80,7 +80,7 @@ pub(super) fn choose(
 }
 
 /// Whether the system had had less than `recovery` to recover from some fault.
-pub(super) fn had_recent_fault(time: Time, recovery: Duration, run: &dyn Simulator) -> bool {
+fn had_recent_fault(time: Time, recovery: Duration, run: &dyn Simulator) -> bool {
     let mut begun = run.world().faults.iter().filter(|fault| fault.at <= time);
     begun.any(|fault| fault.until.unwrap_or(fault.at).saturating_add(recovery) > time)
 }
