@@ -168,6 +168,11 @@ impl Guest {
         self.sockets.network.forget_replies_to(peer);
     }
 
+    /// Makes each connection whose peer has disappeared fail within seconds.
+    pub fn detect_dead_connections(&mut self) {
+        self.sockets.network.detect_dead_connections();
+    }
+
     fn awaited_futexes(&self, job: JobId) -> impl Iterator<Item = MemoryLocation> {
         self.threads_of(job).filter_map(|thread| match thread.call.wait {
             Some(WaitCondition::Futex { location, .. }) => Some(location),

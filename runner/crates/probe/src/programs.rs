@@ -89,6 +89,9 @@ pub trait RunningMachine {
     /// Counts the current connections from `peer` as unanswered, whatever the server has sent on them so far.
     fn forget_replies_to(&self, peer: NodeId);
 
+    /// Makes each connection whose peer has disappeared fail within seconds of the machine's next step.
+    fn detect_dead_connections(&self);
+
     /// Begins to follow the threads that are now waiting for a lock.
     fn watch_lock_waits(&self);
 

@@ -396,8 +396,10 @@ impl<'a> Shrinker<'a> {
 
     /// Publishes the smallest scenario so far to the caller.
     fn publish(&self) {
+        let mut found = self.unfinished(self.smaller_of(Counterexample::of(self)));
+        found.draft = server_ending::restore(self, &found.draft).unwrap_or(found.draft);
         let known = ShrinkResult {
-            found: self.unfinished(self.smaller_of(Counterexample::of(self))),
+            found,
             before: self.before,
             runs: self.budget.spent(),
             elapsed: self.deadline.elapsed(),
@@ -463,7 +465,7 @@ impl<'a> Shrinker<'a> {
             let result = self.oracle.try_control(&draft, 1, &self.deadline);
             self.oracle.control.is_same_code() && result == ReferenceRunResult::Passed(1)
         };
-        let has_trap = draft.list("faults").iter().any(|fault| fault.get("when").is_some());
+        let has_trap = draft.has_triggers();
         let depends_on_events = has_trap || draft.has("schedule");
         let optional = (depends_on_events && !is_applied()).then(|| scalar("optional"));
         draft.with_at(&draft::path(&["expect", "schedule"]), optional)

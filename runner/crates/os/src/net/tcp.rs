@@ -101,6 +101,13 @@ impl NetworkStack {
         }
     }
 
+    /// Makes each connection whose peer has disappeared fail within seconds, by giving all of them frequent keepalive probes.
+    pub fn detect_dead_connections(&mut self) {
+        for stream in Vec::from_iter(self.routes.values().copied()) {
+            self.with_connection(stream, |it, interface| it.use_quick_keepalive(interface));
+        }
+    }
+
     fn incoming_connections(&self) -> impl Iterator<Item = &Connection> {
         let connections = self.connections.iter().map(|(_, it)| it);
         connections.filter(|it| self.listeners.has_port(it.route.local))

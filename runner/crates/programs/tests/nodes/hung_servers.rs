@@ -386,6 +386,14 @@ fn a_request_that_reached_no_node_is_repeated() {
     }
 }
 
+/// Returns the setting that makes the client run the command `request` in the background for each `ping`.
+fn concurrent_client(request: &str) -> String {
+    let client = format!(
+        "if [ $(field type) = ping ]; then (if {request}; then agree; else code=13; {ERROR}; fi) & continue; fi"
+    );
+    format!("config.env.ON_REQUEST={}", serde_json::json!(client))
+}
+
 /// Returns a server whose first handler executes `first`. It keeps its last connection open, which must not count as a hang.
 fn forking_server(first: &str) -> String {
     format!(
@@ -417,14 +425,11 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
         ("0.5", "not closed", &[LOAD, KILL]),
         ("12", "not closed", &[LOAD, "faults=[{ pause: n0, at: 0s, until: 1ms }]"]),
     ] {
-        // Each request runs in the background, and has its own connection. The second `ping` shows that the server works.
+        // Each request has its own connection. The second `ping` shows that the server works.
         let request = format!(
             "timeout {timeout} bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read <&3'"
         );
-        let client = format!(
-            "if [ $(field type) = ping ]; then (if {request}; then agree; else code=13; {ERROR}; fi) & continue; fi"
-        );
-        let client = format!("config.env.ON_REQUEST={}", serde_json::json!(client));
+        let client = concurrent_client(&request);
         for (first, verdict, text) in [
             ("sleep 9", "passed", ""),
             ("sleep", "inconclusive", symptom),
@@ -437,4 +442,14 @@ fn a_successful_repetition_does_not_hide_a_hung_handler() {
             }
         }
     }
+}
+
+#[test]
+#[ignore = "needs ptrace, bash and perl"]
+fn a_client_may_wait_on_a_connection_that_a_crash_has_cut() {
+    let request = "bash -c 'exec 3<>/dev/tcp/n0/80; echo >&3; read <&3'";
+    let nodes = "nodes=[{ name: n0, config: { client: ~ } }, n1]";
+    let settings =
+        [CLIENT, &concurrent_client(request), PING, READY, LOAD, nodes, CRASH, "run.for=8s"];
+    expect(PROGRAM, &forking_server("sleep 3"), &settings, "passed", "");
 }

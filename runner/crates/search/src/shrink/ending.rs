@@ -12,7 +12,7 @@ use super::control::ReferenceRunResult;
 use super::draft::{CandidateScenario, path};
 use super::requests::has_client_requests;
 use super::search::Shrinker;
-use super::{CONTROL_SEEDS, ShrinkOptions, server_ending, servers};
+use super::{CONTROL_SEEDS, ShrinkOptions, server_ending};
 
 /// Returns the original scenario with the ending that its candidates need.
 pub(super) fn for_candidates(
@@ -46,8 +46,8 @@ pub(super) fn for_regression(
     if oracle.preconditions.keeps_ending {
         return draft;
     }
-    if let Some(section) = search.original_ending.clone().filter(|_| servers::are_used_by(&draft)) {
-        return server_ending::restore(search, &draft, section, failure);
+    if let Some(draft) = server_ending::restore(search, &draft) {
+        return server_ending::extend(search, draft, failure);
     }
     let plain = draft.with_ending(None);
     let has_no_ending = oracle.load(&plain).is_some_and(|it| it.ending_section().is_none());

@@ -3,7 +3,8 @@
 //! A variation may well miss its faults or end without an answer, so it needs no evidence. The scenario's own seed has
 //! to show that the system works, except in a crash test, where any variation can. Like any other run, however, a
 //! variation prevents a pass if it is stuck, loses data or cannot be simulated. If an assertion of an SDK had failed, some run
-//! must also reach that assertion. If the variations replace the exact faults with triggers, each kind must occur in one of them.
+//! must also reach that assertion. If the variations replace the exact faults with triggers, each kind of fault must
+//! occur in some variation.
 
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
@@ -78,10 +79,7 @@ impl<'a> RegressionSweep<'a> {
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
         let needs_evidence = settings.variations > 0 && !draft.config_paths("workload").is_empty();
         let assertion = settings.assertion.clone();
-        let has_triggers = |it: &CandidateScenario| {
-            it.list("faults").iter().any(|fault| fault.get("when").is_some())
-        };
-        let restores_triggers = has_triggers(&variations.unpinned) && !has_triggers(&draft);
+        let restores_triggers = variations.unpinned.has_triggers() && !draft.has_triggers();
         let mut required_faults = Vec::new();
         if restores_triggers && settings.variations > 0 && settings.only.is_none() {
             required_faults.extend(scenario.expectations().planned);
@@ -151,7 +149,8 @@ impl<'a> RegressionSweep<'a> {
         }
         let mut undecided = undecided.or_else(|| why_unchecked.filter(|_| !has_evidence)).or_else(|| {
             Some(format!(
-                "no variation injected a `{}` fault; check the triggers under `regression.unpinned`, or make `run.for` longer",
+                "no variation injected a `{}` fault; check the triggers under `regression.unpinned`, or raise \
+                 `run.for` or `regression.variations`",
                 missing_faults.first()?.name()
             ))
         });

@@ -130,8 +130,8 @@ fn unmeasured_settings(
     let is_timed = (has_config("workload") || servers::has_own_workload(draft))
         && (draft.has("faults") || draft.has("schedule"));
     // Most triggers of a swarm never fire, so restoring them would not move a command's faults.
-    let has_triggers = original.list("faults").iter().any(|it| it.get("when").is_some())
-        && (has_config("workload") || !options.has_drawn_faults);
+    let has_triggers =
+        original.has_triggers() && (has_config("workload") || !options.has_drawn_faults);
     if servers::has_client(draft) && is_tested_by_script(original) {
         // A correction could otherwise fail the requests or the expectations that were removed. Those only hold for the
         // scenario as the user wrote it.

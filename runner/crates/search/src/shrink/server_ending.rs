@@ -28,18 +28,28 @@ pub(super) fn with_written_mix(
     draft.with_at(&path(&["clients", "mix"]), Some(mix))
 }
 
-/// Returns `draft` with `section`, which is the original `run.ending`. `failure` is the run of `draft`.
+/// Returns `draft` with its original ending, if it runs Linux programs and the search has disabled that ending.
 pub(super) fn restore(
     search: &Shrinker<'_>,
     draft: &CandidateScenario,
-    mut section: Node,
-    failure: &RunReport,
-) -> CandidateScenario {
+) -> Option<CandidateScenario> {
+    if !servers::are_used_by(draft) || search.oracle.preconditions.keeps_ending {
+        return None;
+    }
+    let mut section = search.original_ending.clone()?;
     if servers::has_client(draft) {
         // Shrinking may have removed a request that the later ones depend on, so a stuck server need not be at fault.
         section.set("strict", Some(scalar("false")));
     }
-    let draft = with_original_mix(search, draft.with_ending(Some(section)));
+    Some(with_original_mix(search, draft.with_ending(Some(section))))
+}
+
+/// Adds the time and the actions that the programs may need after `failure`, which is the run of `draft`.
+pub(super) fn extend(
+    search: &Shrinker<'_>,
+    draft: CandidateScenario,
+    failure: &RunReport,
+) -> CandidateScenario {
     let actions = removed_actions(&draft, &search.written_script, failure);
     if actions.is_empty() && !search.keeps_test_commands && !servers::has_own_workload(&draft) {
         return draft;

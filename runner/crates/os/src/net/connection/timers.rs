@@ -57,6 +57,12 @@ impl Connection {
         self.restart_keepalive(interface.now);
     }
 
+    pub(in crate::net) fn use_quick_keepalive(&mut self, interface: &ConnectionContext) {
+        const SECOND: Duration = Duration::from_secs(1);
+        let keepalive = Some(KeepaliveSettings { idle: SECOND, interval: SECOND, probes: 3 });
+        self.set_timeouts(interface, TcpTimeouts { keepalive, ..self.timeouts });
+    }
+
     pub(super) fn restart_keepalive(&mut self, now: Time) {
         let keepalive = self.timeouts.keepalive.filter(|_| !self.is_broken);
         self.next_probe = keepalive.map(|keepalive| (now + keepalive.idle, 0));

@@ -84,7 +84,6 @@ impl Ending<'_> {
         self.prober.end_all_faults(self.rule)?;
         let nodes = self.await_responsible_nodes()?;
         requests.retain(|it| nodes.contains(&it.node));
-        self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
         self.findings.doubt = self.await_handlers(&requests, &nodes)?.map(|text| {
             format!(
                 "a server may have hung on one request: {text}; if it is only slow, raise `run.ending.limit`"
@@ -128,6 +127,10 @@ impl Ending<'_> {
         requests: &[OpenRequest],
         nodes: &[NodeId],
     ) -> Result<Option<String>, Stopped> {
+        // After a crash of its peer, a correct program can wait for hours on a connection.
+        nodes.iter().filter_map(|node| machine(*node)).for_each(|it| it.detect_dead_connections());
+        // These requests only wake up the machines. The ending has already checked that they succeed.
+        self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
         let find_pending = |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run));
         self.prober.wait_until(|run| find_pending(run).is_none())?;
         if let Some(OpenRequest { node, sent, .. }) = find_pending(self.prober.run) {

@@ -45,6 +45,10 @@ impl RunningMachine for SharedHost {
         self.borrow_mut().guest.forget_replies_to(peer);
     }
 
+    fn detect_dead_connections(&self) {
+        self.borrow_mut().guest.detect_dead_connections();
+    }
+
     fn watch_lock_waits(&self) {
         let mut host = self.borrow_mut();
         host.next_lock_sample = None;
