@@ -46,7 +46,6 @@ fn expect(settings: &[&[&str]], variable: &str, corrections: &[(&str, i32)]) {
     let mut shrink = vec!["shrink", "a.yaml", "--seed=0", "--out=small.yaml", "--budget=10min"];
     shrink.extend(settings.concat().into_iter().flat_map(|it| ["--set", it]));
     sandbox.sim(&shrink).assert_code(0);
-    println!("{}", sandbox.read("small.yaml"));
     sandbox.sim(&["run", "small.yaml"]).assert_code(1);
     for (command, code) in corrections {
         let correction = format!("--set=config.env.{variable}={command}");
