@@ -38,7 +38,7 @@ pub struct EndingSettings {
     /// Whether a failure of the ending is a violation even if its property is not listed. This follows from
     /// `swarm: all`, `reply`, `stays_up` or `run.ending.strict`.
     pub is_strict: bool,
-    /// Whether the scenario has `run.ending.strict: false`, which takes precedence over the other three.
+    /// Whether the scenario has `run.ending.strict: false`, which overrides `swarm: all`, `reply` and `stays_up`.
     pub(crate) is_lenient: bool,
     /// Whether the scenario has `not durable`.
     pub allows_data_loss: bool,

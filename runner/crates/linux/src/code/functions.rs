@@ -53,6 +53,7 @@ pub(super) fn includes_own_code<'a, R: ReadRef<'a>>(
 ) -> bool {
     match main_offset(elf) {
         Some(main) => known.iter().any(|it| it.offset == main),
+        // Unlike unwind entries, these two tables normally list every function.
         None if elf.symbol_table().is_some() || go::boundaries(elf).is_some() => !known.is_empty(),
         None => covers_text(elf, known),
     }

@@ -36,7 +36,7 @@ impl SiteKind {
 /// The sites of a file, in the order of their positions in it.
 #[derive(Default)]
 pub(crate) struct PauseSites {
-    /// Whether the file's own functions are known, even if they have no site.
+    /// Whether the boundaries of the program's functions are known, and not just those of the C library's.
     pub(crate) has_functions: bool,
     pub(crate) accesses: Vec<u64>,
     pub(crate) others: Vec<(u64, SiteKind)>,

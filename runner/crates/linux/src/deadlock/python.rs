@@ -125,7 +125,7 @@ impl Layout {
 /// Fails if the process has a version of CPython whose locks would all be overlooked.
 pub(super) fn require_known_objects(process: &Process) -> io::Result<()> {
     let traps = &process.memory.borrow().traps;
-    // An extension module can look like an interpreter, but does not define its objects.
+    // An extension module may be mistaken for CPython, but only the interpreter itself has a header size.
     let header_size = traps.runtimes().find_map(|runtime| match runtime {
         EmbeddedRuntime::Python { header_size, .. } => *header_size,
         EmbeddedRuntime::Go(_) => None,

@@ -215,7 +215,7 @@ impl<'a> RegressionSweep<'a> {
     }
 }
 
-/// What a variation has reached of the required assertion and faults.
+/// Whether a variation has reached the required assertion, and which of the required faults it has injected.
 struct Reached {
     assertion: bool,
     faults: Vec<FaultCategory>,

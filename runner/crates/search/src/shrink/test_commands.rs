@@ -98,7 +98,7 @@ struct Commands {
 }
 
 impl Commands {
-    /// Returns `None` if the run has ended before it had enough commands for a corrected system to pass.
+    /// Returns the entries for `config.test_schedule`, or `None` if there are none or a required driver is missing.
     fn entries(&self) -> Option<Vec<Node>> {
         let mut commands = self.due.clone();
         // A paused node reports its commands late.

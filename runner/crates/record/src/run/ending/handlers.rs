@@ -93,7 +93,7 @@ impl Ending<'_> {
         Ok(())
     }
 
-    /// Returns the generated requests without a response, except those that have failed too quickly to have hung.
+    /// Returns the generated requests that got no response, and that took longer than the median successful request.
     fn timed_out_requests(&self) -> Vec<OpenRequest> {
         let (run, rule) = (&*self.prober.run, self.rule);
         let median = median_latency(run, rule).unwrap_or_default();
@@ -129,7 +129,7 @@ impl Ending<'_> {
     ) -> Result<Option<String>, Stopped> {
         // After a crash of its peer, a correct program can wait for hours on a connection.
         nodes.iter().filter_map(|node| machine(*node)).for_each(|it| it.detect_dead_connections());
-        // These requests only wake up the machines. The ending has already checked that they succeed.
+        // These requests only wake up the machines, so that they send their keepalive probes.
         self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
         let find_pending = |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run));
         self.prober.wait_until(|run| find_pending(run).is_none())?;
