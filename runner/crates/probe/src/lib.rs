@@ -16,6 +16,7 @@ mod collector;
 pub mod programs;
 pub mod progress;
 pub mod stalls;
+pub mod test_kind;
 mod threads;
 pub mod unflushed;
 pub mod work;

@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use sim_core::Time;
+use sim_probe::test_kind::TestKind;
 use sim_probe::{Listener, Observation};
 use sim_record::run::inspection::Inspection;
 use sim_yaml::{Node, list, map, scalar};
@@ -69,17 +70,16 @@ pub(super) fn shrink(batches: &mut BatchSearch<'_, '_>) {
 
 /// Whether the list of a scenario has an `eventually_` or `finally_` command.
 pub(super) fn lists_final_command(draft: &CandidateScenario) -> bool {
-    listed(draft).iter().any(|entry| has_kind(entry, &["eventually_", "finally_"]))
+    listed(draft).iter().filter_map(kind_of).any(TestKind::is_final)
 }
 
 fn is_driver(entry: &Node) -> bool {
-    has_kind(entry, &["parallel_driver_", "serial_driver_", "singleton_driver_"])
+    kind_of(entry).is_some_and(TestKind::is_driver)
 }
 
 /// The name of a command begins with its kind, after the name of its template if it has one.
-fn has_kind(entry: &Node, kinds: &[&str]) -> bool {
-    let name = entry.get("run").and_then(|it| it.text()?.rsplit('/').next());
-    name.is_some_and(|name| kinds.iter().any(|kind| name.starts_with(kind)))
+fn kind_of(entry: &Node) -> Option<TestKind> {
+    TestKind::of(entry.get("run")?.text()?.rsplit('/').next()?)
 }
 
 fn with_only(draft: &CandidateScenario, entries: Vec<Node>) -> CandidateScenario {

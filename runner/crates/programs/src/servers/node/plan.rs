@@ -29,7 +29,7 @@ pub(super) use self::container::open_image;
 use self::patterns::SlashedPattern;
 pub(super) use self::service::HealthCheck;
 use self::service::ServicePlan;
-pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand, TestKind};
+pub(super) use self::test_commands::{TEMPLATES, TESTER, TestCommand};
 use super::ConfigError;
 use super::templates::Templates;
 use crate::config::FsyncSemantics;

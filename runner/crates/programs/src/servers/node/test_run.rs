@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use sim_core::{Duration, NodeId};
 use sim_linux::JobId;
+use sim_probe::test_kind::TestKind;
 use sim_probe::work;
 
-use super::plan::TestKind;
 use super::test_schedule::TestSchedule;
 
 /// How many drivers, and how many `anytime_` commands, can run at once.

@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use sim_core::rng::{KeyedRng, RngKey};
 use sim_core::{Duration, NodeId, Time};
+use sim_probe::test_kind::TestKind;
 
-use super::plan::{TestCommand, TestKind};
+use super::plan::TestCommand;
 use super::{ConfigError, LaunchPlan};
 use crate::servers::config::ScheduledTest;
 

@@ -8,11 +8,11 @@ use sim_core::{Duration, Time};
 use sim_linux::{JobId, Termination};
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
+use sim_probe::test_kind::TestKind;
 use sim_probe::work::{self, POLL_INTERVAL, Stage};
 
 use super::{ConfigError, Host, HostOutput, LogLine, QUOTED_LINES, TEST_CHANNELS, cannot_run};
 use crate::log::LogExcerpt;
-use crate::servers::node::plan::TestKind;
 use crate::servers::node::test_run::TestRun;
 use crate::servers::node::test_schedule::Test;
 

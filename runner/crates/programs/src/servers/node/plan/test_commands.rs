@@ -5,6 +5,7 @@ use std::path::Path;
 use sim_core::{Duration, NodeId};
 use sim_linux::Command;
 use sim_os::LayerKind;
+use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
 use super::{ConfigError, LaunchPlanBuilder};
@@ -20,42 +21,6 @@ const HELPER: &str = "helper";
 
 /// The host name of the node that a project gets for the commands that name no service.
 pub(crate) const TESTER: &str = "sim-tests";
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum TestKind {
-    First,
-    Parallel,
-    Serial,
-    Singleton,
-    Anytime,
-    Eventually,
-    Finally,
-}
-
-const PREFIXES: [(&str, TestKind); 7] = [
-    ("first_", TestKind::First),
-    ("parallel_driver_", TestKind::Parallel),
-    ("serial_driver_", TestKind::Serial),
-    ("singleton_driver_", TestKind::Singleton),
-    ("anytime_", TestKind::Anytime),
-    ("eventually_", TestKind::Eventually),
-    ("finally_", TestKind::Finally),
-];
-
-impl TestKind {
-    pub(crate) const fn is_driver(self) -> bool {
-        matches!(self, Self::Parallel | Self::Serial | Self::Singleton)
-    }
-
-    pub(crate) const fn is_final(self) -> bool {
-        matches!(self, Self::Eventually | Self::Finally)
-    }
-
-    /// Whether such a command runs while there are faults.
-    pub(crate) const fn is_timed(self) -> bool {
-        self.is_driver() || matches!(self, Self::Anytime)
-    }
-}
 
 #[derive(Debug)]
 pub(crate) struct TestCommand {
@@ -163,21 +128,17 @@ impl LaunchPlanBuilder<'_> {
     }
 
     fn kind_of(&self, key: &'static str, name: &str) -> Result<TestKind, ConfigError> {
-        PREFIXES
-            .iter()
-            .find(|(prefix, _)| name.starts_with(prefix))
-            .map(|(_, kind)| *kind)
-            .ok_or_else(|| {
-                let fix = format!(
-                    "start it with one of {}",
-                    PREFIXES.map(|(prefix, _)| prefix).join(", ")
-                );
-                self.error(
-                    key,
-                    format!("the name `{name}` does not say when this test command runs"),
-                    fix,
-                )
-            })
+        TestKind::of(name).ok_or_else(|| {
+            let fix = format!(
+                "start it with one of {}",
+                TestKind::PREFIXES.map(|(prefix, _)| prefix).join(", ")
+            );
+            self.error(
+                key,
+                format!("the name `{name}` does not say when this test command runs"),
+                fix,
+            )
+        })
     }
 
     /// All nodes inherit the top-level config, but only one runs each of its commands.

@@ -1,0 +1,58 @@
+//! The kinds of test commands, which follow Antithesis's naming convention.
+
+/// When a test command runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum TestKind {
+    /// Before all other commands.
+    First,
+    /// A driver that can overlap with others of its kind.
+    Parallel,
+    /// A driver that overlaps with no other driver.
+    Serial,
+    /// The only driver of its run.
+    Singleton,
+    /// Alongside any driver.
+    Anytime,
+    /// In the ending, even if drivers had to be killed.
+    Eventually,
+    /// In the ending, after the drivers have finished.
+    Finally,
+}
+
+impl TestKind {
+    /// How the name of each kind of command begins.
+    pub const PREFIXES: [(&str, Self); 7] = [
+        ("first_", Self::First),
+        ("parallel_driver_", Self::Parallel),
+        ("serial_driver_", Self::Serial),
+        ("singleton_driver_", Self::Singleton),
+        ("anytime_", Self::Anytime),
+        ("eventually_", Self::Eventually),
+        ("finally_", Self::Finally),
+    ];
+
+    /// Returns the kind of the command with this name, which does not include its template.
+    #[must_use]
+    pub fn of(name: &str) -> Option<Self> {
+        Self::PREFIXES.iter().find(|(prefix, _)| name.starts_with(prefix)).map(|(_, kind)| *kind)
+    }
+
+    /// Whether such a command is part of the workload.
+    #[must_use]
+    pub const fn is_driver(self) -> bool {
+        matches!(self, Self::Parallel | Self::Serial | Self::Singleton)
+    }
+
+    /// Whether such a command runs last.
+    #[must_use]
+    pub const fn is_final(self) -> bool {
+        matches!(self, Self::Eventually | Self::Finally)
+    }
+
+    /// Whether such a command runs while there are faults.
+    #[must_use]
+    pub const fn is_timed(self) -> bool {
+        self.is_driver() || matches!(self, Self::Anytime)
+    }
+}
