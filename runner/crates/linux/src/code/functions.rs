@@ -51,12 +51,17 @@ pub(super) fn includes_own_code<'a, R: ReadRef<'a>>(
     elf: &Elf<'a, R>,
     known: &[Function<'_>],
 ) -> bool {
-    match main_offset(elf) {
-        Some(main) => known.iter().any(|it| it.offset == main),
-        // Unlike unwind entries, these two tables normally list every function.
-        None if elf.symbol_table().is_some() || go::boundaries(elf).is_some() => !known.is_empty(),
-        None => covers_text(elf, known),
+    match main_offset(elf).or_else(|| main_symbol_offset(elf)) {
+        Some(main) => known.iter().any(|it| it.offset == main && !it.code.is_empty()),
+        // Go's runtime needs an entry for each of the program's functions, but not for C code that is linked in.
+        None => covers_text(elf, known) || !known.is_empty() && go::boundaries(elf).is_some(),
     }
+}
+
+fn main_symbol_offset<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<u64> {
+    let main = elf.symbol_by_name("main")?;
+    let section = elf.section_by_index(main.section_index()?).ok()?;
+    main.address().checked_sub(section.address())?.checked_add(section.file_range()?.0)
 }
 
 fn covers_text<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>, known: &[Function<'_>]) -> bool {

@@ -2,6 +2,8 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+use std::process::Command;
+
 use crate::compilers::compile;
 use crate::completion::{PROGRAM, expect};
 
@@ -47,4 +49,15 @@ fn the_unwind_entries_of_glibc_or_musl_are_not_enough() {
             );
         }
     }
+}
+
+#[test]
+#[ignore = "needs ptrace, cc and strip"]
+fn a_symbol_table_without_the_programs_functions_is_not_enough() {
+    let program = compile("cc -Wl,--no-relax -fno-asynchronous-unwind-tables", "shared_page.c");
+    expect_mode(&program, "inherited", "passed");
+    let stripped = format!("{program}-stripped");
+    let status = Command::new("strip").args(["-K", "_start", "-o", &stripped, &program]).status();
+    assert!(status.unwrap().success());
+    expect_mode(&stripped, "inherited", "inconclusive");
 }
