@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::completion::{PROGRAM, expect};
+use crate::completion::{PROGRAM, TWO_NODES, expect};
 use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
 
 /// With clients, only suspected interruptions get a control run in this seed.
@@ -452,4 +452,25 @@ fn a_client_may_wait_on_a_connection_that_a_crash_has_cut() {
     let settings =
         [CLIENT, &concurrent_client(request), PING, READY, LOAD, nodes, CRASH, "run.for=8s"];
     expect(PROGRAM, &forking_server("sleep 3"), &settings, "passed", "");
+}
+
+#[test]
+#[ignore = "needs ptrace, bash and perl"]
+fn a_node_that_is_restarted_for_a_slow_handler_must_work() {
+    let client = concurrent_client("bash -c 'exec 3<>/dev/tcp/127.0.0.1/80; echo >&3; read <&3'");
+    let outage = ["faults=[{ crash: n1, at: 1s }]", "run.ending.needs=[n0]", "run.for=4s"];
+    let settings =
+        [&[CLIENT, &client, PING, READY, LOAD, UNSAMPLED][..], &TWO_NODES, &outage].concat();
+    for (on_restart, verdict, text) in [
+        ("true", "passed", ""),
+        ("sleep 9d", "inconclusive", "n1 has not logged"),
+        ("echo up; sleep 9d", "inconclusive", "n1 did not respond"),
+    ] {
+        // The installation is the first start.
+        let server = format!(
+            "echo >>starts; sync; if [ $(wc -l <starts) = 3 ]; then {on_restart}; fi; {}",
+            forking_server("sleep 9")
+        );
+        expect(PROGRAM, &server, &settings, verdict, text);
+    }
 }

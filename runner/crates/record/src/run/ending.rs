@@ -8,6 +8,7 @@
 //! - `script`, `handlers` and `rejections` examine the failed requests of real servers.
 //! - `final_check` lets health checks and test commands decide.
 //! - `completion` waits for the programs that get no requests, and `deadlocks` examines their threads.
+//! - `recheck` tries the nodes again during those waits.
 //! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
 //! - `problem` describes what went wrong.
 
@@ -21,6 +22,7 @@ pub(super) mod interruptions;
 mod prober;
 mod problem;
 mod read_back;
+mod recheck;
 mod rejections;
 mod report;
 mod results;

@@ -215,7 +215,7 @@ impl Ending<'_> {
         let awaited = Awaited::from_now(self.prober.run, self.rule);
         if awaited.unfinished().is_some_and(|it| it.role == Role::LogsProgress) {
             // A server may only log its progress when it gets a request.
-            self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
+            self.recheck_requests()?;
         }
         let limit = if awaited.unfinished().is_some() { self.prober.patience() } else { LINGERING };
         let unfinished = match awaited.is_undecided() {

@@ -57,10 +57,10 @@ impl Ending<'_> {
         let (began, limit) = (self.prober.run.now(), self.prober.patience());
         self.prober.run_while(limit, |_| has_waits())?;
         if has_waits() {
-            // The owner may be waiting for a node that is down, or for the next request. The ending has already checked
-            // that these requests succeed.
+            // The owner may be waiting for a node that is down, or for the next request.
             self.prober.end_all_faults(self.rule)?;
-            self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
+            self.recheck_readiness()?;
+            self.recheck_requests()?;
             self.prober.run_while(limit, |_| has_waits())?;
         }
         self.record_failed_program();

@@ -84,11 +84,11 @@ impl Ending<'_> {
         self.prober.end_all_faults(self.rule)?;
         let nodes = self.await_responsible_nodes()?;
         requests.retain(|it| nodes.contains(&it.node));
-        self.findings.doubt = self.await_handlers(&requests, &nodes)?.map(|text| {
-            format!(
+        if let Some(text) = self.await_handlers(&requests, &nodes)? {
+            self.findings.doubt.get_or_insert(format!(
                 "a server may have hung on one request: {text}; if it is only slow, raise `run.ending.limit`"
-            )
-        });
+));
+        }
         self.record_failed_program();
         Ok(())
     }
@@ -108,9 +108,9 @@ impl Ending<'_> {
         })
     }
 
-    /// Lets the nodes start, and returns those that have to finish their requests, whether or not they have become ready.
+    /// Lets the nodes start, and returns those that have to finish their requests.
     pub(super) fn await_responsible_nodes(&mut self) -> Result<Vec<NodeId>, Stopped> {
-        self.await_readiness(&ClusterState::of(self.prober.run, self.rule).core)?;
+        self.recheck_readiness()?;
         let cluster = ClusterState::of(self.prober.run, self.rule);
         if cluster.sufficiency == Sufficiency::Insufficient {
             return Ok(Vec::new());
@@ -129,8 +129,8 @@ impl Ending<'_> {
     ) -> Result<Option<String>, Stopped> {
         // After a crash of its peer, a correct program can wait for hours on a connection.
         nodes.iter().filter_map(|node| machine(*node)).for_each(|it| it.detect_dead_connections());
-        // These requests only wake up the machines, so that they send their keepalive probes.
-        self.try_each_kind_on_each_node(&ClusterState::of(self.prober.run, self.rule))?;
+        // These requests wake up the machines, so that they send their keepalive probes.
+        self.recheck_requests()?;
         let find_pending = |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run));
         self.prober.wait_until(|run| find_pending(run).is_none())?;
         if let Some(OpenRequest { node, sent, .. }) = find_pending(self.prober.run) {

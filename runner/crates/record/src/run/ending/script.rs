@@ -45,7 +45,8 @@ pub(super) fn find_ignored_request(
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> Option<String> {
-    if !scenario.scenario.ending.has_real_servers {
+    let CompiledScenario { ending, script, asks, .. } = &scenario.scenario;
+    if !ending.has_real_servers || script.is_empty() && asks.is_empty() {
         return None;
     }
     let (unanswered, first_unsent) = open_requests(run, programs, scenario, rule);
@@ -58,14 +59,17 @@ pub(super) fn find_ignored_request(
         by_end.entry(end).or_default().push(line);
     }
     let problem = by_end.iter().find_map(|(end, requests)| {
+        let first_sent = requests[0].request.sent;
         control::repeat(scenario, rule, *end, |run| {
             let (result, _) = work::collect(|| {
                 watch::resume(run);
-                Ending::new(scenario, rule, run, &mut NoResults).examine_requests(requests)
+                let results = &mut NoResults;
+                let mut ending = Ending::new(scenario, rule, run, results);
+                let ignored = ending.examine_requests(requests);
+                let doubt = ending.findings.doubt.map(|text| (first_sent, text));
+                ignored.map(|it| it.or(doubt))
             });
-            result.unwrap_or_else(|_| {
-                Some((requests[0].request.sent, run.violation()?.message.clone()))
-            })
+            result.unwrap_or_else(|_| Some((first_sent, run.violation()?.message.clone())))
         })
     });
     let ignored = problem.map(|(sent, text)| {
