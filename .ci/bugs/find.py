@@ -394,7 +394,9 @@ class Search:
         fix = self.select(self.bug.library, self.bug.release, self.bug.fix)
         first = self.options.first[0]
         seeds = range(first, max(first + self.bug.control_seeds, seed_of(self.failure()) + 1))
-        variations = [] if self.bug.needs_variations else ["--set=regression={variations: 0}"]
+        is_race = "pause_only:" in (self.folder / "shrunk.yaml").read_text()
+        needs_variations = is_race or self.bug.needs_variations
+        variations = [] if needs_variations else ["--set=regression={variations: 0}"]
         self.sim({0}, "run", "shrunk.yaml", "--jobs=1", *variations, *fix)
         self.sweep({0}, fix, seeds, "fixed")
         self.say(f"{self.bug.fix} passes the shrunk scenario and {len(seeds)} seeds")

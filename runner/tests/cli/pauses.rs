@@ -57,8 +57,8 @@ fn a_lost_update_shrinks_to_one_pause_before_its_store_under_ptrace() {
         sandbox.sim(&["run", "b.yaml"])
     };
     let off = small.replace("pauses: atomics", "pauses: false");
-    let off = run(off.replace("variations: 200", "variations: 20")).assert_code(0).words();
-    assert!(off.contains("`pause_only` has no effect"), "{off}");
+    let off = run(off).assert_code(2).err;
+    assert!(off.contains("no thread pauses unless"), "{off}");
     let moved = run(small.replace("program+0x", "program+0xfff")).assert_code(1).words();
     assert!(moved.contains("regression.only"), "{moved}");
     let error = run(small.replace("program+0x", "program")).assert_code(2).err;
@@ -66,6 +66,15 @@ fn a_lost_update_shrinks_to_one_pause_before_its_store_under_ptrace() {
 
     sandbox.shell("cc -O0 -pthread race.c -o program").assert_code(0);
     run(small.clone()).assert_code(1);
+    let seed = small.split("--seed ").nth(1).and_then(|it| it.lines().next()).unwrap();
+    for (command, option) in [
+        ("run", "--set=regression.variations=0"),
+        ("run", &format!("--seed={seed}")),
+        ("replay", &format!("--seed={seed}")),
+    ] {
+        let report = sandbox.sim(&[command, "small.yaml", option]).assert_code(3).words();
+        assert!(report.contains("cannot show that a race is gone"), "{report}");
+    }
     sandbox
         .write("race.c", &sandbox.read("race.c").replace("counter = seen + 1", ATOMIC_INCREMENT));
     sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);

@@ -164,11 +164,15 @@ impl Subject for MaelstromSubject {
                 let reason = "only a WASI module needs a runtime";
                 review.remark(node, ConfigDiagnosticKind::Ignored { key: "runtime" }, reason);
             }
-            let mode = cluster.config(node).program.as_ref().and_then(Program::pause_mode);
-            pause_list::review(review, node, mode.unwrap_or_default());
-            if mode.is_none() {
+            if let Some(options) =
+                cluster.config(node).program.as_ref().and_then(Program::native_options)
+            {
+                pause_list::review(review, node, options.pauses, &options.pause_only);
+            } else {
                 let reason = "only the threads of a Linux program can pause";
-                review.remark(node, ConfigDiagnosticKind::Ignored { key: "pauses" }, reason);
+                for key in ["pauses", "pause_only"] {
+                    review.remark(node, ConfigDiagnosticKind::Ignored { key }, reason);
+                }
             }
             if cluster.config(node).program.is_none() {
                 let reason = "without `program`, the reference solution runs";

@@ -37,10 +37,23 @@ impl<'de> Deserialize<'de> for PauseList {
     }
 }
 
-/// Reports a list that has no effect in a node's `mode`.
-pub(crate) fn review<C>(review: &mut ConfigDiagnostics<'_, C>, node: NodeId, mode: PauseMode) {
-    if mode == PauseMode::Off {
-        let reason = "no thread pauses unless `pauses` is switched on";
-        review.remark(node, ConfigDiagnosticKind::Ignored { key: "pause_only" }, reason);
+/// Reports a `list` that has no effect in a node's `mode`.
+pub(crate) fn review<C>(
+    review: &mut ConfigDiagnostics<'_, C>,
+    node: NodeId,
+    mode: PauseMode,
+    list: &PauseList,
+) {
+    const KEY: &str = "pause_only";
+    if mode != PauseMode::Off {
+        return;
     }
+    // Shrinking gives an empty list to each node that takes no part in the race.
+    let kind = if list.0.as_ref().is_none_or(Vec::is_empty) {
+        ConfigDiagnosticKind::Ignored { key: KEY }
+    } else {
+        let fix = "set `pauses: atomics`, or remove `pause_only` to run without the race".into();
+        ConfigDiagnosticKind::Unusable { key: KEY, fix }
+    };
+    review.remark(node, kind, "no thread pauses unless `pauses` is switched on");
 }

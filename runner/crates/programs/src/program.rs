@@ -122,9 +122,9 @@ impl Program {
         Ok(Self { options, ..self })
     }
 
-    /// Returns where the program's threads can pause, or `None` if it is not a Linux program.
-    pub(crate) fn pause_mode(&self) -> Option<sim_os::PauseMode> {
-        self.native_path().map(|_| self.options.pauses)
+    /// Returns the settings of the program's machine, or `None` if it is not a Linux program.
+    pub(crate) fn native_options(&self) -> Option<&ProgramOptions> {
+        self.native_path().map(|_| &self.options)
     }
 
     /// Starts the program on the named node, with the given disk contents.

@@ -107,7 +107,8 @@ impl Subject for RealServerSubject {
 
     fn review(review: &mut ConfigDiagnostics<'_, Config>) {
         for node in (0..review.cluster().size()).map(NodeId) {
-            pause_list::review(review, node, review.cluster().config(node).pauses);
+            let config = review.cluster().config(node);
+            pause_list::review(review, node, config.pauses, &config.pause_only);
         }
         node::review(review);
     }

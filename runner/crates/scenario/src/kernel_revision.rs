@@ -2,8 +2,9 @@
 
 use sim_yaml::{self as yaml, Node};
 
-use crate::splice::holds_anywhere;
-use crate::{ScenarioSource, overrides};
+use crate::explicit::accept_unreached_assertions;
+use crate::splice::{edit_configs, holds_anywhere};
+use crate::{ParsedScenario, ScenarioSource, overrides};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
 const LATEST: u32 = 2;
@@ -24,12 +25,37 @@ impl ScenarioSource {
         Self { text: with_revision(&self.text, 1).unwrap_or(self.text), ..self }
     }
 
-    /// Migrates a regression of an earlier release. Only its opening comment distinguishes it from other scenarios.
+    /// Migrates a regression of an earlier release.
     pub(crate) fn with_kernel_of_regression(self) -> Self {
-        let is_shrunk = (self.text.lines())
-            .take_while(|line| line.starts_with('#'))
-            .any(|line| line.starts_with("# Shrunk "));
-        if is_shrunk && !self.has(&["regression"]) { self.with_first_kernel() } else { self }
+        if self.is_earlier_regression() { self.with_first_kernel() } else { self }
+    }
+
+    /// Only its opening comment distinguishes a regression of an earlier release from other scenarios.
+    fn is_earlier_regression(&self) -> bool {
+        let mut comment = self.text.lines().take_while(|line| line.starts_with('#'));
+        comment.any(|line| line.starts_with("# Shrunk ")) && !self.has(&["regression"])
+    }
+}
+
+impl ParsedScenario<'_> {
+    /// Returns the source of a scenario of programs, if one of its nodes may run on an earlier revision.
+    pub fn source_if_kernel_is_earlier(&self) -> Option<&ScenarioSource> {
+        let is_earlier = |node: &Node| {
+            let revision = node.get("config").and_then(|config| config.get("kernel"));
+            revision.is_some_and(|it| it.text() != Some(&LATEST.to_string()))
+        };
+        holds_anywhere(&self.tree, &is_earlier).then_some(self.source)
+    }
+
+    /// Moves all nodes to the latest revision.
+    #[must_use]
+    pub fn on_latest_kernel(mut self) -> Self {
+        edit_configs(&mut self.tree, &|config| config.set("kernel", None));
+        if self.source.is_earlier_regression() {
+            // Shrinking now writes this setting, because one run cannot reach every assertion.
+            accept_unreached_assertions(&mut self.tree);
+        }
+        self
     }
 }
 

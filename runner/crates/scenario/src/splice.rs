@@ -253,6 +253,18 @@ pub(crate) fn holds_anywhere(node: &Node, condition: &impl Fn(&Node) -> bool) ->
     condition(node) || children.any(|child| holds_anywhere(child, condition))
 }
 
+/// Calls `edit` with the `config` of the cluster, and with that of each group, node and upgrade.
+pub(crate) fn edit_configs(node: &mut Node, edit: &impl Fn(&mut Node)) {
+    if let Some(config) = node.get_mut("config") {
+        edit(config);
+    }
+    match &mut node.value {
+        Value::Map(entries) => entries.iter_mut().for_each(|(_, value)| edit_configs(value, edit)),
+        Value::List(items) => items.iter_mut().for_each(|item| edit_configs(item, edit)),
+        Value::Null | Value::Scalar { .. } => {}
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::yaml;

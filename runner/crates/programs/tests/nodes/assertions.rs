@@ -268,3 +268,20 @@ fn a_program_for_maelstrom_finds_the_output_files() {
         }
     }
 }
+
+#[test]
+#[ignore = "needs ptrace"]
+fn on_an_earlier_kernel_only_a_regression_may_miss_an_assertion() {
+    // The first revision only has the variable for local output, and needs whole lines.
+    let file = "${ANTITHESIS_SDK_LOCAL_OUTPUT:-$ANTITHESIS_OUTPUT_DIR/sdk.jsonl}";
+    let scenario =
+        SCENARIO.replace("$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", file).replace("}}'", r"}}\n'");
+    let run = "config.env.RUN=say always fine true true; say sometimes rare true false";
+    for (comment, expected) in [("", "inconclusive"), ("# Shrunk from seed 0", "passed")] {
+        let source = ScenarioSource::new("test.yaml", format!("{comment}{scenario}"));
+        let source = source.with_overrides(&[run.into(), "config.kernel=1".into()]).unwrap();
+        let verdict = sweep_source(&source).unwrap().conclusion();
+        assert_eq!(verdict.kind().name(), expected, "{verdict:?}");
+        assert!(format!("{verdict:?}").contains("AssertionUnreached"), "{verdict:?}");
+    }
+}

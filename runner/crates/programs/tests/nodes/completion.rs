@@ -77,8 +77,23 @@ fn the_ending_waits_for_a_program_to_finish() {
 
 #[test]
 #[ignore = "needs ptrace"]
+fn a_pass_on_an_earlier_kernel_must_hold_on_the_latest() {
+    for kernel in ["config.kernel=1", "nodes=[{ name: n0, config: { kernel: 1 } }]"] {
+        for (script, verdict, text) in [
+            ("echo up; sleep 5", "passed", ""),
+            (&format!("echo up; {POLL}"), "inconclusive", "may have hung"),
+            ("sleep 1000", "inconclusive", "logged no line"),
+            ("echo up; sleep 5; echo wrong", "inconclusive", "forbidden line"),
+        ] {
+            expect(PROGRAM, script, &[kernel], verdict, text);
+        }
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
 fn only_an_explicit_setting_excuses_a_program_that_may_have_hung() {
-    for setting in ["run.ending.enabled=false", "expect.evidence=optional", "config.kernel=1"] {
+    for setting in ["run.ending.enabled=false", "expect.evidence=optional"] {
         expect(PROGRAM, &format!("echo up; {POLL}"), &[setting], "passed", "");
     }
     let script = format!("echo up; [ $NODE = n0 ] || {POLL}; sleep 5");
@@ -402,7 +417,13 @@ fn a_forbidden_line_does_not_stay_in_a_buffer() {
     // `sed` prints with stdio, and then waits for more input. The output must still not count as a terminal.
     let script = "echo up; [ ! -t 1 ] || exit 1; (sleep 1; echo $WORD; sleep 1000d) | sed -n p";
     expect(PROGRAM, script, &["config.env.WORD=wrong"], "failed", "assertions");
-    expect(PROGRAM, script, &["config.env.WORD=wrong", "config.kernel=1"], "passed", "");
+    expect(
+        PROGRAM,
+        script,
+        &["config.env.WORD=wrong", "config.kernel=1"],
+        "inconclusive",
+        "forbidden line",
+    );
     // A program that asks by itself still sees the pipe.
     let piped = format!("perl -e '-p STDOUT or print STDERR qq(wrong\\n)' | cat; {script} | cat");
     expect(

@@ -1,12 +1,14 @@
 //! The catalogue of protocols.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use serde_json::Value;
 use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
 use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
 use sim_histories::{Model, Specification};
 
+use crate::run::kernel_control::KernelControl;
 use crate::run::prepared::PreparedScenario;
 use crate::run::runnable::RunnableScenario;
 use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};
@@ -37,7 +39,7 @@ impl Catalogue {
     pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
         self.entries.push(RegisteredProtocol {
             facts: engine.facts(),
-            engine,
+            engine: engine.into(),
             seeds_hash_maps: false,
             completion: None,
         });
@@ -191,7 +193,7 @@ impl Catalogue {
         let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
         let protocol = parsed.protocol(&known, self.scenarios())?;
         let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
-        entry.expect("the scenario names a known protocol").compile(parsed)
+        Ok(Box::new(entry.expect("the scenario names a known protocol").compile(parsed)?))
     }
 }
 
@@ -253,25 +255,32 @@ pub trait CatalogueEntry: Send + Sync {
 pub use self::CatalogueEntry as Entry;
 
 /// A protocol's simulation engine, together with its metadata.
-struct RegisteredProtocol {
-    engine: Box<dyn Engine>,
+#[derive(Clone)]
+pub(super) struct RegisteredProtocol {
+    engine: Arc<dyn Engine>,
     facts: ProtocolMetadata,
     seeds_hash_maps: bool,
     completion: Option<fn(&mut sim_yaml::Node)>,
 }
 
 impl RegisteredProtocol {
-    fn compile(
+    pub(super) fn compile(
         &self,
         parsed: &ParsedScenario<'_>,
-    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+    ) -> Result<RunnableScenario, ScenarioErrors> {
         let completed = self.completion.map(|complete| parsed.completed_by(complete));
         let parsed = completed.as_ref().unwrap_or(parsed);
         let mut terms = self.engine.terms();
         let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
         let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
         runnable.seeds_hash_maps = self.seeds_hash_maps;
-        Ok(Box::new(runnable))
+        if self.facts.runs_programs
+            && let Some(source) = parsed.source_if_kernel_is_earlier()
+        {
+            runnable.kernel_control =
+                Some(Box::new(KernelControl::new(self.clone(), source.clone())));
+        }
+        Ok(runnable)
     }
 }
 
@@ -344,6 +353,6 @@ impl CatalogueEntry for RegisteredProtocol {
         &self,
         source: &ScenarioSource,
     ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
-        self.compile(&ParsedScenario::new(source)?)
+        Ok(Box::new(self.compile(&ParsedScenario::new(source)?)?))
     }
 }

@@ -22,7 +22,11 @@ impl RunnableScenario {
             simulation.begin(plan);
             watch::session(&mut *simulation, work).0
         };
-        let run = || BufferCheck::scope(None, run);
-        dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
+        unobserved(|| BufferCheck::scope(None, run))
     }
+}
+
+/// Calls `run` without the trace and the probes of the current run.
+pub(super) fn unobserved<T>(run: impl FnOnce() -> T) -> T {
+    dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
 }

@@ -13,6 +13,7 @@ use super::panics;
 use super::runnable::RunnableScenario;
 use super::seed_runner::SeedRunner;
 use crate::run::chained::chained;
+use crate::run::prepared::SimulationWorker as _;
 use crate::run::recording::Recording;
 use crate::run::report::RunReport;
 
@@ -36,6 +37,10 @@ impl Inspection<'_> {
         let tape = self.recording.map(|it| shared(scenario.tape().replaying(&it.decisions)));
         let decider = chained(tape, self.keeps_writes.then(|| shared(KeepWrites)));
         let mut runner = SeedRunner::new(scenario);
+        if self.keeps_writes || self.until.is_some() {
+            // A control run would repeat the seed without these changes.
+            runner.seek_only_violations();
+        }
         let simulation = runner.begin_plan(plan, self.until, scenario.schedule(), decider);
         let Some(listener) = &self.listener else { return runner.finish(seed) };
 

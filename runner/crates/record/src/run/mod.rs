@@ -21,6 +21,7 @@ pub(crate) mod fingerprints;
 mod hidden;
 pub mod history;
 pub mod inspection;
+mod kernel_control;
 pub mod memory;
 pub(crate) mod meter;
 pub mod offenders;

@@ -78,7 +78,8 @@ pub trait PreparedScenario: Send + Sync {
     fn regression(&self) -> Option<&RegressionSettings> {
         None
     }
-    /// Lets the variations of a crash test provide its evidence. The caller must run them before it reports a pass.
+    /// Lets the variations of a crash test or a race provide its evidence. The caller must run them before it reports
+    /// a pass.
     #[doc(hidden)]
     fn rely_on_variations(&mut self) {}
     /// The fault model of the written cluster.
@@ -145,6 +146,7 @@ pub trait PreparedScenario: Send + Sync {
         // A single run, such as a shrunk case, is exempt from the evidence rule.
         summary.conditions.evidence = None;
         summary.conditions.requires_assertions = false;
+        summary.conditions.has_only_listed_pauses = false;
         summary.add_report(report);
         let verdict = summary.conclusion();
         match verdict.kind() {

@@ -44,8 +44,8 @@ pub(crate) struct SeedRunner<'a> {
     statistics: Statistics<'a>,
     /// The optional data to collect about each run.
     notes: WorkerOptions,
-    /// Whether a run that passes gets control runs for its interruptions.
-    examines_interruptions: bool,
+    /// Whether a run that passes gets control runs.
+    has_control_runs: bool,
     /// Warnings about calls that were made during one-time initialisation and could not be simulated. These warnings
     /// are added to every run.
     warnings: Vec<Warning>,
@@ -94,7 +94,7 @@ impl SimulationWorker for SeedRunner<'_> {
     }
 
     fn seek_only_violations(&mut self) {
-        self.examines_interruptions = false;
+        self.has_control_runs = false;
     }
 
     fn over_time(&self) -> Option<RunTimeSeries> {
@@ -105,9 +105,9 @@ impl SimulationWorker for SeedRunner<'_> {
         let _seed_guard = panics::enter_seed(seed);
         self.begin_variation(seed, variation);
         // A control run would repeat the seed without the variation.
-        let usual = std::mem::replace(&mut self.examines_interruptions, false);
+        let usual = std::mem::replace(&mut self.has_control_runs, false);
         let report = self.finish(seed);
-        self.examines_interruptions = usual;
+        self.has_control_runs = usual;
         report
     }
 
@@ -135,7 +135,7 @@ impl<'a> SeedRunner<'a> {
             statistics: Statistics::new(runs),
             place: None,
             notes: WorkerOptions::default(),
-            examines_interruptions: true,
+            has_control_runs: true,
             warnings: runs.warm_up(),
         }
     }
@@ -279,9 +279,14 @@ impl<'a> SeedRunner<'a> {
             super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
             if let Some(rule) = self.ending.as_deref()
                 && is_ending_complete
-                && self.examines_interruptions
+                && self.has_control_runs
             {
                 interruptions::overrule(&mut report, simulation, &work, self.runs, rule);
+            }
+            if let Some(control) = &self.runs.kernel_control
+                && self.has_control_runs
+            {
+                control.overrule(&mut report, self.runs);
             }
         } else {
             caveats::overrule(&mut report);

@@ -11,7 +11,7 @@ use crate::measures::estimate::Estimate;
 use crate::verdict::VerdictReasonKind::{
     self, EndedEarly, ExpectedViolation, FaultWithoutRequests, LivenessNotSampled, NoProgress,
     NoViolation, NotApplied, NothingToCheck, OutOfRange, PointMissed, PredictionContradicted,
-    TooFewSeeds, Undecided, ViolationMissing,
+    TooFewSeeds, Undecided, Variations, ViolationMissing,
 };
 use crate::verdict::checklist::{CheckStatus, Checklist, ChecklistItem, ExemptionReason};
 use crate::verdict::property_results::{ExpectationKind, ExpectationResult, property_results};
@@ -22,6 +22,9 @@ use sim_text::words::{grouped, many};
 
 /// This many seeds of `swarm: all` include several that check liveness.
 pub(super) const SEEDS_FOR_LIVENESS: u64 = 100;
+
+const ONLY_LISTED_PAUSES: &str = "the pauses under `pause_only` fit one build of the program, so they cannot show that a race is \
+                                  gone; use `sim run` with `regression.variations` above 0, and without `--seed` or `matrix`";
 
 impl SweepSummary {
     /// The verdict as far as the summary alone can tell. It assumes that the runs are deterministic and that none is
@@ -134,11 +137,14 @@ impl SweepSummary {
                 ))
             }));
         }
-        for row in property_results(self) {
+        for mut row in property_results(self) {
             if row.status == CheckStatus::Held
                 && matches!(row.tense, ExpectationKind::Always | ExpectationKind::Eventually)
             {
                 checklist.qualify(self.remark_on_faulty_runs(row.property));
+                if self.conditions.has_only_listed_pauses && self.broken_runs() == 0 {
+                    row.status = CheckStatus::NotChecked(Variations.with_text(ONLY_LISTED_PAUSES));
+                }
             }
             checklist.record((row.tense, row.property), row.status);
         }

@@ -78,7 +78,7 @@ pub(super) fn ending(
 }
 
 /// Whether the config of the cluster, of a group or of a node has `key`.
-fn has_config_key(tree: &Node, key: &str) -> bool {
+pub(super) fn has_config_key(tree: &Node, key: &str) -> bool {
     holds_anywhere(tree, &|node| {
         let value = node.get("config").and_then(|config| config.get(key));
         value.is_some_and(|it| it.value != Value::Null)

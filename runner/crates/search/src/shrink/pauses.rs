@@ -122,11 +122,11 @@ pub(super) fn unpinned(draft: CandidateScenario) -> CandidateScenario {
     // The user may have deleted an outdated list, but the mode that it came with may be too weak for the race.
     let has_listing_mode =
         draft.config_paths(MODE).iter().any(|it| draft.text_at(it) == Some(LISTING_MODE));
-    if count(&draft) == 0 && !has_listing_mode {
+    let lists = draft.config_paths(LIST);
+    if lists.is_empty() && !has_listing_mode {
         return draft;
     }
-    let lists = draft.config_paths(LIST).into_iter();
-    with_mode(lists.fold(draft, |draft, path| draft.with_at(&path, None)), "memory")
+    with_mode(lists.iter().fold(draft, |draft, path| draft.with_at(path, None)), "memory")
 }
 
 /// Replaces the mode wherever pauses are switched on.

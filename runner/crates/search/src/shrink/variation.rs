@@ -242,9 +242,14 @@ mod tests {
 
     #[test]
     fn a_race_is_looked_for_at_all_accesses_even_without_its_list() {
-        let draft = CandidateScenario::new("protocol: linux\nconfig: { pauses: atomics }\n", 0);
-        let variations = Variations::new(&draft, &RegressionSettings::of_seeds(2), true).unwrap();
-        assert_eq!(variations.draw(1).text_at(&path(&["config", "pauses"])), Some("memory"));
+        for config in ["pauses: atomics", "pauses: true, pause_only: []"] {
+            let draft =
+                CandidateScenario::new(&format!("protocol: linux\nconfig: {{ {config} }}\n"), 0);
+            let variations =
+                Variations::new(&draft, &RegressionSettings::of_seeds(2), true).unwrap();
+            let config = variations.draw(1).get("config").map(sim_yaml::in_brackets);
+            assert_eq!(config.as_deref(), Some("{ pauses: memory }"));
+        }
     }
 
     #[test]

@@ -59,7 +59,8 @@ impl Host {
         outcome: AssertionOutcome,
         is_optional: bool,
     ) {
-        // The regressions of earlier releases are single runs that lack `optional_assertions`.
+        // The regressions of earlier releases are single runs that lack `optional_assertions`. For other scenarios,
+        // the control run on the latest revision decides.
         let is_optional = is_optional
             || !self.plan.machine.revision.has(Rule::SdkLibrary)
             || self

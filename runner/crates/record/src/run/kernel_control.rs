@@ -1,0 +1,75 @@
+//! Confirms a pass on an earlier revision of the simulated kernel with a control run on the latest one.
+//!
+//! An earlier revision exists to repeat stored failures exactly. It therefore lacks every later check that can alter a run,
+//! such as those for hung programs, buffered lines and the assertions of SDKs.
+
+use std::sync::OnceLock;
+
+use sim_core::check::builtin::NO_PANIC;
+use sim_core::report::{PropertyResult, ReasonKind};
+use sim_scenario::{ParsedScenario, ScenarioErrors, ScenarioSource};
+
+use super::catalogue::RegisteredProtocol;
+use super::hidden::unobserved;
+use super::prepared::SimulationWorker as _;
+use super::report::RunReport;
+use super::runnable::RunnableScenario;
+use super::seed_runner::SeedRunner;
+
+/// A scenario as it runs on the latest revision.
+pub(super) struct KernelControl {
+    protocol: RegisteredProtocol,
+    source: ScenarioSource,
+    /// Compiling can install servers, so it is put off until a run passes.
+    compiled: OnceLock<Result<RunnableScenario, ScenarioErrors>>,
+}
+
+impl KernelControl {
+    pub(super) const fn new(protocol: RegisteredProtocol, source: ScenarioSource) -> Self {
+        Self { protocol, source, compiled: OnceLock::new() }
+    }
+
+    /// Withdraws each result of a passing run of `original` that its seed does not have on the latest revision.
+    pub(super) fn overrule(&self, report: &mut RunReport, original: &RunnableScenario) {
+        if !report.has_passed() {
+            return;
+        }
+        let control = match unobserved(|| self.run(report.seed, original)) {
+            Ok(control) => control,
+            Err(errors) => {
+                let text = format!("the scenario is invalid:\n{errors}");
+                return report.set(NO_PANIC, unconfirmed(ReasonKind::Undecided, &text));
+            }
+        };
+        if let Some((property, evidence)) = control.violated() {
+            // This is no violation of the original run, whose trace and replay would not show it.
+            if !original.outline().expect.violated.contains(&property) {
+                report.set(property, unconfirmed(ReasonKind::Undecided, &evidence.text));
+            }
+            return;
+        }
+        for (property, result) in control.results {
+            if let PropertyResult::NotChecked(reason) = result {
+                report.set(property, unconfirmed(reason.kind, &reason.text));
+            }
+        }
+        report.evidence.assertions = control.evidence.assertions;
+    }
+
+    fn run(&self, seed: u64, original: &RunnableScenario) -> Result<RunReport, &ScenarioErrors> {
+        let compiled = self.compiled.get_or_init(|| {
+            let mut scenario =
+                self.protocol.compile(&ParsedScenario::new(&self.source)?.on_latest_kernel())?;
+            scenario.relies_on_variations = original.relies_on_variations;
+            Ok(scenario)
+        });
+        Ok(SeedRunner::new(compiled.as_ref()?).report(seed))
+    }
+}
+
+fn unconfirmed(kind: ReasonKind, why: &str) -> PropertyResult {
+    PropertyResult::not_checked(
+        kind,
+        format!("in a control run on the latest kernel (`config.kernel: 2`), {why}"),
+    )
+}
