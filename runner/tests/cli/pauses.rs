@@ -79,6 +79,9 @@ fn a_lost_update_shrinks_to_one_pause_before_its_store_under_ptrace() {
         .write("race.c", &sandbox.read("race.c").replace("counter = seen + 1", ATOMIC_INCREMENT));
     sandbox.shell("cc -O1 -pthread race.c -o program").assert_code(0);
     run(small.replace("variations: 200", "variations: 20")).assert_code(0);
+    let single =
+        sandbox.sim(&["run", "small.yaml", "--set=regression.only=3"]).assert_code(3).words();
+    assert!(single.contains("cannot show that a race is gone"), "{single}");
 }
 
 #[test]

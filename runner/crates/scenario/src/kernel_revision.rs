@@ -1,9 +1,9 @@
 //! Keeps a stored run of a program on the revision of the simulated kernel with which it was found.
 
-use sim_yaml::{self as yaml, Node};
+use sim_yaml::{self as yaml, Node, Value};
 
-use crate::explicit::accept_unreached_assertions;
-use crate::splice::{edit_configs, holds_anywhere};
+use crate::ending::STAYS_UP;
+use crate::splice::{edit_configs, has_config, has_config_key, holds_anywhere};
 use crate::{ParsedScenario, ScenarioSource, overrides};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
@@ -30,8 +30,9 @@ impl ScenarioSource {
         if self.is_earlier_regression() { self.with_first_kernel() } else { self }
     }
 
-    /// Only its opening comment distinguishes a regression of an earlier release from other scenarios.
-    fn is_earlier_regression(&self) -> bool {
+    /// Whether an earlier release has shrunk this scenario. Only its opening comment distinguishes it from others.
+    #[doc(hidden)]
+    pub fn is_earlier_regression(&self) -> bool {
         let mut comment = self.text.lines().take_while(|line| line.starts_with('#'));
         comment.any(|line| line.starts_with("# Shrunk ")) && !self.has(&["regression"])
     }
@@ -40,22 +41,32 @@ impl ScenarioSource {
 impl ParsedScenario<'_> {
     /// Returns the source of a scenario of programs, if one of its nodes may run on an earlier revision.
     pub fn source_if_kernel_is_earlier(&self) -> Option<&ScenarioSource> {
-        let is_earlier = |node: &Node| {
-            let revision = node.get("config").and_then(|config| config.get("kernel"));
-            revision.is_some_and(|it| it.text() != Some(&LATEST.to_string()))
-        };
-        holds_anywhere(&self.tree, &is_earlier).then_some(self.source)
+        has_config(&self.tree, "kernel", |it| it.text() != Some(&LATEST.to_string()))
+            .then_some(self.source)
     }
 
     /// Moves all nodes to the latest revision.
     #[must_use]
     pub fn on_latest_kernel(mut self) -> Self {
         edit_configs(&mut self.tree, &|config| config.set("kernel", None));
-        if self.source.is_earlier_regression() {
-            // Shrinking now writes this setting, because one run cannot reach every assertion.
-            accept_unreached_assertions(&mut self.tree);
+        if self.source.is_earlier_regression() && has_config_key(&self.tree, "client") {
+            restore_stays_up(&mut self.tree);
         }
         self
+    }
+}
+
+/// Earlier releases removed this property when they shrank a failure, so a correction could crash the server unnoticed.
+fn restore_stays_up(tree: &mut Node) {
+    let Some(expect) = tree.get_mut("expect") else { return };
+    let mut always = expect.get("always").cloned().unwrap_or_else(|| yaml::list(Vec::new()));
+    // The user may also have written `not stays_up`.
+    let is_mention = |it: &Node| it.text().is_some_and(|name| name.ends_with(STAYS_UP));
+    if let Value::List(properties) = &mut always.value
+        && !properties.iter().any(is_mention)
+    {
+        properties.push(yaml::scalar(STAYS_UP));
+        expect.set("always", Some(always));
     }
 }
 

@@ -168,8 +168,8 @@ pub struct CompiledScenario {
     pub ending: ending::EndingSettings,
     /// The variations that run in addition to the seeds, if there are any.
     pub regression: Option<regression::RegressionSettings>,
-    /// Whether `config.pause_only` replaces the pauses that the seed would draw on some node.
-    pub lists_pauses: bool,
+    /// Whether the scenario describes one run with a race, which may pass after any rebuild of the program.
+    pub is_shrunk_race: bool,
     /// Whether requests are queued while their client is busy. Time in the queue counts towards latency.
     pub queue: bool,
     /// The expected values of measured quantities.

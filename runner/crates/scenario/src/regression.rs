@@ -6,6 +6,7 @@ use sim_core::Duration;
 use sim_yaml::{Node, list, map, scalar};
 
 use crate::spelling::KEYS;
+use crate::splice::{has_config, has_config_key};
 
 /// What a variation may change, besides the seed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -75,4 +76,11 @@ impl RegressionSettings {
         section.set("only", self.only.map(|number| scalar(number.to_string())));
         section
     }
+}
+
+/// Whether a scenario lists pauses, or is a regression in one of the modes that shrinking gives to a race and its variations.
+pub(crate) fn is_shrunk_race(tree: &Node) -> bool {
+    has_config_key(tree, "pause_only")
+        || tree.get("regression").is_some()
+            && has_config(tree, "pauses", |it| matches!(it.text(), Some("atomics" | "memory")))
 }

@@ -25,7 +25,7 @@ pub(super) fn selected(
     let Some((settings, number)) = scenario.regression().and_then(|it| Some((it, it.only?))) else {
         return Ok(source);
     };
-    Ok(RegressionSweep::new(catalogue, (&source, &*scenario), settings)?.variation(number)?.source)
+    RegressionSweep::new(catalogue, (&source, &*scenario), settings)?.single_variation(number)
 }
 
 /// Prepares a scenario for a sweep. `will_run` says whether its variations follow that sweep.
@@ -59,6 +59,7 @@ pub(super) fn first_failing(
             return Ok(Some(variation));
         }
         RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
+        RegressionResult::Held(0) => {}
         RegressionResult::Held(count) => {
             let text = format!("no violation in {} of this regression", counted(count));
             verdict.add_remarks([Variations.with_text(text)]);

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use sim_runner_lib::scenario::ScenarioSource;
 use sim_runner_lib::summary::SweepSummary;
 
+use crate::completion::SHRUNK;
 use crate::{sweep_source, violation};
 
 /// `say KIND MESSAGE HIT CONDITION` writes an assertion without a newline. The installation ends during the first sleep.
@@ -271,17 +272,32 @@ fn a_program_for_maelstrom_finds_the_output_files() {
 
 #[test]
 #[ignore = "needs ptrace"]
-fn on_an_earlier_kernel_only_a_regression_may_miss_an_assertion() {
+fn on_an_earlier_kernel_only_a_regression_may_miss_a_sometimes() {
     // The first revision only has the variable for local output, and needs whole lines.
     let file = "${ANTITHESIS_SDK_LOCAL_OUTPUT:-$ANTITHESIS_OUTPUT_DIR/sdk.jsonl}";
     let scenario =
         SCENARIO.replace("$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", file).replace("}}'", r"}}\n'");
-    let run = "config.env.RUN=say always fine true true; say sometimes rare true false";
-    for (comment, expected) in [("", "inconclusive"), ("# Shrunk from seed 0", "passed")] {
+    for (comment, missed, expected) in [
+        ("", "sometimes rare true", "inconclusive"),
+        (SHRUNK, "sometimes rare true", "passed"),
+        (SHRUNK, "always rare false", "inconclusive"),
+    ] {
+        let run = format!("config.env.RUN=say always fine true true; say {missed} false");
         let source = ScenarioSource::new("test.yaml", format!("{comment}{scenario}"));
-        let source = source.with_overrides(&[run.into(), "config.kernel=1".into()]).unwrap();
+        let source = source.with_overrides(&[run, "config.kernel=1".into()]).unwrap();
         let verdict = sweep_source(&source).unwrap().conclusion();
         assert_eq!(verdict.kind().name(), expected, "{verdict:?}");
         assert!(format!("{verdict:?}").contains("AssertionUnreached"), "{verdict:?}");
     }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_regression_that_skips_its_variations_must_reach_its_assertion() {
+    expect(&["regression={ variations: 9, assertion: fine }"], "passed", &["no_violation"]);
+    expect(
+        &["regression={ variations: 9, assertion: gone }"],
+        "inconclusive",
+        &["nothing_to_check"],
+    );
 }

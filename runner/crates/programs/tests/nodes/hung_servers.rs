@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::completion::{PROGRAM, TWO_NODES, expect};
+use crate::completion::{PROGRAM, SHRUNK, TWO_NODES, expect};
 use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
 
 /// With clients, only suspected interruptions get a control run in this seed.
@@ -472,5 +472,21 @@ fn a_node_that_is_restarted_for_a_slow_handler_must_work() {
             forking_server("sleep 9")
         );
         expect(PROGRAM, &server, &settings, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_regression_of_an_earlier_release_notices_an_exit_of_its_server() {
+    let settings = [CLIENTS, &["config.kernel=1", "expect.always=[assertions]"]].concat();
+    for (command, verdict, text) in [("true", "passed", ""), ("exit 1", "inconclusive", "stays_up")]
+    {
+        expect(
+            &format!("{SHRUNK}{PROGRAM}"),
+            &server_that_once(4, command),
+            &settings,
+            verdict,
+            text,
+        );
     }
 }

@@ -20,13 +20,24 @@ pub(super) fn add(
     if !assertions.are_expected && assertions.states.is_empty() {
         return;
     }
-    if let Some(why) = why_unchecked(&assertions, work, runs)
+    let why = why_unchecked(&assertions, work, runs);
+    report.evidence.assertions = AssertionTallies::of_run(assertions, has_fault(report));
+    if let Some(why) = why.or_else(|| why_regression_is_unchecked(report, runs))
         && let Some((_, result @ PropertyResult::Held)) =
             report.results.iter_mut().find(|(property, _)| *property == ASSERTIONS)
     {
         *result = PropertyResult::not_checked(ReasonKind::NothingToCheck, why);
     }
-    report.evidence.assertions = AssertionTallies::of_run(assertions, has_fault(report));
+}
+
+/// Without variations, only the exact case can reach the assertion that had failed.
+fn why_regression_is_unchecked(
+    report: &RunReport,
+    runs: &RunnableScenario,
+) -> Option<&'static str> {
+    let message = runs.scenario.regression.as_ref()?.assertion.as_ref()?;
+    (!runs.relies_on_variations && !report.has_reached_assertion(message))
+        .then_some("the run did not reach the assertion under `regression.assertion`")
 }
 
 fn why_unchecked(

@@ -29,7 +29,7 @@ impl KernelControl {
         Self { protocol, source, compiled: OnceLock::new() }
     }
 
-    /// Withdraws each result of a passing run of `original` that its seed does not have on the latest revision.
+    /// Repeats a passing run of `original` on the latest revision, and withdraws each result that this does not confirm.
     pub(super) fn overrule(&self, report: &mut RunReport, original: &RunnableScenario) {
         if !report.has_passed() {
             return;
@@ -42,7 +42,7 @@ impl KernelControl {
             }
         };
         if let Some((property, evidence)) = control.violated() {
-            // This is no violation of the original run, whose trace and replay would not show it.
+            // The result is only inconclusive, because the trace and the replay of the original run would show no violation.
             if !original.outline().expect.violated.contains(&property) {
                 report.set(property, unconfirmed(ReasonKind::Undecided, &evidence.text));
             }
@@ -54,6 +54,10 @@ impl KernelControl {
             }
         }
         report.evidence.assertions = control.evidence.assertions;
+        if self.source.is_earlier_regression() {
+            // Such a file has no `optional_assertions`, and no key that says which `always` had failed.
+            report.evidence.assertions.require_only_always();
+        }
     }
 
     fn run(&self, seed: u64, original: &RunnableScenario) -> Result<RunReport, &ScenarioErrors> {

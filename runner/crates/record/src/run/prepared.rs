@@ -146,7 +146,7 @@ pub trait PreparedScenario: Send + Sync {
         // A single run, such as a shrunk case, is exempt from the evidence rule.
         summary.conditions.evidence = None;
         summary.conditions.requires_assertions = false;
-        summary.conditions.has_only_listed_pauses = false;
+        summary.conditions.is_race_without_variations = false;
         summary.add_report(report);
         let verdict = summary.conclusion();
         match verdict.kind() {

@@ -82,6 +82,13 @@ impl RunReport {
         self.evidence.assertions.iter()
     }
 
+    /// Whether a program has evaluated the assertion with this message.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_reached_assertion(&self, message: &str) -> bool {
+        self.assertions().any(|it| it.message == message && it.held + it.violated > 0)
+    }
+
     /// The requests that show the violation, if there is one.
     pub(crate) fn offending_requests(&self) -> &[RequestId] {
         self.violated().map_or(&[], |(_, evidence)| &evidence.requests)

@@ -105,8 +105,8 @@ pub(crate) struct VerdictContext {
     pub(crate) evidence: Option<EvidenceRule>,
     /// Whether an assertion of a program that must be reached, and was not, prevents a pass.
     pub(crate) requires_assertions: bool,
-    /// Whether the runs only take listed pauses, and no variation will look for the race elsewhere.
-    pub(crate) has_only_listed_pauses: bool,
+    /// Whether the scenario is a shrunk race, and no variations will follow its own seeds.
+    pub(crate) is_race_without_variations: bool,
     /// Whether the nodes must communicate.
     pub(crate) messages: MessageRule,
     /// The current names of the protocol's identifiers.

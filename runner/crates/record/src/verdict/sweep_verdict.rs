@@ -23,8 +23,8 @@ use sim_text::words::{grouped, many};
 /// This many seeds of `swarm: all` include several that check liveness.
 pub(super) const SEEDS_FOR_LIVENESS: u64 = 100;
 
-const ONLY_LISTED_PAUSES: &str = "the pauses under `pause_only` fit one build of the program, so they cannot show that a race is \
-                                  gone; use `sim run` with `regression.variations` above 0, and without `--seed` or `matrix`";
+const RACE_WITHOUT_VARIATIONS: &str = "one run cannot show that a race is gone; its pauses only fit one build, so use `sim run` \
+                                       with `regression.variations` above 0, and without `--seed`, `regression.only` or `matrix`";
 
 impl SweepSummary {
     /// The verdict as far as the summary alone can tell. It assumes that the runs are deterministic and that none is
@@ -142,8 +142,9 @@ impl SweepSummary {
                 && matches!(row.tense, ExpectationKind::Always | ExpectationKind::Eventually)
             {
                 checklist.qualify(self.remark_on_faulty_runs(row.property));
-                if self.conditions.has_only_listed_pauses && self.broken_runs() == 0 {
-                    row.status = CheckStatus::NotChecked(Variations.with_text(ONLY_LISTED_PAUSES));
+                if self.conditions.is_race_without_variations && self.broken_runs() == 0 {
+                    row.status =
+                        CheckStatus::NotChecked(Variations.with_text(RACE_WITHOUT_VARIATIONS));
                 }
             }
             checklist.record((row.tense, row.property), row.status);

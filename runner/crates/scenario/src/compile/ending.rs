@@ -6,7 +6,7 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::id::NodeId;
 use sim_core::subject::FaultModel;
 use sim_text::suggest;
-use sim_yaml::{Node, Value};
+use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
@@ -15,7 +15,7 @@ use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
-use crate::splice::holds_anywhere;
+use crate::splice::has_config_key;
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
@@ -75,14 +75,6 @@ pub(super) fn ending(
         needs: spec.needs.as_ref().and_then(|at| needs(diagnostics, topology, at)),
         ignore: spec.ignore.iter().flat_map(|at| ignored(diagnostics, topology, at)).collect(),
     }
-}
-
-/// Whether the config of the cluster, of a group or of a node has `key`.
-pub(super) fn has_config_key(tree: &Node, key: &str) -> bool {
-    holds_anywhere(tree, &|node| {
-        let value = node.get("config").and_then(|config| config.get(key));
-        value.is_some_and(|it| it.value != Value::Null)
-    })
 }
 
 /// Whether the scenario has `run.ending`, or lists a property of the ending.

@@ -20,6 +20,7 @@ use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 use super::draft::CandidateScenario;
+use super::pauses;
 use super::variation::Variations;
 use crate::budget::{Deadline, TimeBudget};
 use crate::threads::in_parallel;
@@ -32,6 +33,7 @@ pub struct RegressionSweep<'a> {
     numbers: Range<u32>,
     /// Whether the scenario is a crash test that relies on its variations.
     needs_evidence: bool,
+    is_race: bool,
     assertion: Option<String>,
     /// The kinds of faults that some variation must inject.
     required_faults: Vec<FaultCategory>,
@@ -90,6 +92,7 @@ impl<'a> RegressionSweep<'a> {
             variations,
             numbers,
             needs_evidence,
+            is_race: pauses::are_shrunk(&draft),
             assertion,
             required_faults,
         })
@@ -108,6 +111,23 @@ impl<'a> RegressionSweep<'a> {
         };
         // A change can be invalid, for example if it makes the run longer than the simulator allows.
         compile(self.variations.draw(number)).or_else(|_| compile(self.variations.reseeded(number)))
+    }
+
+    /// Returns a variation that runs without the others. It keeps a `regression` section if that can prevent a pass,
+    /// which is the case for a race and for a required assertion.
+    ///
+    /// # Errors
+    /// See [`variation`](Self::variation).
+    pub fn single_variation(&self, number: u32) -> Result<ScenarioSource, ScenarioErrors> {
+        let Variation { mut source, seed, .. } = self.variation(number)?;
+        if self.is_race || self.assertion.is_some() {
+            let mut settings = RegressionSettings::of_seeds(0);
+            settings.assertion.clone_from(&self.assertion);
+            source.text = CandidateScenario::new(&source.text, seed)
+                .with("regression", Some(settings.section()))
+                .text();
+        }
+        Ok(source)
     }
 
     /// Runs the variations until one fails. The result does not depend on the number of threads.
@@ -176,9 +196,7 @@ impl<'a> RegressionSweep<'a> {
     }
 
     fn reaches_assertion(&self, report: &RunReport) -> bool {
-        report
-            .assertions()
-            .any(|it| Some(&it.message) == self.assertion.as_ref() && it.held + it.violated > 0)
+        self.assertion.as_ref().is_some_and(|message| report.has_reached_assertion(message))
     }
 
     /// Runs a variation. Also returns which of the requirements it has met.

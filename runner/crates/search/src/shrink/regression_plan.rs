@@ -71,7 +71,8 @@ pub(super) fn plan(
 ) -> Option<RegressionPlan> {
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
-        let earlier = search.earlier_regression.clone();
+        // The section of a single variation has no variations, without which a corrected race could not pass.
+        let earlier = search.earlier_regression.clone().filter(|it| it.variations > 0);
         let mut settings =
             earlier.unwrap_or_else(|| unmeasured_settings(search, options, original, draft));
         settings.assertion = violated_assertion(&found.outcome);

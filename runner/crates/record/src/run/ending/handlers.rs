@@ -85,9 +85,10 @@ impl Ending<'_> {
         let nodes = self.await_responsible_nodes()?;
         requests.retain(|it| nodes.contains(&it.node));
         if let Some(text) = self.await_handlers(&requests, &nodes)? {
-            self.findings.doubt.get_or_insert(format!(
+            let doubt = format!(
                 "a server may have hung on one request: {text}; if it is only slow, raise `run.ending.limit`"
-));
+            );
+            self.findings.doubt.get_or_insert(doubt);
         }
         self.record_failed_program();
         Ok(())

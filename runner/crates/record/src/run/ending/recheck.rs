@@ -42,8 +42,8 @@ impl Ending<'_> {
             // This only adds a remark, because so few nodes need not work.
             self.blame(symptom, &cluster);
         } else {
-            let evidence =
-                Stuck { symptom, among: None, is_declared: true }.evidence(self.scenario.names());
+            let stuck = Stuck { symptom, among: None, is_declared: true };
+            let evidence = stuck.evidence(self.scenario.names());
             self.findings.doubt.get_or_insert(evidence.text);
         }
         Ok(())

@@ -59,8 +59,7 @@ impl Host {
         outcome: AssertionOutcome,
         is_optional: bool,
     ) {
-        // The regressions of earlier releases are single runs that lack `optional_assertions`. For other scenarios,
-        // the control run on the latest revision decides.
+        // An earlier revision can lose assertions, so its control run decides which ones must be reached.
         let is_optional = is_optional
             || !self.plan.machine.revision.has(Rule::SdkLibrary)
             || self
