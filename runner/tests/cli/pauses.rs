@@ -82,6 +82,7 @@ fn a_lost_update_shrinks_to_one_pause_before_its_store_under_ptrace() {
     let single =
         sandbox.sim(&["run", "small.yaml", "--set=regression.only=3"]).assert_code(3).words();
     assert!(single.contains("cannot show that a race is gone"), "{single}");
+    run(format!("{RACE}\nregression: {{ variations: 9, only: 3 }}\n")).assert_code(3);
 }
 
 #[test]

@@ -53,8 +53,9 @@ pub(super) fn includes_own_code<'a, R: ReadRef<'a>>(
 ) -> bool {
     match main_offset(elf).or_else(|| main_symbol_offset(elf)) {
         Some(main) => known.iter().any(|it| it.offset == main && !it.code.is_empty()),
-        // Go's runtime needs an entry for each of the program's functions, but not for C code that is linked in.
-        None => covers_text(elf, known) || !known.is_empty() && go::boundaries(elf).is_some(),
+        None if covers_text(elf, known) => true,
+        // Go's table lists every Go function, so the gaps can only be C code that is linked in.
+        None => !known.is_empty() && go::boundaries(elf).is_some(),
     }
 }
 

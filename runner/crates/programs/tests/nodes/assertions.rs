@@ -273,7 +273,7 @@ fn a_program_for_maelstrom_finds_the_output_files() {
 #[test]
 #[ignore = "needs ptrace"]
 fn on_an_earlier_kernel_only_a_regression_may_miss_a_sometimes() {
-    // The first revision only has the variable for local output, and needs whole lines.
+    // Revision 1 does not set `ANTITHESIS_OUTPUT_DIR`, and only reads records that end with a newline.
     let file = "${ANTITHESIS_SDK_LOCAL_OUTPUT:-$ANTITHESIS_OUTPUT_DIR/sdk.jsonl}";
     let scenario =
         SCENARIO.replace("$ANTITHESIS_OUTPUT_DIR/sdk.jsonl", file).replace("}}'", r"}}\n'");
@@ -288,6 +288,9 @@ fn on_an_earlier_kernel_only_a_regression_may_miss_a_sometimes() {
         let verdict = sweep_source(&source).unwrap().conclusion();
         assert_eq!(verdict.kind().name(), expected, "{verdict:?}");
         assert!(format!("{verdict:?}").contains("AssertionUnreached"), "{verdict:?}");
+        let is_run_unchecked =
+            format!("{verdict:?}").contains("a declared `always` was not reached");
+        assert_eq!(is_run_unchecked, missed.starts_with("always"), "{verdict:?}");
     }
 }
 

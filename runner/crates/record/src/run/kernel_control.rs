@@ -5,7 +5,7 @@
 
 use std::sync::OnceLock;
 
-use sim_core::check::builtin::NO_PANIC;
+use sim_core::check::builtin::{ASSERTIONS, NO_PANIC};
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_scenario::{ParsedScenario, ScenarioErrors, ScenarioSource};
 
@@ -15,6 +15,8 @@ use super::prepared::SimulationWorker as _;
 use super::report::RunReport;
 use super::runnable::RunnableScenario;
 use super::seed_runner::SeedRunner;
+use crate::verdict::assertions::AssertionStatus;
+use crate::verdict::unchecked::has_fault;
 
 /// A scenario as it runs on the latest revision.
 pub(super) struct KernelControl {
@@ -55,8 +57,7 @@ impl KernelControl {
         }
         report.evidence.assertions = control.evidence.assertions;
         if self.source.is_earlier_regression() {
-            // Such a file has no `optional_assertions`, and no key that says which `always` had failed.
-            report.evidence.assertions.require_only_always();
+            require_each_always(report);
         }
     }
 
@@ -68,6 +69,21 @@ impl KernelControl {
             Ok(scenario)
         });
         Ok(SeedRunner::new(compiled.as_ref()?).report(seed))
+    }
+}
+
+/// A regression of an earlier release does not record which `always` had failed, so its run must reach all of them.
+fn require_each_always(report: &mut RunReport) {
+    report.evidence.assertions.require_only_always();
+    let has_missed = report
+        .assertions()
+        .any(|it| !it.is_optional && it.status(has_fault(report)) == AssertionStatus::Unreached);
+    // A sweep also examines the tallies, but a replay only looks at the results.
+    if has_missed && report.has_passed() {
+        report.set(
+            ASSERTIONS,
+            unconfirmed(ReasonKind::NothingToCheck, "a declared `always` was not reached"),
+        );
     }
 }
 

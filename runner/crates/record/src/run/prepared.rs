@@ -78,6 +78,11 @@ pub trait PreparedScenario: Send + Sync {
     fn regression(&self) -> Option<&RegressionSettings> {
         None
     }
+    /// Whether the scenario describes one run with a race, and therefore only passes with its variations.
+    #[doc(hidden)]
+    fn is_shrunk_race(&self) -> bool {
+        false
+    }
     /// Lets the variations of a crash test or a race provide its evidence. The caller must run them before it reports
     /// a pass.
     #[doc(hidden)]

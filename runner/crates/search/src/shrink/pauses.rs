@@ -117,19 +117,15 @@ pub(crate) fn without_pauses(text: &str, seed: u64) -> Option<String> {
     (!draft.config_paths(MODE).is_empty()).then(|| switched_off(&draft).text())
 }
 
-/// Whether shrinking has replaced the pauses that the seed draws with a list.
-pub(super) fn are_shrunk(draft: &CandidateScenario) -> bool {
-    // The user may have deleted an outdated list, but the mode that it came with may be too weak for the race.
-    !draft.config_paths(LIST).is_empty()
-        || draft.config_paths(MODE).iter().any(|it| draft.text_at(it) == Some(LISTING_MODE))
-}
-
 /// Returns a copy in which the seed draws the pauses again, if they have been shrunk.
 pub(super) fn unpinned(draft: CandidateScenario) -> CandidateScenario {
-    if !are_shrunk(&draft) {
+    // The user may have deleted an outdated list, but the mode that it came with may be too weak for the race.
+    let has_listing_mode =
+        draft.config_paths(MODE).iter().any(|it| draft.text_at(it) == Some(LISTING_MODE));
+    let lists = draft.config_paths(LIST);
+    if lists.is_empty() && !has_listing_mode {
         return draft;
     }
-    let lists = draft.config_paths(LIST);
     with_mode(lists.iter().fold(draft, |draft, path| draft.with_at(path, None)), "memory")
 }
 

@@ -20,7 +20,6 @@ use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 use super::draft::CandidateScenario;
-use super::pauses;
 use super::variation::Variations;
 use crate::budget::{Deadline, TimeBudget};
 use crate::threads::in_parallel;
@@ -92,7 +91,7 @@ impl<'a> RegressionSweep<'a> {
             variations,
             numbers,
             needs_evidence,
-            is_race: pauses::are_shrunk(&draft),
+            is_race: scenario.is_shrunk_race(),
             assertion,
             required_faults,
         })

@@ -71,7 +71,7 @@ pub(super) fn plan(
 ) -> Option<RegressionPlan> {
     let draft = &found.draft;
     if pauses::count(draft) > 0 || servers::are_used_by(draft) {
-        // The section of a single variation has no variations, without which a corrected race could not pass.
+        // A run of `regression.only` has `variations: 0`. If the new file kept that, no corrected race could pass it.
         let earlier = search.earlier_regression.clone().filter(|it| it.variations > 0);
         let mut settings =
             earlier.unwrap_or_else(|| unmeasured_settings(search, options, original, draft));

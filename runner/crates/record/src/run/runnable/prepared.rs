@@ -105,6 +105,10 @@ impl PreparedScenario for RunnableScenario {
         self.scenario.regression.as_ref()
     }
 
+    fn is_shrunk_race(&self) -> bool {
+        self.scenario.is_shrunk_race
+    }
+
     fn rely_on_variations(&mut self) {
         self.relies_on_variations = self.regression().is_some_and(|it| it.variations > 0);
     }
