@@ -68,8 +68,8 @@ step_docs() { RUSTDOCFLAGS="-D warnings" with_lint_build show cargo doc --worksp
 step_workflows() {
     ! is_quick || has_changed '^\.ci/|^\.github/workflows/|\.sh$' || return 0
     if has_tool shellcheck; then
-        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,api/check,api/rustdoc,if-affected} \
-            sim-core/benches/{instructions,peers,swarms}.sh
+        show shellcheck --external-sources --check-sourced .ci/{run,packages,release,released,swarms,if-affected} \
+            .ci/{api/check,api/rustdoc,mutants/run} sim-core/benches/{instructions,peers,swarms}.sh
     else
         skip "the CI scripts: shellcheck is not installed"
     fi

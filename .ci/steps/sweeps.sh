@@ -41,16 +41,8 @@ sweep_sample() {
     echo "The measurements of $(wc -l <<<"$summaries") sweeps need more seeds than the sample has."
 }
 
-# Writes a scenario that is only `swarm: all` for each protocol of this run, and lists the files. The protocol
-# `maelstrom` needs a program.
-default_swarms() {
-    local name folder=target/swarm-all
-    mkdir -p "$folder"
-    for name in $(protocols | grep -vx maelstrom); do
-        printf 'protocol: %s\nswarm: all\n' "$name" >"$folder/$name-all.yaml"
-        echo "$folder/$name-all.yaml"
-    done | shard
-}
+# The protocol `maelstrom` needs a program.
+default_swarms() { protocols | grep -vx maelstrom | write_default_swarms | shard; }
 
 # Runs the tests of `swarm: all` with changed settings whose names begin with the argument.
 one_step() {
@@ -92,12 +84,6 @@ step_grids() {
     compare_tables
 }
 
-# Seeds that no earlier run has tried. The time budget, not a number of seeds, keeps the job within its limit.
-step_swarms() {
-    sweep --salt "${SALT:-$(date -u +%F)}" --budget "${BUDGET:-20min}" \
-        <<<"$(scenario_files -L | grep -E '/swarm(_everything|_tuned)?\.yaml$'; default_swarms)"
-}
-
 # Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.
 step_zoo() {
     needs_release_build
@@ -129,10 +115,4 @@ step_instructions() {
     needs_release_build
     PEER=$release_target/release/examples/peer show sim-core/benches/instructions.sh
     ! is_nightly || SIM=$sim show sim-core/benches/swarms.sh
-}
-
-# The comparison with other simulators still runs. Its times are printed, but not checked.
-step_peers() {
-    (cd sim-core/benches/peers && show cargo test --release --lib --target-dir "$OLDPWD/target/peers")
-    show sim-core/benches/peers.sh 1
 }

@@ -134,10 +134,3 @@ tokio_ecosystem() {
 step_libraries() {
     (cd protocols/libraries && show cargo test && show cargo test --release)
 }
-
-# The share of small changes to the protocols that their scenarios detect.
-step_mutants() {
-    local tool=(--manifest-path .ci/mutants/Cargo.toml --target-dir target/mutants/tool)
-    show cargo test "${tool[@]}"
-    show cargo run "${tool[@]}" -- --salt "${SALT:-$(git rev-parse HEAD)}" --count "${MUTANTS:-195}"
-}

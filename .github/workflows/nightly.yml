@@ -20,8 +20,6 @@ jobs:
           - { step: grids, shard: 2/4 }
           - { step: grids, shard: 3/4 }
           - { step: grids, shard: 4/4 }
-          - { step: swarms, shard: 1/2 }
-          - { step: swarms, shard: 2/2 }
           - { step: zoo, shard: 1/2 }
           - { step: zoo, shard: 2/2 }
           - { step: diagnosis }
@@ -40,12 +38,10 @@ jobs:
           - { step: browser }
           - { step: manual }
           - { step: instructions }
-          - { step: peers }
           - { step: tokio }
           - { step: libraries }
           - { step: compiler }
           - { step: site }
-          - { step: mutants }
           - { step: released }
           - { step: install }
           - { step: lint }
@@ -70,9 +66,8 @@ jobs:
       - run: .ci/run nightly ${{ matrix.step }}
         env:
           SHARD: ${{ matrix.shard }}
-          # Other seeds and other mutants every night, whether or not anything has changed.
+          # Other variations of `swarm: all` every night, whether or not anything has changed.
           SALT: ${{ github.sha }}-${{ github.run_number }}
-          BUDGET: 120min
           OUT: results
           STRICT: "1"
       - uses: actions/upload-artifact@v4

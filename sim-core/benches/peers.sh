@@ -14,6 +14,7 @@ rounds=${1:-5}
 target=$PWD/target
 bin=$target/peers/release
 # Cargo reads madsim's flags from the folder in which it is started.
+(cd sim-core/benches/peers && cargo test --quiet --release --lib --target-dir "$target/peers" >&2)
 (cd sim-core/benches/peers && cargo build --quiet --release --target-dir "$target/peers")
 [ -n "${PEER:-}" ] || cargo build --quiet --release --no-default-features --example peer --target-dir "$target"
 [ -n "${ASYNC_PEER:-}" ] || (cd runner/tokio && cargo build --quiet --release -p sim-tokio-peer --target-dir "$target")
