@@ -89,14 +89,20 @@ step_loader() {
     LOADER_SECONDS=10 LOADER_SEED=${FIRST:-0} with_oldest_rust cargo test --quiet --workspace --test scenarios loader
 }
 
-# The tutorial, the crates that a release of `sim new` wrote and, at night, also those that it writes today.
+# The tutorial quotes reports, so it depends on each layer that writes a part of one, and on the starter that it uses.
+step_tutorial() {
+    local text='runner/(lib|crates/(text|record|search|view))/src/|protocols/workloads/src/|sim-core/(checkers/src|src/check)/'
+    is_due "the tutorial" "^(docs/tutorial\.md|runner/tests/manual/tutorial|$text)" || return 0
+    with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
+}
+
+# The crates that a release of `sim new` wrote and, at night, also those that it writes today.
 step_starters() {
     # The tokio service builds the simulator once more, together with an HTTP client and server. The workloads are
     # a crate each.
     local tests=(released:: sabotage:: --skip tokio_service --skip each_workload)
     ! is_nightly || tests=(released:: sabotage:: own::)
     with_oldest_rust cargo test --workspace --test cli -- --ignored --test-threads 1 --skip under_ptrace "${tests[@]}"
-    with_oldest_rust cargo test --workspace --test manual -- --ignored tutorial::
 }
 
 # Every broken in-process system, with every workload and schedule. `tests` runs a sample.

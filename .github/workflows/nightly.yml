@@ -37,6 +37,7 @@ jobs:
           - { step: sabotage }
           - { step: browser }
           - { step: manual }
+          - { step: tutorial }
           - { step: instructions }
           - { step: tokio }
           - { step: libraries }

@@ -9,7 +9,7 @@ use crate::commands::{ConsoleExample, examples, first_missing};
 use crate::{TUTORIAL, blocks, read, root};
 
 #[test]
-#[ignore = "builds the simulator again: `.ci/run starters`"]
+#[ignore = "builds the simulator again: `.ci/run tutorial`"]
 fn every_step_prints_what_the_tutorial_shows() {
     let scratch = tempfile::tempdir().expect("a temporary folder");
     let mut session = TutorialSession { folder: scratch.path().to_owned(), seed: None };
