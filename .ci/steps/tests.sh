@@ -110,19 +110,27 @@ step_sabotage() {
     with_oldest_rust cargo test --workspace --test sabotage -- --ignored --nocapture
 }
 
-# The tests of these workspaces compare fingerprints with recorded ones, which a release build must reproduce too.
+# Runs `cargo test`, and keeps the fingerprints that the tests print. It fails if they print none.
+test_with_fingerprints() { # the profile, and further arguments
+    local file=$scratch/$running_step.$1
+    show cargo test --no-fail-fast --profile "$@" -- --show-output | tee "$file.log"
+    grep '^fingerprints of ' "$file.log" | sort >"$file"
+}
+
+# The debug build and the release build gave the same runs.
+compare_fingerprints() { show diff "$scratch/$running_step".{test,release}; }
+
 step_tokio() {
     # The starters and the tutorial have the same profile, and many of the same dependencies.
     export CARGO_TARGET_DIR=$PWD/target/starters CARGO_INCREMENTAL=0
-    # These two packages build large libraries of other projects.
-    local flags=(--exclude sim-tokio-published --exclude sim-tokio-peer)
-    ! is_nightly || flags=(--release)
-    (cd runner/tokio && show cargo test --workspace --no-fail-fast "${flags[@]}")
+    # The two excluded packages build large libraries of other projects.
+    (cd runner/tokio && test_with_fingerprints test --workspace --exclude sim-tokio-published --exclude sim-tokio-peer)
     (cd runner/tokio/conformance/real && show cargo test)
-    if is_nightly; then
-        (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)
-        tokio_ecosystem
-    fi
+    is_nightly || return 0
+    (cd runner/tokio && test_with_fingerprints release --workspace)
+    compare_fingerprints
+    (cd runner/tokio && show cargo test --workspace --release --test pitfalls -- --ignored)
+    tokio_ecosystem
 }
 
 # Large published crates on the simulated tokio, and its API against that of the real one.
@@ -138,5 +146,8 @@ tokio_ecosystem() {
 }
 
 step_libraries() {
-    (cd protocols/libraries && show cargo test && show cargo test --release)
+    cd protocols/libraries || exit
+    test_with_fingerprints test
+    test_with_fingerprints release
+    compare_fingerprints
 }

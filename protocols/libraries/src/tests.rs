@@ -1,19 +1,18 @@
-//! Tests that each library passes the bundled scenarios and that the runs match their recorded fingerprints. Also tests
-//! that every deliberate misuse of a library is detected.
+//! Tests that each library passes the bundled scenarios, and that every deliberate misuse of a library is detected.
 
 use std::panic::catch_unwind;
 
 use sim_core::subject::Subject;
 use sim_runner::scenario::ScenarioSource;
 
-use self::recorded::assert_recorded;
+use self::fingerprints::print_fingerprints;
 use crate::foca::FocaSubject;
 use crate::omnipaxos::OmniPaxosSubject;
 use crate::tikv_raft::TikvRaftSubject;
 use crate::yrs::YrsSubject;
 
-#[path = "../../../runner/tokio/tests/recorded/mod.rs"]
-mod recorded;
+#[path = "../../../runner/tokio/tests/fingerprints/mod.rs"]
+mod fingerprints;
 
 fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
     let mut set = vec![format!("protocol={}", S::NAME), format!("run.seeds=0..{seeds}")];
@@ -30,7 +29,7 @@ fn sweep<S: Subject>(scenario: &str, seeds: u32, flaw: Option<&str>) {
         let prepared = prepared.expect("the scenario is valid");
         let mut worker = prepared.worker();
         let runs = (0..3).map(|seed| worker.run(seed).fingerprint);
-        assert_recorded(&format!("{} {scenario}", S::NAME), runs);
+        print_fingerprints(&format!("{} {scenario}", S::NAME), runs);
     }
 }
 

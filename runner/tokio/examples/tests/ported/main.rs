@@ -1,7 +1,7 @@
 //! Typical tests from other simulators, ported to tokio's API and [`sim_tokio::hosts`].
 
 mod axum;
+#[path = "../../../tests/fingerprints/mod.rs"]
+mod fingerprints;
 mod ping_pong;
-#[path = "../../../tests/recorded/mod.rs"]
-mod recorded;
 mod tonic;

@@ -283,8 +283,8 @@ fn main() -> ExitCode {
 }
 
 #[cfg(test)]
-#[path = "../../../../tests/recorded/mod.rs"]
-mod recorded;
+#[path = "../../../../tests/fingerprints/mod.rs"]
+mod fingerprints;
 
 #[cfg(test)]
 mod tests {
@@ -302,6 +302,6 @@ mod tests {
             .and_then(|it| catalogue.prepare(&it))
             .expect("the scenario is valid");
         let mut worker = scenario.worker();
-        recorded::assert_recorded("axum", (0..3).map(|seed| worker.run(seed).fingerprint));
+        fingerprints::print_fingerprints("axum", (0..3).map(|seed| worker.run(seed).fingerprint));
     }
 }

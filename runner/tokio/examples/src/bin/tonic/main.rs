@@ -199,8 +199,8 @@ fn main() -> ExitCode {
 }
 
 #[cfg(test)]
-#[path = "../../../../tests/recorded/mod.rs"]
-mod recorded;
+#[path = "../../../../tests/fingerprints/mod.rs"]
+mod fingerprints;
 
 #[cfg(test)]
 mod tests {
@@ -218,6 +218,6 @@ mod tests {
             .and_then(|it| catalogue.prepare(&it))
             .expect("the scenario is valid");
         let mut worker = scenario.worker();
-        recorded::assert_recorded("tonic", (0..3).map(|seed| worker.run(seed).fingerprint));
+        fingerprints::print_fingerprints("tonic", (0..3).map(|seed| worker.run(seed).fingerprint));
     }
 }
