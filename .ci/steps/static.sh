@@ -74,6 +74,7 @@ step_workflows() {
         skip "the CI scripts: shellcheck is not installed"
     fi
     lint_python .ci/affected.py .ci/api/*.py
+    lint_python .ci/reference/*.py
     if has_tool actionlint; then
         show actionlint .github/workflows/*.yml
     else

@@ -68,20 +68,18 @@ step_sweeps() {
 
 # Repeats the manual's commands for the tables in results/reference, and compares the tables with the stored ones.
 compare_tables() {
-    needs_release_build
-    local arguments table
-    mkdir -p "$out/reference"
+    local arguments code=0
     while read -ra arguments; do
-        show "$sim" run "${arguments[@]}" --out "$out/reference" --quiet </dev/null
+        show python3 -B .ci/reference/compare.py --sim "$sim" --out "$out/reference" "${arguments[@]}" </dev/null || code=1
     done < <(sed -n 's|^sim run \(.*\) --out results/reference$|\1|p' docs/course/*.md | shard)
-    while read -r table; do
-        show diff "results/reference/$table" "$out/reference/$table"
-    done < <(cd "$out/reference" && find . -name matrix.csv)
+    return $code
 }
 
 step_grids() {
-    sweep <<<"$(scenario_files -l)"
+    needs_release_build
+    SIM=$sim show python3 -B .ci/reference/tests.py
     compare_tables
+    sweep <<<"$(scenario_files -l)"
 }
 
 # Each known flaw is found by the property that it is said to violate, and the same seeds pass without it.

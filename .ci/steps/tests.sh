@@ -53,6 +53,9 @@ step_site() {
 step_pictures() {
     has_chromium || { echo "the pictures need Chromium" >&2; exit 1; }
     BLESS=1 with_oldest_rust cargo test --workspace --test browser pictures -- --ignored
+    # The stored table of this grid does not have the distribution.
+    show cargo run --quiet -- run raft/election_timeouts --quiet --out "$out"
+    cp "$out/raft/election_timeouts/leader_elected_within.svg" .github/pages/election_times.svg
     # With fewer colours, the files are a third of the size.
     if command -v pngquant >/dev/null; then
         pngquant --force --ext .png --skip-if-larger .github/pages/*.png

@@ -6,6 +6,7 @@ mod counter;
 mod examples;
 mod gossip;
 mod links;
+mod plots;
 mod quotations;
 mod shell;
 mod snippets;

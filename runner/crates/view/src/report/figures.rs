@@ -6,7 +6,7 @@ use serde::Serialize;
 use sim_core::Duration;
 
 use sim_record::measures::estimate::{DisplayUnit, Estimate};
-use sim_record::measures::measure::QuantityKind;
+use sim_record::measures::measure::{MeasuredQuantity, QuantityKind};
 use sim_text::durations::rough;
 use sim_text::words::grouped;
 
@@ -93,6 +93,24 @@ impl EstimateReport {
         ]
     }
 
+    /// Reads the value, confidence interval and prediction of a quantity from a row of a grid's CSV table, which is all
+    /// that a plot of its values needs. `field` returns the number in the column with the given name.
+    pub fn from_table(quantity: &MeasuredQuantity, field: impl Fn(&str) -> Option<f64>) -> Self {
+        let [value, low, high, law, sigmas, ..] =
+            Self::RECORD.map(|suffix| field(&format!("{}{suffix}", quantity.name)));
+        let prediction = |(value, (_, source))| Prediction { value, source, sigmas };
+        Self {
+            name: quantity.name,
+            value,
+            low,
+            high,
+            law: law.zip(quantity.law).map(prediction),
+            lengths_ns: None,
+            sort: quantity.sort,
+            within: Vec::new(),
+        }
+    }
+
     /// The upper bound of the confidence interval, limited to 100% for a share.
     pub(crate) fn plausible_high(&self) -> Option<f64> {
         let is_share =
@@ -147,7 +165,7 @@ pub(crate) struct FormattedEstimate {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim_record::measures::measure::{MeasuredQuantity, MeasuredValue};
+    use sim_record::measures::measure::MeasuredValue;
 
     #[test]
     fn precision_matches_the_error() {
