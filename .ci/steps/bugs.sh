@@ -22,6 +22,7 @@ check_sql() {
 }
 
 check_stores() {
+    released_starter_passes stores
     expect_sim 0 '^PASSED' run swarm.yaml --seeds 5
     expect_sim 1 '^FAILED: assertions' run swarm.yaml --set config.env.SYNCHRONOUS=OFF --fail-fast
 }

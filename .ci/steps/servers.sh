@@ -54,10 +54,10 @@ explains_loss() { # a pattern for the file that lost data
 }
 
 # The starters that releases wrote still pass.
-released_starter_passes() {
+released_starter_passes() { # the starter, and further flags
     local folder
     for folder in "$released_files"/*/"$1"; do
-        (cd "$folder" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1")
+        (cd "$folder" && expect_sim 0 '^PASSED' run swarm.yaml --seeds 2 --out "$out/released/$1" "${@:2}")
     done
 }
 released_files=$PWD/runner/tests/released

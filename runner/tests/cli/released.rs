@@ -63,6 +63,13 @@ fn failures_of_protocols_that_embed_raft_replay() {
 fn a_failure_of_swarm_all_replays() {
     assert_replays(Path::new(SIM), "f9257e88", "swarm_all.json");
     assert_replays(Path::new(SIM), "1ed99455", "swarm_all.json");
+    assert_replays(Path::new(SIM), "a6433aba", "swarm_all.json");
+}
+
+#[test]
+fn failures_of_the_ending_replay() {
+    assert_replays(Path::new(SIM), "a6433aba", "stuck.json");
+    assert_replays(Path::new(SIM), "a6433aba", "lost_write.json");
 }
 
 #[test]
@@ -71,6 +78,56 @@ fn failures_under_ptrace_replay() {
     assert_replays(Path::new(SIM), "f9257e88", "linux_program.json");
     assert_replays(Path::new(SIM), "f9257e88", "server.json");
     assert_replays(Path::new(SIM), "1ed99455", "server.json");
+    for failure in ["server_ending.json", "program_ending.json", "race.json", "project.json"] {
+        assert_replays(Path::new(SIM), "a6433aba", failure);
+    }
+}
+
+/// Runs a scenario that release `a6433aba` shrank, with these overrides.
+fn run_regression(name: &str, overrides: &[&str]) -> CommandOutput {
+    let results = tempfile::tempdir().expect("a temporary folder");
+    let mut run = Command::new(SIM);
+    run.args(["run", &format!("shrunk_{name}.yaml"), "--color=never", "--out"]).arg(results.path());
+    run.args(overrides.iter().flat_map(|setting| ["--set", setting]));
+    CommandOutput::run(run.current_dir(fixture("a6433aba/failures")))
+}
+
+#[track_caller]
+fn assert_regression_fails(name: &str, overrides: &[&str], property: &str) {
+    let output = run_regression(name, overrides).assert_code(1);
+    let verdict = format!("FAILED: {property} was violated");
+    assert!(output.last_line().starts_with(&verdict), "{}", output.out);
+}
+
+#[track_caller]
+fn assert_regression_passes(name: &str, fix: &str, variations: u32) {
+    let output = run_regression(name, &[fix]).assert_code(0).words();
+    assert!(output.contains(&format!("no violation in {variations} variations")), "{output}");
+}
+
+#[test]
+fn a_regression_fails_until_its_bug_is_fixed() {
+    assert_regression_fails("lost_write", &[], "durable");
+    assert_regression_fails("raft", &[], "one_vote_per_term");
+    assert_regression_passes("raft", "config.flaw=null", 200);
+}
+
+#[test]
+fn the_variations_of_a_regression_find_what_its_exact_case_misses() {
+    let faster = "network.latency=10ms";
+    run_regression("raft", &[faster, "regression=null"]).assert_code(0);
+    assert_regression_fails("raft", &[faster], "one_vote_per_term");
+}
+
+#[test]
+#[ignore = "needs ptrace: `.ci/run linux`"]
+fn regressions_under_ptrace_fail_until_their_bugs_are_fixed() {
+    assert_regression_fails("project", &[], "assertions");
+    assert_regression_fails("program_ending", &[], "still_works");
+    assert_regression_fails("server_ending", &[], "still_works");
+    assert_regression_passes("server_ending", "config.command=./broken serve", 2);
+    assert_regression_fails("race", &[], "assertions");
+    assert_regression_passes("race", "config.command=./broken race locked", 200);
 }
 
 /// Returns a file of the host that the saved run read, and that is missing or different here. This does not ask `sim`,
@@ -80,7 +137,9 @@ fn differing_host_file(saved: &Value) -> Option<&String> {
         format!("{:016x}", bytes.chunks(1 << 20).fold(0_u64, |hash, chunk| content(&(hash, chunk))))
     };
     let image = saved["image"].as_object().expect("the saved failure lists its files");
-    let mut host_files = image.keys().filter(|path| path.starts_with('/'));
+    // The fixtures were recorded in /tmp, and a saved failure can list its own program by that path.
+    let mut host_files =
+        image.keys().filter(|path| path.starts_with('/') && !path.starts_with("/tmp/"));
     host_files.find(|path| !fs::read(path).is_ok_and(|bytes| image[*path] == hash(bytes)))
 }
 
@@ -91,12 +150,17 @@ fn failures_of_glibc_and_python_under_ptrace_replay() {
     // In this release, a run of Python depends on whether the processor can trap `cpuid`.
     let processor = fs::read_to_string("/proc/cpuinfo").expect("this is Linux");
     let cpuid = if processor.contains("cpuid_fault") { "trapped" } else { "rewritten" };
-    for failure in ["threads.json".into(), format!("python_cpuid_{cpuid}.json")] {
-        match differing_host_file(&saved_failure("1ed99455", &failure)) {
-            None => assert_replays(Path::new(SIM), "1ed99455", &failure),
+    for (release, failure) in [
+        ("1ed99455", "threads.json"),
+        ("1ed99455", &format!("python_cpuid_{cpuid}.json")),
+        ("a6433aba", "glibc_race.json"),
+        ("a6433aba", "deadlock.json"),
+    ] {
+        match differing_host_file(&saved_failure(release, failure)) {
+            None => assert_replays(Path::new(SIM), release, failure),
             Some(file) => {
                 println!("SKIPPED: the exact replay of {failure}, because {file} differs");
-                let output = replay(Path::new(SIM), "1ed99455", &failure);
+                let output = replay(Path::new(SIM), release, failure);
                 assert!(matches!(output.code, Some(1..=3)), "it must not pass: {output:?}");
             }
         }
@@ -123,15 +187,16 @@ fn assert_extends(new: &Value, old: &Value, path: &str) {
 
 #[test]
 fn shards_merge_into_the_results_that_their_release_reported() {
-    assert_merges("f9257e88");
-    assert_merges("1ed99455");
+    assert_merges("f9257e88", false);
+    assert_merges("1ed99455", false);
+    assert_merges("a6433aba", true);
 }
 
-fn assert_merges(release: &str) {
+fn assert_merges(release: &str, has_endings: bool) {
     let (sandbox, shards) = (Sandbox::new(), fixture(release).join("shards"));
     let merged =
         sandbox.sim(&["merge", shards.to_str().expect("the path is UTF-8")]).assert_code(0);
-    assert!(merged.words().contains("seeds without an ending"), "{}", merged.out);
+    assert_eq!(merged.words().contains("seeds without an ending"), !has_endings, "{}", merged.out);
     let new = sandbox.json("results/partition/summary.json");
     let old = fs::read_to_string(shards.join("summary.json")).expect("the summary exists");
     let old: Value = serde_json::from_str(&old).expect("a summary is JSON");
@@ -186,20 +251,23 @@ fn a_generated_state_machine_builds_and_sweeps() {
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn a_saved_regression_passes_until_its_bug_returns() {
-    build_and_sweep("1ed99455/payments", "Cargo.lock", "swarm");
-    let mut test = cargo("test", &fixture("1ed99455/payments"));
-    test.args(["--test", "highest"]).env("BUG", "1");
-    let output = CommandOutput::run(&mut test).assert_code(101).words();
-    assert!(output.contains("all_agree was violated"), "{output}");
-    assert!(output.contains("This is a saved regression."), "{output}");
+    for folder in ["1ed99455/payments", "a6433aba/payments"] {
+        build_and_sweep(folder, "Cargo.lock", "swarm");
+        let mut test = cargo("test", &fixture(folder));
+        test.args(["--test", "highest"]).env("BUG", "1");
+        let output = CommandOutput::run(&mut test).assert_code(101).words();
+        assert!(output.contains("all_agree was violated"), "{output}");
+        assert!(output.contains("This is a saved regression."), "{output}");
+    }
 }
 
 #[test]
 #[ignore = "builds the simulator again: `.ci/run starters`"]
 fn the_generated_crate_of_each_workload_builds_and_sweeps() {
     for workload in ["register", "kv", "counter", "set", "log", "transactions"] {
-        build_and_sweep(&format!("f9257e88/{workload}_starter"), "Cargo.lock", "swarm");
-        build_and_sweep(&format!("1ed99455/{workload}_starter"), "Cargo.lock", "swarm");
+        for release in ["f9257e88", "1ed99455", "a6433aba"] {
+            build_and_sweep(&format!("{release}/{workload}_starter"), "Cargo.lock", "swarm");
+        }
     }
 }
 
@@ -213,6 +281,7 @@ fn a_generated_async_node_builds_sweeps_and_replays() {
     );
     build_and_sweep("f9257e88/async_payments", "Cargo.lock", "swarm");
     build_and_sweep("1ed99455/async_payments", "Cargo.lock", "swarm");
+    build_and_sweep("a6433aba/async_payments", "Cargo.lock", "swarm");
 }
 
 #[test]
@@ -222,4 +291,5 @@ fn a_generated_tokio_service_builds_sweeps_and_replays() {
     assert_replays(&program, "f659712", "tokio_service.json");
     build_and_sweep("f9257e88/shop/simulation", "runner/tokio/Cargo.lock", "faults");
     build_and_sweep("1ed99455/shop/simulation", "runner/tokio/Cargo.lock", "faults");
+    build_and_sweep("a6433aba/shop/simulation", "runner/tokio/Cargo.lock", "faults");
 }

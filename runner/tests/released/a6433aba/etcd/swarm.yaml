@@ -1,0 +1,30 @@
+about: >
+  Three members of etcd. With `--set config.vars.no_fsync=true`, a power cut loses acknowledged
+  writes. With `--set config.env.READS=serializable`, reads can be stale.
+protocol: linux
+nodes: [n0, n1, n2]
+config:
+  package: etcd-server (Debian) or etcd (conda-forge)
+  vars: { no_fsync: false }
+  command: >
+    etcd --name {{ name }} --data-dir /data/etcd --unsafe-no-fsync={{ no_fsync }}
+    --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://{{ name }}:2379
+    --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://{{ name }}:2380
+    --initial-cluster {% for n in nodes %}{{ n.name }}=http://{{ n.name }}:2380,{% endfor %}
+  env: { READS: linearizable }
+  ready: ready to serve client requests
+  roles: { leader: became leader, follower: became follower, candidate: became candidate }
+  points: { elected: became leader }
+  client: client.py
+clients: { count: 3, think: 20ms..300ms, keys: 3, mix: { read: 50%, overwrite: 50% } }
+swarm:
+  extends: all
+  # It can take several elections, of 1 to 2 seconds each, to get a leader.
+  startup: 6s
+  # Servers assume that a disk writes each sector atomically.
+  disk: { torn_write: ~ }
+run: { chaos: 14s, calm: 12s, seeds: 0..20 }
+expect:
+  always: [well_formed, linearizable, durable, stays_up]
+  # After the last fault, the servers have this long to recover.
+  eventually: { reply: 8s }
