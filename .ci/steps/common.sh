@@ -53,18 +53,25 @@ with_oldest_rust() {
     if [ -s "$scratch/toolchain" ]; then show env "RUSTUP_TOOLCHAIN=$oldest_rust" "$@"; else show "$@"; fi
 }
 
+# Adds the flags that give some packages another optimisation level to the caller's array `levels`.
+set_opt_level() { # the profile, the level, and the packages
+    local package
+    for package in "${@:3}"; do levels+=(--config "profile.$1.package.$package.opt-level=$2"); done
+}
+
+# These large layers take no part in a run. A step that compiles them once more need not optimise them.
+command_layers=(sim-histories sim-search sim-view sim-runner-lib minijinja)
+
 # The release build comes from the packages as they would be published, because that is what users install.
 release_target=$PWD/target/package/build
 sim=$release_target/release/sim
 step_release_build() {
     show .ci/packages || return
     # For an example, Cargo also builds the libraries of the tests. Neither program uses these large ones.
-    local library unused=()
-    for library in wast wasm-encoder http tungstenite libyaml-rs yaml_serde nix portable-pty vt100 clojure-reader; do
-        unused+=(--config "profile.release.package.$library.opt-level=0")
-    done
+    local levels=()
+    set_opt_level release 0 wast wasm-encoder http tungstenite libyaml-rs yaml_serde nix portable-pty vt100 clojure-reader
     (cd target/package/crates/sim-runner &&
-        cargo build --release --bin sim --example peer --target-dir "$release_target" "${unused[@]}")
+        cargo build --release --bin sim --example peer --target-dir "$release_target" "${levels[@]}")
 }
 
 # Makes sure that `$sim` is built, or else ends the step.

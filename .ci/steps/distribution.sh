@@ -16,11 +16,16 @@ step_api() {
     fi
 }
 
+# The tool's own profile optimises its 400 dependencies as one unit, which takes longer than the whole comparison.
+install_semver_checks() {
+    local levels=(--config profile.release.opt-level=0 --config profile.release.lto=false --config profile.release.codegen-units=16)
+    set_opt_level release 1 cargo-semver-checks trustfall{,_core,_rustdoc,-rustdoc-adapter} rustdoc-types \
+        async-graphql-{parser,value} pest ron serde_json
+    show cargo install --locked --root "$kept_tools" "${levels[@]}" cargo-semver-checks
+}
+
 step_released() {
-    if ! cargo semver-checks --version >/dev/null 2>&1; then
-        show cargo install --locked --root "$scratch" cargo-semver-checks
-        PATH=$scratch/bin:$PATH
-    fi
+    cargo semver-checks --version >/dev/null 2>&1 || install_semver_checks
     show .ci/released
 }
 
@@ -57,7 +62,9 @@ step_install() {
     needs_release_build
     install_and_run packages --locked --path target/package/crates/sim-runner
     # Only Raft: the packages have shown that the other protocols build.
-    install_and_run git --locked --no-default-features --git "file://$PWD" sim-runner
+    local levels=()
+    set_opt_level release 0 "${command_layers[@]}"
+    install_and_run git --locked --no-default-features "${levels[@]}" --git "file://$PWD" sim-runner
     test_existing_crate git "git = \"file://$PWD\""
     test_existing_crate packages 'version = "0.1"' --config "$PWD/target/package/crates/.cargo/config.toml"
     # A new crate depends on the URL and revision that `sim` was installed from.

@@ -195,8 +195,10 @@ step_linux() {
 step_compiler() {
     # Both commands name the same packages, so that they share one build. Wasmtime generates the same code at any
     # optimisation level of its own, and a lower level builds much sooner.
+    local levels=(--config profile.release.opt-level=1 --config profile.release.codegen-units=16)
+    set_opt_level release 0 "${command_layers[@]}"
     local build=(
-        --release --config profile.release.opt-level=1 --config profile.release.codegen-units=16
+        --release "${levels[@]}"
         --no-default-features --features compiler -p sim-runner -p sim-programs --target-dir target/compiler
     )
     with_oldest_rust cargo test "${build[@]}" --lib --test nodes
