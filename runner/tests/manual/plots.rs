@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use sim_runner::Catalogue;
-use sim_scenario::{Matrix, ScenarioSource};
+use sim_scenario::{BuiltInScenarios, Matrix, ScenarioSource};
 use sim_view::report::figures::EstimateReport;
 use sim_view::report::grid::MatrixRow;
 use sim_view::report::plot::{Plot, plots};
@@ -19,7 +19,7 @@ use crate::{files, pages, root};
 fn the_stored_plots_are_drawn_from_the_stored_tables() {
     let (catalogue, reference) = (Catalogue::standard(), root().join("results/reference"));
     let mut expected: Vec<PathBuf> = Vec::new();
-    for source in stored_grids(&catalogue) {
+    for source in stored_grids() {
         let table = reference.join(&source.name).join("matrix.csv");
         for (name, svg) in draw(&catalogue, &source, &table).iter().map(Plot::file) {
             let plot = table.with_file_name(name);
@@ -44,7 +44,8 @@ fn the_stored_plots_are_drawn_from_the_stored_tables() {
 }
 
 /// Returns the scenario of each command in the manual that writes to `results/reference`, with its overrides.
-fn stored_grids(catalogue: &Catalogue) -> Vec<ScenarioSource> {
+fn stored_grids() -> Vec<ScenarioSource> {
+    let built_in = BuiltInScenarios::new(sim_scenarios::FILES).with_renamed(sim_scenarios::RENAMED);
     let pages = pages();
     let commands = pages
         .iter()
@@ -56,7 +57,8 @@ fn stored_grids(catalogue: &Catalogue) -> Vec<ScenarioSource> {
         let overrides: Vec<String> = settings.map(|pair| pair[1].into()).collect();
         // The test runs in another folder than the command, and every shipped scenario is also built in.
         let name = words[0].trim_start_matches("scenarios/").trim_end_matches(".yaml");
-        catalogue.read(name).and_then(|source| source.with_overrides(&overrides)).expect(command)
+        let source = ScenarioSource::find(name, built_in);
+        source.and_then(|source| source.with_overrides(&overrides)).expect(command)
     };
     commands.map(scenario).collect()
 }
