@@ -85,12 +85,15 @@ needs_release_build() {
 }
 
 # The commit that changes are measured from. A quick run starts from what has been pushed, and the others from the last
-# commit that is at least a day older than HEAD.
+# commit that is at least a day older than HEAD, or from the latest release if that is newer.
 default_base() {
     if is_quick; then
         git merge-base HEAD '@{upstream}' 2>/dev/null || git merge-base HEAD main 2>/dev/null || git rev-parse HEAD
     else
-        git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD
+        local old release
+        old=$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 86400))" HEAD)
+        release=$(tail -n 1 .ci/releases.txt)
+        if git merge-base --is-ancestor "$old" "$release" 2>/dev/null; then echo "$release"; else echo "$old"; fi
     fi
 }
 base_commit=${BASE:-$(default_base)}
