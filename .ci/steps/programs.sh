@@ -237,7 +237,7 @@ check_marking_python() {
 }
 
 lint_python() {
-    if ! python3 -m pip install --quiet --target "$tools/lint" ruff mypy >/dev/null 2>&1; then
+    if [ ! -x "$tools/lint/bin/ruff" ] && ! python3 -m pip install --quiet --target "$tools/lint" ruff mypy >/dev/null 2>&1; then
         skip "linting Python: Ruff and mypy cannot be installed"
         return
     fi
