@@ -115,13 +115,13 @@ step_sabotage() {
 
 # Runs `cargo test`, and keeps the fingerprints that the tests print. It fails if they print none.
 test_with_fingerprints() { # the profile, and further arguments
-    local file=$scratch/$running_step.$1
+    local file=$scratch/fingerprints.$1
     show cargo test --no-fail-fast --profile "$@" -- --show-output | tee "$file.log"
     grep '^fingerprints of ' "$file.log" | sort >"$file"
 }
 
 # The debug build and the release build gave the same runs.
-compare_fingerprints() { show diff "$scratch/$running_step".{test,release}; }
+compare_fingerprints() { show diff "$scratch"/fingerprints.{test,release}; }
 
 step_tokio() {
     # The starters and the tutorial have the same profile, and many of the same dependencies.
