@@ -164,9 +164,13 @@ impl ReplicaPlacement {
     /// Returns `count` fallback nodes for `key`: the nodes that follow its replicas on the ring.
     #[must_use]
     pub fn substitutes(&self, key: Key, count: usize) -> NodeSet {
-        let latest =
-            self.rings.last().map(|ring| ring.replicas(place(&key), self.replicas + count));
-        latest.into_iter().flatten().skip(self.replicas).collect()
+        let Some(ring) = self.rings.last() else { return NodeSet::new() };
+        let members = self.membership.next.as_ref().unwrap_or(&self.membership.members);
+        // A coordinator that is cut off keeps asking for more nodes. The walk ends once it has seen them all, and uses a
+        // set because searching a list for each virtual node would take quadratic time.
+        let mut seen = NodeSet::new();
+        let distinct = ring.clockwise(place(&key)).filter(|&node| seen.insert(node));
+        distinct.take(members.len()).skip(self.replicas).take(count).collect()
     }
 }
 
@@ -221,6 +225,7 @@ mod tests {
         for key in (0..20).map(Key) {
             let (replicas, others) = (ring.replicas(key), ring.substitutes(key, 2));
             assert_eq!((replicas.len(), others.len(), replicas.overlap(&others)), (3, 2, 0));
+            assert_eq!(ring.substitutes(key, 300), others, "the ring has no further nodes");
             let sloppy = Config { sloppy: true, ..Config::default() };
             let sloppy = placement(&[0, 1, 2, 3, 4], None, &sloppy);
             assert!(sloppy.suffice(ConsistencyLevel::Quorum, key, &others));
