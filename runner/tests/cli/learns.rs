@@ -206,6 +206,16 @@ fn a_mark_says_that_its_seeds_or_time_were_limited() {
 
 #[test]
 #[ignore = "needs Rust for WASI"]
+fn a_correct_solution_is_not_failed_for_too_few_seeds() {
+    let sandbox = Sandbox::new();
+    sandbox.write("right/solution.rs", &shipped("raft/reference.rs"));
+    // No read succeeds in the first seed of `4f-swarm`.
+    let output = sandbox.sim(&["learn", "raft", "--seeds", "1", "--mark", "right"]).assert_code(0);
+    assert!(output.out.contains(r#""failed":null,"error":null"#), "{output:#?}");
+}
+
+#[test]
+#[ignore = "needs Rust for WASI"]
 fn a_learner_is_led_from_a_failure_to_the_end() {
     let sandbox = Sandbox::new();
     let failed = sandbox.sim(&["learn", "same-id", "--once"]).assert_code(1);

@@ -96,9 +96,9 @@ pub(crate) struct LearnArgs {
     #[arg(long, value_name = "TEXT")]
     salt: Option<String>,
 
-    /// Run at most this many seeds of each scenario that a solution should pass. The output of
-    /// --mark includes this limit. A scenario counts towards a learner's progress only if all of
-    /// its seeds were run and passed
+    /// Run only this many seeds of each scenario that a solution should pass, and more if they are
+    /// inconclusive. The output of --mark includes this limit. A scenario counts towards a
+    /// learner's progress only if all of its seeds were run and passed
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
 

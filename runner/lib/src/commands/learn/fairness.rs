@@ -9,6 +9,8 @@ use anyhow::Context as _;
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
+use sim_core::report::ReasonKind;
+use sim_record::run::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};
@@ -60,16 +62,34 @@ pub(super) fn check(
     });
     let text = shrunk.text("A shrunk failure.", false);
     let scenario = grader.prepare(ScenarioSource::new("shrunk.yaml", text.clone()), reference)?;
-    let mut worker = scenario.worker();
-    let unfair = (0..SEEDS).chain([shrunk.seed()]).find_map(|seed| {
-        let outcome = worker.report(seed);
-        let why = match (outcome.violated(), outcome.undecided()) {
-            (Some((_, evidence)), _) => evidence.text.clone(),
-            (_, Some((_, reason))) => reason.text.clone(),
-            _ if seed == shrunk.seed() => scenario.doubts(&outcome).pop()?,
-            _ => return None,
-        };
-        Some(format!("{text}seed {seed} of the reference solution: {why}"))
-    });
+    let unfair = objection(&*scenario, shrunk.seed())
+        .map(|(seed, why)| format!("{text}seed {seed} of the reference solution: {why}"));
     Ok(Some(ShrinkCheckResult { size: shrunk.after().one_line_summary(), unfair }))
+}
+
+/// Returns a seed and a reason, unless the reference solution passes the shrunk scenario.
+///
+/// The seeds provide their evidence together, because the only correct reply to a request that exposes a bug can be to
+/// refuse it. That is the case for a read at a leader that is cut off.
+fn objection(scenario: &dyn PreparedScenario, shrunk_seed: u64) -> Option<(u64, String)> {
+    let mut worker = scenario.worker();
+    let (mut has_passed, mut lack_of_evidence) = (false, None);
+    for seed in (0..SEEDS).chain([shrunk_seed]) {
+        let report = worker.report(seed);
+        match (report.violated(), report.undecided()) {
+            (Some((_, evidence)), _) => return Some((seed, evidence.text.clone())),
+            (_, Some((_, reason))) => match reason.kind {
+                ReasonKind::NoProgress | ReasonKind::Precondition => {
+                    lack_of_evidence = Some((seed, reason.text.clone()));
+                }
+                _ => return Some((seed, reason.text.clone())),
+            },
+            _ => match scenario.doubts(&report).pop() {
+                None => has_passed = true,
+                Some(doubt) if seed == shrunk_seed => return Some((seed, doubt)),
+                Some(_) => {}
+            },
+        }
+    }
+    lack_of_evidence.filter(|_| !has_passed)
 }

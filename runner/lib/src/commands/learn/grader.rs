@@ -1,6 +1,6 @@
 //! Tests a solution against an exercise's scenarios.
 
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
@@ -24,7 +24,7 @@ pub(super) struct Grader<'a> {
     pub(super) catalogue: &'a Catalogue,
     pub(super) jobs: usize,
     pub(super) salt: Option<&'a str>,
-    /// The maximum number of seeds to run per scenario.
+    /// The number of seeds to run per scenario, unless their result is inconclusive.
     pub(super) max_seeds: u64,
     pub(super) python: PythonRuntime,
 }
@@ -90,23 +90,16 @@ impl Grader<'_> {
     ) -> anyhow::Result<ScenarioVerdict> {
         let scenario = self.prepare(source, program)?;
         let seeds = salted(&*scenario, self.salt);
-        let plan = SweepSettings {
-            seeds: seeds.start..seeds.end.min(seeds.start.saturating_add(self.max_seeds)),
-            jobs: self.jobs,
-            fail_fast: true,
-            remembered: 1,
-            notes: WorkerOptions::default(),
-            stop: &AtomicBool::new(false),
-        };
-        let sweep = Sweep::new(&*scenario, plan);
-        let result = sweep.run(TimeBudget::new(None), SummaryDetail::Totals, |summary, _| {
-            if should_continue(summary.ran) {
-                ControlFlow::Continue(())
-            } else {
-                ControlFlow::Break(())
+        let mut sample = self.max_seeds;
+        let Conclusion { verdict, summary, .. } = loop {
+            let end = seeds.end.min(seeds.start.saturating_add(sample));
+            let conclusion = self.conclude(&*scenario, seeds.start..end, &mut should_continue);
+            // In a few seeds of a swarm, even a correct solution may have no chance to answer.
+            if conclusion.verdict.kind() != VerdictKind::Inconclusive || end == seeds.end {
+                break conclusion;
             }
-        });
-        let Conclusion { verdict, summary, .. } = sweep.conclude(result, |_, _| {});
+            sample = sample.saturating_mul(2);
+        };
         let failed = |breaks: &str, seed, message| {
             ScenarioVerdict::Failed(SolutionFailure {
                 scenario: name.into(),
@@ -127,6 +120,31 @@ impl Grader<'_> {
             }
             (kind, _) => failed(kind.name(), None, verdict.why().join("; ")),
         })
+    }
+
+    fn conclude(
+        &self,
+        scenario: &dyn PreparedScenario,
+        seeds: Range<u64>,
+        mut should_continue: impl FnMut(u64) -> bool,
+    ) -> Conclusion {
+        let plan = SweepSettings {
+            seeds,
+            jobs: self.jobs,
+            fail_fast: true,
+            remembered: 1,
+            notes: WorkerOptions::default(),
+            stop: &AtomicBool::new(false),
+        };
+        let sweep = Sweep::new(scenario, plan);
+        let result = sweep.run(TimeBudget::new(None), SummaryDetail::Totals, |summary, _| {
+            if should_continue(summary.ran) {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
+        });
+        sweep.conclude(result, |_, _| {})
     }
 
     /// Runs an exercise's scenarios in order, stopping at the first failure. Returns the number of scenarios that
