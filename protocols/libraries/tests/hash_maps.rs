@@ -44,12 +44,20 @@ const SCENARIO: &str =
 fn the_seed_decides_the_order_only_if_the_test_asks_for_it() {
     let test = || Test::of::<Node>().scenario(SCENARIO).seeds(10);
     test().seed_hash_maps().run();
-    assert_eq!(ORDERS.lock().unwrap().len(), 20, "one order for each seed and node");
     assert_eq!(test().try_run().unwrap_err().kind(), TestErrorKind::Nondeterministic);
 
-    // A trace decodes the messages, which creates further hash sets.
     let catalogue = Catalogue::empty().with::<Node>().seed_hash_maps();
     let scenario = catalogue.prepare(&ScenarioSource::new("node.yaml", SCENARIO)).unwrap();
+
+    // The threads of a `Test` run ahead of the seeds that it counts, so a single worker runs these.
+    let mut worker = scenario.worker();
+    ORDERS.lock().unwrap().clear();
+    for seed in (0..10).chain(0..10) {
+        assert!(worker.report(seed).has_passed());
+    }
+    assert_eq!(ORDERS.lock().unwrap().len(), 20, "one order for each seed and node");
+
+    // A trace decodes the messages, which creates further hash sets.
     let traced = scenario.chronicle(1, None).outcome;
     assert_eq!(traced.fingerprint, scenario.worker().run(1).fingerprint);
 }
