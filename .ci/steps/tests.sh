@@ -113,10 +113,12 @@ step_sabotage() {
     with_oldest_rust cargo test --workspace --test sabotage -- --ignored --nocapture
 }
 
-# Runs `cargo test`, and keeps the fingerprints that the tests print. It fails if they print none.
+# Runs `cargo test`, and keeps the fingerprints that the tests print. It fails if they print none. The other output of
+# passing tests is hidden, because it has the reports of the flaws that they expect to find.
 test_with_fingerprints() { # the profile, and further arguments
     local file=$scratch/fingerprints.$1
-    show cargo test --no-fail-fast --profile "$@" -- --show-output | tee "$file.log"
+    show cargo test --no-fail-fast --profile "$@" -- --show-output | tee "$file.log" |
+        awk '/^successes:$/ { is_hidden = 1 } /^(failures:$|test result:)/ { is_hidden = 0 } !is_hidden'
     grep '^fingerprints of ' "$file.log" | sort >"$file"
 }
 
