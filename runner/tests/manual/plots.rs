@@ -15,7 +15,6 @@ use sim_view::report::service::ServiceMetrics;
 use crate::{files, pages, root};
 
 #[test]
-#[expect(clippy::disallowed_methods, reason = "BLESS regenerates golden files")]
 fn the_stored_plots_are_drawn_from_the_stored_tables() {
     let (catalogue, reference) = (Catalogue::standard(), root().join("results/reference"));
     let mut expected: Vec<PathBuf> = Vec::new();
