@@ -106,7 +106,7 @@ step_determinism() {
     done
 }
 
-# The number of instructions that a message may cost and, at night, a seed of each swarm.
+# The number of instructions that a message may cost and, at night, an event of each swarm.
 step_instructions() {
     [ "$(uname -m)" = x86_64 ] || { skip "the instruction budgets: they are for x86-64"; return; }
     command -v valgrind >/dev/null || { skip "the instruction budgets: valgrind is not installed"; return; }
