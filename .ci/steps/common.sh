@@ -59,7 +59,7 @@ set_opt_level() { # the profile, the level, and the packages
     for package in "${@:3}"; do levels+=(--config "profile.$1.package.$package.opt-level=$2"); done
 }
 
-# These large layers take no part in a run. A step that compiles them once more need not optimise them.
+# These large layers take little of the time of a sweep. A step that compiles them once more need not optimise them.
 command_layers=(sim-histories sim-search sim-view sim-runner-lib minijinja)
 
 # The release build comes from the packages as they would be published, because that is what users install.
