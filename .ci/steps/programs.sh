@@ -140,17 +140,7 @@ step_linux() {
         skip "musl and Ruby: they cannot be installed"
         left_out=(--skip musl)
     fi
-    if ! has_go; then
-        skip "deadlocks in Go: Go cannot be installed"
-        left_out+=(--skip goroutines)
-    fi
-    export FREE_THREADED_PYTHON=$scratch/free-threaded
-    if ! micromamba create --quiet --yes --prefix "$FREE_THREADED_PYTHON" --channel conda-forge python-freethreading=3.14 >/dev/null 2>&1; then
-        skip "deadlocks in free-threaded Python: it cannot be installed from conda-forge"
-        left_out+=(--skip free_threaded)
-    fi
     with_oldest_rust cargo test --workspace --test guests --test nodes -- --ignored "${left_out[@]}"
-    lint_python runner/crates/programs/tests/nodes/mutexes/workers.py
     sabotage_linux_program
     SIM=$sim with_oldest_rust cargo test --workspace --test cli under_ptrace -- --ignored --show-output | tee "$scratch/ptrace.log"
     if grep -q '^SKIPPED' "$scratch/ptrace.log"; then

@@ -9,7 +9,6 @@ use sim_os::InodeId;
 use crate::rewriting::TrapTable;
 use crate::thread::Tid;
 use crate::tracee::{GUEST_END, HIGH_ADDRESSES};
-use crate::unflushed::Origin;
 
 const MIB: u64 = 1 << 20;
 
@@ -79,7 +78,6 @@ pub(crate) struct AddressSpace {
     pub(crate) heap: Range<u64>,
     /// The keys and values that the program got at its start. A debugger needs them to find its code.
     pub(crate) auxiliary_vector: Vec<u64>,
-    pub(crate) origin: Origin,
 }
 
 impl AddressSpace {

@@ -3,22 +3,21 @@
 //! A program that finds a terminal also starts a pager, or changes its format. Only the call with which a runtime chooses its
 //! buffering therefore reports one. Other output keeps its buffer, because a missing flush is a bug there.
 //!
-//! This makes lines appear in time, but only for known runtimes. The module `unflushed` looks for the lines of any other.
+//! This only works for known runtimes. A line of any other counts when the program writes it.
 
 mod pipelines;
 
 use libc::{SYS_fstat, SYS_lseek, SYS_newfstatat, TCGETS, TIOCGWINSZ};
 use sim_os::FileHandle;
 
-pub(crate) use self::pipelines::{is_line_filter, is_shell};
-use crate::code::EmbeddedRuntime;
+pub(crate) use self::pipelines::is_shell;
 use crate::guest::Guest;
 use crate::process::Process;
 use crate::termination::SyscallResult;
 use crate::tracee::Registers;
 
 /// The upper half of `_flags` in glibc's `FILE`, and the offsets of `_IO_buf_base` and `_fileno`.
-pub(crate) const GLIBC_MAGIC: u32 = 0xfbad;
+const GLIBC_MAGIC: u32 = 0xfbad;
 const GLIBC_BUFFER: u64 = 0x38;
 const GLIBC_DESCRIPTOR: u64 = 0x70;
 
@@ -53,12 +52,8 @@ impl Guest {
         descriptor: u32,
         handle: FileHandle,
     ) -> SyscallResult<bool> {
-        let is_new_python = || {
-            let table = &self.process.memory.borrow().traps;
-            table
-                .runtimes()
-                .any(|it| matches!(it, EmbeddedRuntime::Python { checks_file_type: true, .. }))
-        };
+        let is_new_python =
+            || self.process.memory.borrow().traps.cpython().is_some_and(|it| it.checks_file_type);
         Ok(self.options.is_line_buffered
             && self.pipe_of(handle).is_some()
             && (is_new_python() || self.is_glibc_asking(descriptor))
@@ -110,7 +105,7 @@ impl Guest {
 
     /// Python 2 is only recognised by its name.
     fn runs_cpython(&self) -> bool {
-        runs(&self.process, "python") || self.process.memory.borrow().traps.has_cpython()
+        runs(&self.process, "python") || self.process.memory.borrow().traps.cpython().is_some()
     }
 
     fn follows_inspection(&self, descriptor: u32) -> bool {

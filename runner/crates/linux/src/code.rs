@@ -3,11 +3,11 @@
 //! The bytes of an instruction also occur inside other instructions and in data. Sites are therefore only taken from a
 //! function that one of the file's tables delimits, and that decodes without an error up to its last byte.
 
+mod cpython;
 mod functions;
 mod go;
 mod host_instructions;
 mod pause_sites;
-mod runtime;
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -20,9 +20,9 @@ use object::{LittleEndian, ReadCache};
 use sim_core::hash::content;
 use sim_os::KernelRevision;
 
+pub(crate) use self::cpython::CPython;
 use self::host_instructions::HostInstruction;
 pub(crate) use self::pause_sites::{PauseSites, SiteKind};
-pub(crate) use self::runtime::EmbeddedRuntime;
 
 type Elf<'a, R> = ElfFile64<'a, LittleEndian, R>;
 
@@ -31,7 +31,7 @@ pub(crate) struct CodeFile {
     pub(crate) host_instructions: Vec<HostInstruction>,
     /// Finding these means decoding the whole file, so for a host file it is put off until they are needed.
     pause_sites: OnceLock<PauseSites>,
-    runtime: OnceLock<Option<EmbeddedRuntime>>,
+    cpython: OnceLock<Option<CPython>>,
     host_path: Option<PathBuf>,
 }
 
@@ -54,7 +54,7 @@ impl CodeFile {
         Some(Self::cached(version, || Self {
             host_instructions: host_instructions::find(&ReadCache::new(file), revision),
             pause_sites: OnceLock::new(),
-            runtime: OnceLock::new(),
+            cpython: OnceLock::new(),
             host_path: Some(path.into()),
         }))
     }
@@ -63,7 +63,7 @@ impl CodeFile {
         Self::cached(FileVersion::Simulated { hash: content(contents) }, || Self {
             host_instructions: host_instructions::find(contents, KernelRevision::LATEST),
             pause_sites: PauseSites::find(contents).into(),
-            runtime: EmbeddedRuntime::find(contents).into(),
+            cpython: CPython::find(contents).into(),
             host_path: None,
         })
     }
@@ -79,8 +79,8 @@ impl CodeFile {
             .get_or_init(|| self.open().map(|it| PauseSites::find(&it)).unwrap_or_default())
     }
 
-    pub(crate) fn runtime(&self) -> Option<&EmbeddedRuntime> {
-        self.runtime.get_or_init(|| EmbeddedRuntime::find(&self.open()?)).as_ref()
+    pub(crate) fn cpython(&self) -> Option<CPython> {
+        *self.cpython.get_or_init(|| CPython::find(&self.open()?))
     }
 
     fn open(&self) -> Option<ReadCache<File>> {

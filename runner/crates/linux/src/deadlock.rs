@@ -1,19 +1,12 @@
 //! Detects jobs that can never run again.
 
-mod futex_locks;
-mod goroutines;
-mod lock_waits;
-mod mutexes;
-mod parking_lot;
-mod python;
+mod lock_cycles;
 
 use std::collections::BTreeSet;
 
 use sim_core::{NodeId, Time};
 use sim_os::{FileHandle, FileKind, Readiness, Rule};
 
-pub use self::lock_waits::LockWaitFilter;
-pub(crate) use self::lock_waits::LockWatch;
 use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::buffering::is_shell;
 use crate::guest::{Guest, JobId};

@@ -15,7 +15,6 @@ use sim_text::words::many;
 use syscalls::Sysno;
 
 use self::frames::Frame;
-pub(crate) use self::unwind::innermost_symbols;
 use crate::abi::PAGE;
 use crate::guest::{Guest, JobId};
 use crate::process::Process;
@@ -24,16 +23,6 @@ use crate::thread::{Thread, Tid};
 
 /// The number of different stacks in the message about a deadlock.
 const QUOTED_STACKS: usize = 4;
-
-/// Something that has a stack.
-pub(crate) enum StackOwner {
-    Thread(Tid),
-    /// A goroutine or a thread of an interpreter, with its functions from the innermost one on.
-    Runtime {
-        label: String,
-        functions: Vec<String>,
-    },
-}
 
 /// A process between two steps of its threads.
 struct StoppedProcess<'a> {
@@ -180,29 +169,13 @@ impl Guest {
     }
 
     /// Like [`stacks`](Self::stacks), for threads of any jobs.
-    pub(crate) fn stacks_of<'a>(&self, owners: impl Iterator<Item = &'a StackOwner>) -> String {
-        summarise(owners.filter_map(|owner| self.labelled_frames(owner)).collect())
-    }
-
-    /// Given a thread that waits for a lock, returns its label, and the frame in which the program has asked for the lock.
-    pub(crate) fn names_of_waiter(&self, owner: &StackOwner) -> Vec<String> {
-        let (label, stack) = self.labelled_frames(owner).unwrap_or_default();
-        std::iter::once(label).chain(frames::caller_of_lock(&stack)).collect()
-    }
-
-    fn labelled_frames(&self, owner: &StackOwner) -> Option<(String, Vec<Frame>)> {
-        match owner {
-            StackOwner::Thread(tid) => {
-                let thread = self.threads.get(tid)?;
-                let process = self.stopped(self.find_process(thread.pid)?);
-                process.frames_of(std::iter::once((*tid, thread))).pop()
-            }
-            StackOwner::Runtime { label, functions } => {
-                let frame =
-                    |name| Frame { module: None, address: 0, function: Some(name), source: None };
-                Some((label.clone(), functions.iter().cloned().map(frame).collect()))
-            }
-        }
+    pub(crate) fn stacks_of(&self, threads: &[Tid]) -> String {
+        let stack_of = |tid: &Tid| {
+            let thread = self.threads.get(tid)?;
+            let process = self.stopped(self.find_process(thread.pid)?);
+            process.frames_of(std::iter::once((*tid, thread))).pop()
+        };
+        summarise(threads.iter().filter_map(stack_of).collect())
     }
 
     /// Returns the address of the code that has called the library function in which the current thread is.

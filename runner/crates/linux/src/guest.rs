@@ -22,7 +22,6 @@ use crate::calls::semaphores::Semaphores;
 use crate::calls::time::GuestClock;
 use crate::children::{ChildWait, Leftover};
 use crate::container;
-use crate::deadlock::LockWatch;
 use crate::executable::Executable;
 use crate::image::{self, HostFileSystemView};
 use crate::notices::Notices;
@@ -36,7 +35,6 @@ use crate::start::RepeatableStart;
 use crate::termination::{SyscallError, Termination};
 use crate::thread::{Thread, Tid};
 use crate::tracee::Tracee;
-use crate::unflushed::{BufferWatch, InterruptedProcesses};
 
 /// The process ID of the first program that is started.
 pub(crate) const FIRST_PID: Tid = 100;
@@ -152,7 +150,8 @@ pub struct Guest {
     pub(crate) probe: Option<Probe>,
     /// See [`Self::take_stack`].
     pub(crate) last_stack: String,
-    pub(crate) lock_watch: LockWatch,
+    /// The stacks of the first cycle of locks that a process has left behind; see [`Self::find_lock_cycle`].
+    pub(crate) past_lock_cycle: Option<String>,
     /// The current process, to which system calls apply; see [`Self::switch_to`].
     pub(crate) process: Process,
     pub(crate) tracee: Rc<Tracee>,
@@ -167,10 +166,6 @@ pub struct Guest {
     pub(crate) init: Tid,
     pub(crate) listening_jobs: BTreeSet<JobId>,
     pub(crate) child_waits: BTreeMap<JobId, ChildWait>,
-    /// Set by [`Self::watch_buffers`].
-    pub(crate) buffer_watch: Option<BufferWatch>,
-    /// Set during [`Self::find_unflushed_text`].
-    pub(crate) interrupted: Option<InterruptedProcesses>,
     /// The file of [`Self::watch_file`], until a program reads it.
     pub(crate) unread_file: Option<InodeId>,
     pub(crate) start: Option<RepeatableStart>,
@@ -245,7 +240,7 @@ impl Guest {
             sdk_records: RecordAssembler::default(),
             probe: Probe::current(),
             last_stack: String::new(),
-            lock_watch: LockWatch::default(),
+            past_lock_cycle: None,
             other_processes: BTreeMap::new(),
             zombies: BTreeMap::new(),
             threads: ThreadTable::default(),
@@ -253,8 +248,6 @@ impl Guest {
             init,
             listening_jobs: BTreeSet::new(),
             child_waits: BTreeMap::new(),
-            buffer_watch: None,
-            interrupted: None,
             unread_file: None,
             last_tid: FIRST_PID - 1,
             start: None,

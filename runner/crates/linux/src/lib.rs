@@ -21,7 +21,7 @@
 //! | `loader`, `address_space`, `shared_memory` | `execve`, and the layout of memory |
 //! | `guest`, `process`, `thread`, `scheduler` | the state of a guest, and which thread runs when |
 //! | `children` | when a job ends whose main process has exited |
-//! | `buffering`, `unflushed` | how runtimes are made to flush each line, and which failures stay in their buffers |
+//! | `buffering` | how runtimes are made to flush each line |
 //! | `start` | what a program sees while it loads, so that later runs can skip that |
 //! | `deadlock`, `notices` | what the simulation is told about a program that has not exited |
 //! | `debug` | stack traces and core files |
@@ -56,7 +56,6 @@ mod notices;
 mod pauses;
 mod process;
 mod procfs;
-mod python_objects;
 mod restart;
 mod rewriting;
 mod scheduler;
@@ -67,13 +66,11 @@ mod start;
 mod termination;
 mod thread;
 mod tracee;
-mod unflushed;
 mod vdso;
 
 pub use self::children::Leftover;
 pub use self::container::{ContainerRoot, ContainerUser};
 pub use self::cpu_time::host_cpu_time;
-pub use self::deadlock::LockWaitFilter;
 pub use self::executable::Executable;
 pub use self::guest::{Command, Guest, GuestOptions, JobExit, JobId};
 pub use self::image::{HostFileSystemView, HostLookups};
@@ -81,4 +78,3 @@ pub use self::notices::Notice;
 pub use self::sdk::{SDK_DIRECTORY, SDK_VARIABLES};
 pub use self::start::StartKind;
 pub use self::termination::Termination;
-pub use self::unflushed::{Discovery, FailureMatcher, UnflushedText};

@@ -17,7 +17,6 @@ use crate::guest::Guest;
 use crate::termination::{SyscallError, SyscallResult, Termination, fail};
 use crate::thread::Thread;
 use crate::tracee::GUEST_END;
-use crate::unflushed::Origin;
 
 /// The number of bytes at the start of an executable that Linux reads to determine its format.
 const HEAD: usize = 256;
@@ -179,8 +178,7 @@ impl Guest {
         texts: [&[String]; 3],
     ) -> SyscallResult<()> {
         let name = texts[2][0].rsplit('/').next().unwrap_or_default();
-        self.search_before_exec();
-        self.remember_deadlock();
+        self.remember_lock_cycle();
         self.release_robust_mutexes_of_process();
         self.stop_borrowing_memory()?;
         let pid = self.process.pid;
@@ -190,7 +188,6 @@ impl Guest {
         self.process.arguments = texts[0].into();
         self.process.environment = texts[1].into();
         self.process.memory = Rc::default();
-        self.process.memory.borrow_mut().origin = Origin::new(pid, self.clock.now, program.ino);
         self.shared_memory.may_be_unmapped = true;
         self.process.terminal_queries = TerminalQueries::default();
         self.process.signals.exec();

@@ -196,14 +196,12 @@ impl Guest {
     /// Returns `Err(end)` if `end` is fatal to the whole guest machine.
     pub(crate) fn end_process(&mut self, end: Termination) -> Result<Option<JobExit>, Termination> {
         self.last_stack = self.examine_end(&end);
-        self.note_interrupted_end(&end);
         let status = match end {
             Termination::Exited(code) => libc::W_EXITCODE(code.into(), 0),
             Termination::Killed(signal) => libc::W_EXITCODE(0, signal),
             Termination::Failed(_) | Termination::Unsupported(_) => return Err(end),
         };
-        self.search_before_end(&end);
-        self.remember_deadlock();
+        self.remember_lock_cycle();
         let Process { pid, job, .. } = self.process;
         if job.0 != pid && end.is_crash() {
             let (executable, stack) = (self.process.executable.clone(), self.take_stack());
@@ -212,16 +210,11 @@ impl Guest {
         let (was_orphan, executable) =
             (self.is_orphan(&self.process), self.process.executable.clone());
         self.remove_process(pid, status);
-        // The end of a job would kill its other processes before they have flushed their output.
-        if self.interrupted.is_some() {
-            return Ok(None);
-        }
         Ok(self.exit_after(EndedProcess { pid, job, was_orphan, executable, end }))
     }
 
     /// Kills all processes of a job. No [`JobExit`] is reported for it.
     pub fn kill_job(&mut self, job: JobId) {
-        self.search_buffers_of(job);
         self.listening_jobs.remove(&job);
         self.child_waits.remove(&job);
         let members: Vec<Tid> =

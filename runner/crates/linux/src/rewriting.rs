@@ -7,7 +7,7 @@ use std::sync::Arc;
 use iced_x86::{Instruction, Mnemonic};
 use sim_os::{InodeId, Rule};
 
-use crate::code::{CodeFile, EmbeddedRuntime};
+use crate::code::{CPython, CodeFile};
 use crate::guest::Guest;
 use crate::pauses::PauseTraps;
 use crate::termination::{SyscallResult, Termination};
@@ -63,12 +63,8 @@ impl TrapTable {
         self.mapping_at(address).map(|it| (&*it.name, it.offset_of(address)))
     }
 
-    pub(crate) fn runtimes(&self) -> impl Iterator<Item = &EmbeddedRuntime> {
-        self.code.iter().filter_map(|it| it.file.runtime())
-    }
-
-    pub(crate) fn has_cpython(&self) -> bool {
-        self.runtimes().any(|it| matches!(it, EmbeddedRuntime::Python { .. }))
+    pub(crate) fn cpython(&self) -> Option<CPython> {
+        self.code.iter().find_map(|it| it.file.cpython())
     }
 
     /// Forgets code that is no longer mapped.

@@ -39,8 +39,6 @@ pub(crate) struct Thread {
     pub(crate) robust_list: u64,
     /// Whether the thread has waited for a mutex that it held itself, until another thread unlocked it.
     pub(crate) has_relocked_mutex: bool,
-    /// The number of its waits on futexes that have ended without a timeout or a signal.
-    pub(crate) futex_wake_ups: u64,
     /// How many of its calls of `sched_yield` have not counted as spinning.
     pub(crate) free_yields: u32,
     pub(crate) settings: ThreadSettings,
@@ -65,7 +63,6 @@ impl Thread {
             exit_futex: 0,
             robust_list: 0,
             has_relocked_mutex: false,
-            futex_wake_ups: 0,
             free_yields: 0,
             settings: ThreadSettings::default(),
             pauses: ThreadPauses::default(),

@@ -218,11 +218,6 @@ impl Disk {
         self.mount_point.is_some() && !self.state().is_attached
     }
 
-    /// Keeps the disk as it is, whatever the programs do from now on.
-    pub fn ignore_requests(&self) {
-        self.state().power = Power::Off;
-    }
-
     /// Whether a fault has corrupted a sector.
     #[must_use]
     pub fn has_rotted(&self) -> bool {

@@ -385,17 +385,6 @@ impl FileSystem {
         let cost =
             if self.journal.usage.is_server { length.div_ceil(SERVER_READ_FACTOR) } else { length };
         self.journal.usage.add(ResourceLimit::ReadBytes, cost)?;
-        self.read_range(ino, offset, length)
-    }
-
-    /// Returns a whole file without counting that as a read. Returns `None` if it is gone, or is longer than `max_len`.
-    #[must_use]
-    pub fn peek(&self, ino: InodeId, max_len: u64) -> Option<Vec<u8>> {
-        let length = self.inodes.contains_key(&ino).then(|| self.metadata(ino).length);
-        self.read_range(ino, 0, length.filter(|it| *it <= max_len)?).ok()
-    }
-
-    fn read_range(&self, ino: InodeId, offset: u64, length: u64) -> Result<Vec<u8>> {
         match &self.inodes[&ino].body {
             _ if length == 0 => Ok(Vec::new()),
             InodeData::File(contents) => Ok(match self.shared.get(&ino) {

@@ -425,13 +425,6 @@ impl Machine {
         self.pipes[&self.socket_pipes(handle)?.0].peek(max_len)
     }
 
-    /// If `handle` is the reading end of a pipe, returns the bytes that are waiting there.
-    #[must_use]
-    pub fn pipe_contents(&self, handle: FileHandle) -> Option<Vec<u8>> {
-        let KernelObject::Reader(pipe) = self.description(handle).object else { return None };
-        self.pipes[&pipe].peek(usize::MAX).ok()
-    }
-
     /// Reads up to `max_len` bytes from a file at `offset`, without changing its position.
     pub fn read_at(&mut self, handle: FileHandle, offset: u64, max_len: usize) -> Result<Vec<u8>> {
         if matches!(self.description(handle).object, KernelObject::Device(_)) {
@@ -622,12 +615,6 @@ impl Machine {
     /// Returns the machine's file system, which provides the operations that take a path rather than an open file.
     pub const fn fs(&mut self) -> &mut FileSystem {
         &mut self.fs
-    }
-
-    /// Like [`fs`](Self::fs), for code that must not change anything.
-    #[must_use]
-    pub const fn file_system(&self) -> &FileSystem {
-        &self.fs
     }
 
     /// Adds `amount` to the usage that is counted towards the given per-second resource limit.

@@ -4,7 +4,7 @@
 //! keeps the [`Probe`] that is current when it boots. That handover needs a thread-local, because the engine's `Context`
 //! has no room for a tool's data. Sweeps have no listener, and listening never changes a run.
 //!
-//! The modules [`assertions`], [`stalls`], [`work`] and [`unflushed`] also bypass the engine, but collect their data even
+//! The modules [`assertions`], [`stalls`] and [`work`] also bypass the engine, but collect their data even
 //! without a listener.
 //!
 //! This crate is an implementation detail of `sim-runner`.
@@ -18,7 +18,6 @@ pub mod progress;
 pub mod stalls;
 pub mod test_kind;
 mod threads;
-pub mod unflushed;
 pub mod work;
 
 use std::cell::RefCell;

@@ -1,7 +1,6 @@
 //! How far the programs that get no requests have got, so that the ending of a run can wait for them.
 
 mod interruptions;
-mod mutex_deadlock;
 mod silences;
 
 use std::collections::BTreeMap;
@@ -11,7 +10,6 @@ use sim_core::id::ClientId;
 use sim_core::{Duration, NodeId, RequestId, Time};
 
 pub use self::interruptions::{Interruption, Suspicion};
-pub use self::mutex_deadlock::{MutexDeadlock, MutexDeadlockKind};
 pub use self::silences::Silences;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
@@ -92,22 +90,11 @@ pub trait RunningMachine {
     /// Makes each connection whose peer has disappeared fail within seconds of the machine's next step.
     fn detect_dead_connections(&self);
 
-    /// Begins to follow the threads that are now waiting for a lock.
-    fn watch_lock_waits(&self);
+    /// Returns the stack traces of threads that wait for each other's locks, as lines to append to a message.
+    fn find_lock_cycle(&self) -> Option<String>;
 
-    /// Whether one of those threads is still waiting.
-    fn has_lock_waits(&self) -> bool;
-
-    /// Returns the stack traces of those threads, as lines to append to a message.
-    fn stacks_of_lock_waits(&self) -> String;
-
-    /// Looks for a deadlock that no further waiting can resolve.
-    fn find_mutex_deadlock(&self) -> Option<MutexDeadlock>;
-
-    /// Looks for a forbidden line or a false assertion in the buffers of the programs, and describes the first that it finds.
-    ///
-    /// This terminates the programs, so call it only after the run.
-    fn find_unflushed_line(&self) -> Option<String>;
+    /// Describes a forbidden line that a program has begun, but has not completed.
+    fn find_cut_off_line(&self) -> Option<String>;
 }
 
 /// A program after the latest step of its machine.
@@ -238,16 +225,8 @@ impl Programs {
             && tests.iter().all(|it| it.last_running < time)
     }
 
-    /// Exempts the programs that are still working towards their `done` lines from the search of buffers.
-    pub fn forget_unfinished_machines(&mut self) {
-        self.machines.retain(|node, _| {
-            let program = self.by_node.get(node);
-            !program.is_some_and(|it| it.role == Role::LogsDone && it.state == State::Unfinished)
-        });
-    }
-
     /// Iterates over the machines that are up.
-    pub(crate) fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
+    pub fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
         self.machines.values().filter_map(Weak::upgrade)
     }
 

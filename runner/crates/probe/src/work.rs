@@ -55,6 +55,8 @@ pub struct RunWork {
     pub has_only_late_faults: bool,
     /// The description of a test command that had to be killed so that the final one could run.
     pub overdue_test: Option<String>,
+    /// Describes a line that may or may not be forbidden.
+    pub ambiguous_line: Option<String>,
     has_worked: bool,
     why_idle: Option<&'static str>,
 }

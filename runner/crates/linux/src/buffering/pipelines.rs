@@ -98,11 +98,6 @@ pub(crate) fn is_shell(process: &Process) -> bool {
     is_one_of(process, &SHELLS)
 }
 
-/// Whether a process passes on or drops each line as soon as it has read it. `mawk` first fills its input buffer.
-pub(crate) fn is_line_filter(process: &Process) -> bool {
-    is_one_of(process, &FILTERS) || is_one_of(process, &["grep", "sed"])
-}
-
 /// `grep`, `sed` and `awk` only count without the options and commands with which they stop reading.
 fn is_filter(process: &Process) -> bool {
     let mut arguments = process.arguments.iter().skip(1);

@@ -36,10 +36,7 @@ impl Guest {
                 self.futex_wait(address, value as u32, third as u32, timeout)
             }
             // Linux wakes one waiter even if the requested count is 0.
-            libc::FUTEX_WAKE => {
-                self.classify_woken_futex(address);
-                Ok(self.wake(address, ANY, count(value).max(1), None))
-            }
+            libc::FUTEX_WAKE => Ok(self.wake(address, ANY, count(value).max(1), None)),
             libc::FUTEX_WAKE_BITSET => {
                 Ok(self.wake(address, third as u32, count(value).max(1), None))
             }
@@ -62,7 +59,6 @@ impl Guest {
         timeout: Option<u64>,
     ) -> SyscallResult {
         if self.tracee.read_u32(address)? != expected {
-            self.thread_mut().futex_wake_ups += 1;
             return fail(libc::EAGAIN);
         }
         self.scheduler.futex_waits += 1;
@@ -88,7 +84,6 @@ impl Guest {
             }
             _ => {
                 let thread = self.thread_mut();
-                thread.futex_wake_ups += 1;
                 thread.has_relocked_mutex |= thread.call.awaits_own_mutex;
                 Ok(0)
             }

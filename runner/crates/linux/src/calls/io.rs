@@ -146,7 +146,6 @@ impl Guest {
                 }
                 result => result?,
             }
-            self.note_read(handle, address, part);
             rest = later;
         }
         Ok(self.transferred(bytes.len() as u64))
@@ -228,10 +227,9 @@ impl Guest {
     ) -> SyscallResult<()> {
         let buffers = skip(&self.buffers(from)?, self.thread().call.written as usize);
         let mut bytes = Vec::new();
-        for &(address, length) in &buffers {
+        for (address, length) in buffers {
             bytes.extend(self.tracee.read(address, length)?);
         }
-        self.note_write(handle, &buffers, &bytes);
         match self.try_write(handle, &bytes, options) {
             Ok(written) => {
                 self.thread_mut().call.written += written as u64;

@@ -200,7 +200,6 @@ impl Guest {
         } else {
             self.machine.open(base, &path, options)?
         };
-        self.note_open(handle);
         if self.machine.awaits_other_end(handle) {
             self.thread_mut().call.files.opening = Some(handle);
             return self.finish_opening_pipe(handle, flags);

@@ -127,11 +127,6 @@ impl ProcessSignals {
         self.handles_any_except(INTERNAL)
     }
 
-    /// Whether the process may have a shutdown of its own.
-    pub(crate) fn handles_request_to_terminate(&self) -> bool {
-        self.handles_any_except(!REQUESTS_TO_TERMINATE)
-    }
-
     fn handles_any_except(&self, set: u64) -> bool {
         self.actions.iter().any(|(signal, action)| {
             !matches!(action.handler, DEFAULT | IGNORE) && bit(*signal) & set == 0
@@ -241,7 +236,6 @@ impl ThreadSignals {
 impl Guest {
     /// Makes a signal pending for a thread, which must exist.
     pub(super) fn signal_thread(&mut self, tid: Tid, signal: i32) -> SyscallResult<()> {
-        self.note_signal(self.threads[&tid].pid, signal);
         let pending = &mut self.threads.get_mut(&tid).expect("the thread exists").signals.pending;
         check_not_queued(*pending, signal)?;
         *pending |= bit(signal);
@@ -250,7 +244,6 @@ impl Guest {
 
     /// Sends a signal from the current process to `pid`, which must exist.
     pub(super) fn signal_process(&mut self, pid: Tid, signal: i32) -> SyscallResult<()> {
-        self.note_signal(pid, signal);
         let info = signal_info(signal, libc::SI_USER)
             .u32(self.process.pid)
             .u32(self.process.credentials.users.real);

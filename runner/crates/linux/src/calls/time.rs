@@ -36,11 +36,6 @@ impl GuestClock {
         self.wall_offset = wall.as_nanos().wrapping_sub(monotonic.as_nanos());
     }
 
-    /// Returns the wall-clock time at `monotonic`, assuming that no fault changes the clock.
-    pub(crate) const fn wall_at(&self, monotonic: Time) -> Time {
-        Time::from_nanos(monotonic.as_nanos().wrapping_add(self.wall_offset))
-    }
-
     /// Makes the clocks show that `elapsed` has passed since the machine booted at `date`.
     pub(crate) const fn set_back(&mut self, date: u64, elapsed: u64) {
         self.catch_up();

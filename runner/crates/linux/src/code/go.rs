@@ -2,9 +2,6 @@
 //!
 //! The formats are those of `debug/gosym/pclntab.go` and `runtime/symtab.go` in Go's sources.
 
-use std::ffi::CStr;
-use std::ops::Range;
-
 use object::{Object as _, ObjectSection as _, ReadRef, RelocationFlags};
 
 use super::Elf;
@@ -14,48 +11,13 @@ use crate::abi::field;
 /// position-independent.
 const TABLE_SECTIONS: [&str; 3] = [".gopclntab", ".data.rel.ro.gopclntab", ".data.rel.ro"];
 
-/// The names of the functions of a Go program, in the order of their positions in the file.
-pub(crate) struct GoFunctions(Vec<(Range<u64>, String)>);
-
-impl GoFunctions {
-    pub(super) fn find<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Self> {
-        let code = elf.section_by_name(".text")?;
-        let bias = code.address().wrapping_sub(code.file_range()?.0);
-        let functions = entries(elf)?.into_iter().filter_map(|entry| {
-            let start = entry.address.wrapping_sub(bias);
-            Some((start..start.checked_add(entry.size)?, entry.name?))
-        });
-        Some(Self(functions.collect()))
-    }
-
-    pub(crate) fn contains(&self, name: &str) -> bool {
-        self.0.iter().any(|(_, it)| it == name)
-    }
-
-    pub(crate) fn name_at(&self, offset: u64) -> Option<&str> {
-        let (range, name) = self.0.get(self.0.partition_point(|(it, _)| it.end <= offset))?;
-        range.contains(&offset).then_some(name)
-    }
-}
-
-/// One function of the table.
-struct Entry {
-    address: u64,
-    size: u64,
-    name: Option<String>,
-}
-
-pub(super) fn is_go<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> bool {
+fn is_go<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> bool {
     let names = [".gopclntab", ".go.buildinfo", ".note.go.buildid"];
     names.iter().any(|name| elf.section_by_name(name).is_some())
 }
 
 /// Returns the address and size of each function, or `None` if the file has no table of a known format.
 pub(super) fn boundaries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<(u64, u64)>> {
-    Some(entries(elf)?.iter().map(|it| (it.address, it.size)).collect())
-}
-
-fn entries<'a, R: ReadRef<'a>>(elf: &Elf<'a, R>) -> Option<Vec<Entry>> {
     if !is_go(elf) {
         return None;
     }
@@ -92,7 +54,7 @@ fn start_of_code(module: &[u8], table_address: u64) -> Option<u64> {
     (header == table_address && first_function == text).then_some(text)
 }
 
-fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry>> {
+fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<(u64, u64)>> {
     const GO_1_2: u8 = 0xfb;
     const GO_1_16: u8 = 0xfa;
     const GO_1_18: u8 = 0xf0;
@@ -106,38 +68,20 @@ fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<Entry>> {
         }
         _ => return None,
     };
-    let (records, names) = match version {
-        GO_1_2 => (0, 0),
-        GO_1_16 => (first_entry, word(table, 3)?),
-        _ => (first_entry, word(table, 4)?),
-    };
-    // A record begins with the function's address, and the position of its name.
-    let name = |record: u64| {
-        let fields = table.get(records.checked_add(record)? as usize..)?.get(..width + 4)?;
-        let position = names.checked_add(field(fields, width, 4))?;
-        CStr::from_bytes_until_nul(table.get(position as usize..)?).ok()
-    };
     // Each entry has a function's address and the offset of its record. The table ends with the last function's end address.
     let length = (word(table, 1)? as usize).checked_mul(2 * width)?.checked_add(width)?;
     let entries = table.get(first_entry as usize..)?.get(..length)?;
     let entry = |fields: &[u8]| {
-        let [start, record, end] = [0, 1, 2].map(|index| field(fields, index * width, width));
-        Some(Entry {
-            address: base.checked_add(start)?,
-            size: end.checked_sub(start)?,
-            name: name(record).map(|it| it.to_string_lossy().into()),
-        })
+        let [start, end] = [0, 2].map(|index| field(fields, index * width, width));
+        Some((base.checked_add(start)?, end.checked_sub(start)?))
     };
     entries.windows(3 * width).step_by(2 * width).map(entry).collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use super::parse;
     use crate::abi::CStructBuilder;
-
-    fn parse(table: &[u8], start_of_code: Option<u64>) -> Option<Vec<(u64, u64)>> {
-        Some(super::parse(table, start_of_code)?.iter().map(|it| (it.address, it.size)).collect())
-    }
 
     fn table(version: u8, start_of_code: u64) -> Vec<u8> {
         let header = CStructBuilder::default().bytes(&[version, 0xff, 0xff, 0xff, 0, 0, 1, 8]);

@@ -77,23 +77,6 @@ pub(super) fn caller(stack: &[Frame]) -> Option<String> {
     Some(Frame { module: None, ..frame.shortened() }.to_string())
 }
 
-/// Formats the innermost frame that belongs neither to a standard library nor to the implementation of a lock.
-pub(super) fn caller_of_lock(stack: &[Frame]) -> Option<String> {
-    const LOCKS: [&str; 8] = [
-        "__",
-        "syscall",
-        "pthread_",
-        "sync.",
-        "internal/sync.",
-        "parking_lot",
-        "lock_api::",
-        "dashmap::",
-    ];
-    let is_lock = |name: &str| LOCKS.iter().any(|it| name.trim_start_matches('<').starts_with(it));
-    let mut own = stack.iter().filter(|it| !it.is_runtime());
-    own.find(|it| !it.function.as_deref().is_some_and(is_lock)).map(Frame::to_string)
-}
-
 /// Returns the lines of [`brief`].
 pub(super) fn brief_lines(stack: &[Frame]) -> Vec<String> {
     let shown: Vec<&Frame> = match stack.iter().position(|frame| !frame.is_runtime()) {

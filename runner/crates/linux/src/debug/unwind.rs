@@ -34,23 +34,6 @@ pub(super) fn stacks(tracee: &Tracee, threads: &[&Thread]) -> Vec<Vec<Frame>> {
     stacks.unwrap_or_default()
 }
 
-/// Returns the symbols of a thread's innermost frames. Unlike [`stacks`], this does not read any debug information.
-pub(crate) fn innermost_symbols(tracee: &Tracee, thread: &Thread) -> Vec<String> {
-    const FRAMES: usize = 10;
-    let symbols = with_code(tracee, |code, modules, unwinder| {
-        let symbol_at = |address| {
-            let module = modules.iter().find(|it| it.mapping.addresses.contains(&address))?;
-            module.symbol_at(u64::wrapping_sub(address, module.bias))
-        };
-        walk(unwinder, tracee, thread, code)
-            .into_iter()
-            .take(FRAMES)
-            .filter_map(symbol_at)
-            .collect()
-    });
-    symbols.unwrap_or_default()
-}
-
 /// Returns an address within the innermost frame that is outside the current module. A statically linked program has no such
 /// frame, so its third is taken: that of the caller of a function with one helper, such as `isatty`.
 pub(super) fn caller_of_library(tracee: &Tracee, thread: &Thread) -> Option<u64> {

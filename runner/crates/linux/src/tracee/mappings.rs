@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::path::PathBuf;
 
-use super::{GUEST_END, HIGH_ADDRESSES, Tracee, raw};
+use super::{GUEST_END, HIGH_ADDRESSES, Tracee};
 use crate::abi::PAGE;
 
 /// The size of the largest mapping whose page table is read.
@@ -89,15 +89,6 @@ impl Tracee {
             is_touched(&pages[0]).then_some(start..end)
         });
         Ok(ranges.collect())
-    }
-
-    /// Returns the parts of a mapping that are in memory or swapped out. This also works for a huge mapping.
-    pub(crate) fn used_pages(&self, mapping: &Mapping) -> io::Result<Vec<Range<u64>>> {
-        let pagemap = File::open(self.proc_file("pagemap")?)?;
-        raw::scan_pages(&pagemap, mapping.addresses.clone()).map_err(|error| {
-            let size = mapping.size() >> 30;
-            io::Error::other(format!("a mapping of {size} GiB needs Linux 6.7 or later: {error}"))
-        })
     }
 
     /// Whether the process has not been reaped, so that its ID still refers to it.

@@ -2,10 +2,7 @@
 
 #![expect(unsafe_code, reason = "these are calls of the C library")]
 
-use std::fs::File;
 use std::io;
-use std::ops::Range;
-use std::os::fd::AsRawFd as _;
 use std::os::unix::process::CommandExt as _;
 use std::process::{Command, Stdio};
 
@@ -87,49 +84,4 @@ pub(super) fn set_legacy_state(pid: Pid, state: &[u8; LEGACY_STATE]) -> nix::Res
         libc::ptrace(libc::PTRACE_SETFPREGS, pid.as_raw(), 0_usize, state.as_ptr())
     })
     .map(drop)
-}
-
-/// `struct pm_scan_arg` of `linux/fs.h`.
-#[repr(C)]
-#[derive(Default)]
-struct PageScan {
-    size: u64,
-    flags: u64,
-    start: u64,
-    end: u64,
-    walk_end: u64,
-    vec: u64,
-    vec_len: u64,
-    max_pages: u64,
-    category_inverted: u64,
-    category_mask: u64,
-    category_anyof_mask: u64,
-    return_mask: u64,
-}
-
-/// Returns the pages among `addresses` that are present or swapped out. The kernel skips the page tables that do not exist.
-pub(super) fn scan_pages(pagemap: &File, addresses: Range<u64>) -> nix::Result<Vec<Range<u64>>> {
-    const PAGEMAP_SCAN: libc::Ioctl = libc::_IOWR::<PageScan>(b'f' as u32, 16);
-    const PAGE_IS_PRESENT: u64 = 1 << 3;
-    const PAGE_IS_SWAPPED: u64 = 1 << 4;
-    let (mut found, mut start) = (Vec::new(), addresses.start);
-    while start < addresses.end {
-        let mut regions = [[0_u64; 3]; 256];
-        let mut scan = PageScan {
-            size: size_of::<PageScan>() as u64,
-            start,
-            end: addresses.end,
-            vec_len: regions.len() as u64,
-            vec: regions.as_mut_ptr() as u64,
-            category_anyof_mask: PAGE_IS_PRESENT | PAGE_IS_SWAPPED,
-            ..PageScan::default()
-        };
-        // SAFETY: The kernel updates `scan`, and writes at most `vec_len` regions of three words each to the array.
-        let count = Errno::result(unsafe {
-            libc::ioctl(pagemap.as_raw_fd(), PAGEMAP_SCAN, &raw mut scan)
-        })?;
-        found.extend(regions[..count as usize].iter().map(|&[start, end, _]| start..end));
-        start = scan.walk_end;
-    }
-    Ok(found)
 }

@@ -87,7 +87,7 @@ pub(crate) struct Config {
     pub(super) antithesis: Option<bool>,
     /// Regular expressions for the messages of those assertions that a sweep need not reach.
     pub(super) optional_assertions: Vec<String>,
-    /// Regular expressions for the functions or threads that may wait for a lock forever.
+    /// This released key has no effect.
     pub(super) allowed_lock_waits: Vec<String>,
     /// The command line that a crash test interrupts.
     pub(super) workload: Option<String>,

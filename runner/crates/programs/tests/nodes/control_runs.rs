@@ -318,15 +318,6 @@ fn a_crash_does_not_hide_a_later_assertion() {
 }
 
 #[test]
-#[ignore = "needs ptrace"]
-fn a_control_run_sends_no_signal_to_a_program_before_its_done_line() {
-    let script =
-        "trap 'echo wrong' INT; for n in 1 2 3 4 5; do sleep 1; echo round; done; echo finished";
-    let overrides = [FINITE, &[CRASH, "config.control_runs=suspected"]].concat();
-    expect(PROGRAM, script, &overrides, "passed", "");
-}
-
-#[test]
 #[ignore = "needs ptrace and perl"]
 fn a_server_that_nothing_tests_must_show_progress_itself() {
     let listen = "perl -MIO::Socket -e '$s = IO::Socket::INET->new(Listen => 9); sleep' &";

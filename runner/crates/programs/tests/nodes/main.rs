@@ -10,8 +10,8 @@ mod files;
 mod hung_servers;
 mod limits;
 mod linux;
+mod lock_cycles;
 mod messages;
-mod mutexes;
 mod published;
 mod runtimes;
 mod servers;
@@ -20,9 +20,9 @@ mod shutdowns;
 mod stalls;
 mod starts;
 mod stuck;
-mod unflushed;
 mod workloads;
 mod writeback;
+mod written_lines;
 
 use std::fmt::Write as _;
 

@@ -139,7 +139,7 @@ impl<'a> Ending<'a> {
             self.check_rejections()?;
             self.run_final_check()?;
             self.await_completion()?;
-            self.check_locks()?;
+            self.check_lock_cycles();
             self.check_handlers()?;
         }
         if self.prober.has_unchecked_replies || self.rule.runs_programs && self.prober.has_begun() {

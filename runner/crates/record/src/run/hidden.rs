@@ -1,7 +1,6 @@
 //! Runs that only serve to decide the verdict of another run.
 
 use sim_core::engine::{RunPlan, Simulator};
-use sim_probe::unflushed::BufferCheck;
 use tracing::dispatcher::{self, Dispatch};
 
 use super::runnable::RunnableScenario;
@@ -22,7 +21,7 @@ impl RunnableScenario {
             simulation.begin(plan);
             watch::session(&mut *simulation, work).0
         };
-        unobserved(|| BufferCheck::scope(None, run))
+        unobserved(run)
     }
 }
 

@@ -44,7 +44,6 @@ mod stalls;
 mod statistics;
 pub mod std_clocks;
 pub mod stopwatch;
-mod unflushed;
 pub mod usage;
 pub mod variation;
 pub mod watch;

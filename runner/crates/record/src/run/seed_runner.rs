@@ -10,7 +10,6 @@ use sim_core::events::Observer;
 use sim_core::id::MachineId;
 use sim_core::report::{Warning, WarningKind};
 use sim_core::schedule::DecisionSchedule;
-use sim_probe::unflushed::BufferCheck;
 use sim_probe::work::Stage;
 
 use super::caveats;
@@ -237,7 +236,6 @@ impl<'a> SeedRunner<'a> {
         };
         // Only programs report these, and collecting them would slow down every short run.
         let mut of_programs = None;
-        let buffers = super::unflushed::new_check(self.runs);
         let ((), mut warnings) = watch::session(&mut *self.simulation, |simulation| {
             if self.runs.facts.runs_programs {
                 let run = || {
@@ -246,8 +244,7 @@ impl<'a> SeedRunner<'a> {
                 };
                 let with_stalls = || sim_probe::stalls::collect(run);
                 let with_assertions = || sim_probe::assertions::collect(with_stalls);
-                let with_work = || sim_probe::work::collect(with_assertions);
-                of_programs = Some(BufferCheck::scope(buffers.as_ref(), with_work));
+                of_programs = Some(sim_probe::work::collect(with_assertions));
             } else {
                 run_and_check(simulation);
             }
@@ -276,7 +273,7 @@ impl<'a> SeedRunner<'a> {
             super::assertions::add(&mut report, assertions, &work, self.runs);
             caveats::overrule(&mut report);
             super::stalls::overrule(&mut report, &stalls, self.runs);
-            super::unflushed::overrule(&mut report, buffers.as_deref(), &work.programs);
+            super::work::overrule_ambiguous_line(&mut report, &work, self.runs);
             if let Some(rule) = self.ending.as_deref()
                 && is_ending_complete
                 && self.has_control_runs

@@ -1,7 +1,7 @@
 //! Withdraws the claim that properties held if programs without clients did no work, or did not complete it.
 
 use sim_core::check::builtin::ASSERTIONS;
-use sim_core::report::{PropertyResult, ReasonKind};
+use sim_core::report::{PropertyResult, ReasonKind, Warning};
 use sim_probe::work::RunWork;
 
 use super::report::RunReport;
@@ -42,6 +42,25 @@ fn overrule_overdue_check(report: &mut RunReport, work: &RunWork, runs: &Runnabl
             "the `check` on {} did not end in time, but may have been waiting for another node; let `run.ending` wait for it",
             runs.names().node(*node)
         );
+        report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
+    }
+}
+
+/// Describes a line that may be forbidden. Call this when the run is over.
+pub(super) fn ambiguous_line(work: &RunWork) -> Option<String> {
+    let cut_off = || work.programs.machines().find_map(|it| it.find_cut_off_line());
+    work.ambiguous_line.clone().or_else(cut_off)
+}
+
+pub(super) fn overrule_ambiguous_line(
+    report: &mut RunReport,
+    work: &RunWork,
+    runs: &RunnableScenario,
+) {
+    let Some(text) = ambiguous_line(work).filter(|_| report.has_passed()) else { return };
+    if runs.scenario.is_evidence_optional {
+        report.warnings.push(Warning::new("ambiguous line", text));
+    } else {
         report.set(ASSERTIONS, PropertyResult::not_checked(ReasonKind::Undecided, text));
     }
 }

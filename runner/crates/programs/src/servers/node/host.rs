@@ -10,19 +10,17 @@ mod deadlocks;
 mod disk_errors;
 mod effects;
 mod exits;
-mod inspection;
 mod interface;
 mod interruptions;
 mod logs;
 mod progress;
 mod readiness;
 mod service;
+mod shared;
 mod stalls;
 mod test_commands;
-mod unflushed;
 
 use std::collections::BTreeSet;
-use std::rc::Weak;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
@@ -31,17 +29,16 @@ use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
-use sim_probe::unflushed::BufferCheck;
 
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
 use self::crash_test::CrashTestPhase;
 use self::disk_errors::DiskErrors;
-pub(super) use self::inspection::SharedHost;
 pub(super) use self::interface::{HostInput, HostOutput};
 use self::logs::LogLine;
 use self::progress::Progress;
 use self::service::{ServiceHistory, ServiceState};
+pub(super) use self::shared::SharedHost;
 use self::test_commands::MachineTests;
 use super::plan::{ACTION_LOG, SDK_CHANNEL};
 use super::test_run::TestRun;
@@ -132,7 +129,6 @@ pub(super) struct Host {
     pub(super) phase: ServerPhase,
     guest: Guest,
     probe: Option<Probe>,
-    buffer_check: Weak<BufferCheck>,
     supervisor: Arc<Mutex<SupervisorState>>,
     server_log: LogExcerpt,
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
@@ -152,8 +148,6 @@ pub(super) struct Host {
     /// How far the machine's clocks are ahead of the engine's, because of the start-up.
     pub(super) head_start: Duration,
     now: Time,
-    /// `None` once the ending has chosen the lock waits that it follows.
-    next_lock_sample: Option<Time>,
     progress: Progress,
     /// Whether the server has logged its `done` line since it last started.
     is_done: bool,
@@ -179,7 +173,6 @@ impl Host {
         let mut host = Self {
             guest: guest.map_err(|end| not_simulated(&plan, &end))?,
             probe: Probe::current(),
-            buffer_check: Weak::new(),
             phase: ServerPhase::Stopped,
             server_log: LogExcerpt::quoting(QUOTED_LINES),
             client: None,
@@ -198,7 +191,6 @@ impl Host {
             is_setup_complete: false,
             head_start: Duration::ZERO,
             now: Time::ZERO,
-            next_lock_sample: Some(Time::ZERO),
             progress: Progress::default(),
             is_done: false,
             service: ServiceState::default(),
@@ -216,7 +208,6 @@ impl Host {
         if host.plan.cluster.is_driven() || host.supervisor().boots > BOOTS_WITH_LOOP_SEARCH {
             host.guest.skip_search_for_loops();
         }
-        host.watch_buffers();
         if host.plan.has_sdk {
             host.listen_to_sdks()?;
         }
@@ -254,7 +245,6 @@ impl Host {
         }
         self.excuse_delays_of_check(now, was_node_paused);
         self.excuse_delays_of_giving_up(now);
-        self.sample_lock_waits(now);
         self.now = now;
         self.guest.set_clocks(now, wall);
         let result = self.advance(now, input);
@@ -390,10 +380,7 @@ impl Host {
                 self.crash_test = CrashTestPhase::Waiting;
                 let has_started = self.supervisor().has_started;
                 match self.spawn(|plan| plan.prepare.as_ref().filter(|_| !has_started))? {
-                    Some(job) => {
-                        self.phase = ServerPhase::Preparing;
-                        self.watch_log_of(job);
-                    }
+                    Some(_) => self.phase = ServerPhase::Preparing,
                     None => self.start_server()?,
                 }
             }
@@ -467,7 +454,6 @@ impl Host {
         let server = self.plan.server_after(upgrade).filter(|_| !is_skipped);
         let job = server.map(|it| self.guest.spawn_main(it)).transpose();
         let job = job.map_err(|end| not_simulated(&self.plan, &end))?;
-        job.into_iter().for_each(|job| self.watch_log_of(job));
         let is_on_its_own = !self.plan.cluster.is_driven() && self.plan.service.is_none();
         if let Some(job) = job.filter(|_| is_on_its_own && !self.is_installing) {
             self.await_children(job);
@@ -485,7 +471,6 @@ impl Host {
 
     fn become_ready(&mut self, server: Option<JobId>) {
         self.phase = ServerPhase::Ready(server);
-        server.into_iter().for_each(|job| self.watch_log_of(job));
         self.events.extend(server.map(|_| HostOutput::Reached(READY)));
     }
 
@@ -495,7 +480,8 @@ impl Host {
         }
         self.phase = match self.phase {
             ServerPhase::Ready(Some(server)) => {
-                self.search_before_exempt_shutdown(server);
+                // `forbid` does not apply to the shutdown of an installation.
+                self.report_cut_off_line();
                 self.ask_to_stop(server, self.plan.stop_signal);
                 ServerPhase::Stopping
             }

@@ -9,7 +9,6 @@ mod monitor;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use rand_chacha::ChaCha8Rng;
@@ -20,7 +19,7 @@ use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
 use sim_os::{Disk, Snapshot};
 use sim_probe::assertions::{self, RunAssertions};
-use sim_probe::unflushed::BufferCheck;
+use sim_probe::work;
 use sim_probe::{Observation, Probe};
 use sim_text::inputs;
 
@@ -67,8 +66,8 @@ struct InstalledDisks {
     /// The host files that were read during the installation.
     inputs: BTreeSet<PathBuf>,
     assertions: RunAssertions,
-    /// Describes a failure that stayed in a buffer, which keeps every run from passing.
-    unflushed: Option<String>,
+    /// Describes a line that may be forbidden, which keeps every run from passing.
+    ambiguous_line: Option<String>,
 }
 
 impl ClusterInstallation {
@@ -119,9 +118,10 @@ impl ClusterInstallation {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
         assertions::update(|run| run.add_installation(&installed.assertions));
-        if let Some(check) = BufferCheck::current() {
-            check.search(|| installed.unflushed.clone());
-        }
+        work::access(|run| {
+            run.ambiguous_line =
+                run.ambiguous_line.take().or_else(|| installed.ambiguous_line.clone())
+        });
         Ok(installed.disks[node.index()].clone())
     }
 
@@ -139,10 +139,15 @@ impl ClusterInstallation {
 
     fn install(&self) -> Result<InstalledDisks, ConfigError> {
         let install = || sim_probe::scope(|| ClusterInstaller::boot(&self.plans)?.run());
-        let buffers = Rc::default();
-        let install = || BufferCheck::scope(Some(&buffers), install);
-        let ((disks, assertions), inputs) = inputs::collect(|| assertions::collect(install));
-        Ok(InstalledDisks { disks: disks?, inputs, assertions, unflushed: buffers.finding() })
+        let install = || work::collect(install);
+        let (((disks, work), assertions), inputs) =
+            inputs::collect(|| assertions::collect(install));
+        Ok(InstalledDisks {
+            disks: disks?,
+            inputs,
+            assertions,
+            ambiguous_line: work.ambiguous_line,
+        })
     }
 }
 

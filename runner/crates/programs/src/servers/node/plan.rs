@@ -95,7 +95,6 @@ pub(super) struct LaunchPlan {
     pub(super) progress: Option<Regex>,
     pub(super) control_runs: Option<ControlRuns>,
     pub(super) optional_assertions: Vec<Regex>,
-    pub(super) allowed_lock_waits: Vec<Regex>,
     pub(super) forbidden: Vec<Regex>,
     pub(super) slashed_forbidden: Vec<SlashedPattern>,
     pub(super) ready: Option<Regex>,
@@ -122,7 +121,6 @@ impl LaunchPlan {
         };
         let forbidden = list("forbid", &config.forbid)?;
         let optional_assertions = list("optional_assertions", &config.optional_assertions)?;
-        let allowed_lock_waits = list("allowed_lock_waits", &config.allowed_lock_waits)?;
         let (fixed, mut files) = planner.files()?;
         let mut machine = planner.machine(fixed);
         let container = planner.container(&machine)?;
@@ -222,7 +220,6 @@ impl LaunchPlan {
             progress,
             control_runs: config.control_runs,
             optional_assertions,
-            allowed_lock_waits,
             slashed_forbidden: forbidden.iter().filter_map(SlashedPattern::of).collect(),
             forbidden,
             ready,

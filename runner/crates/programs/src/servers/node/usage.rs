@@ -35,6 +35,11 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         review.remark(node, fact, "");
     }
 
+    review.remark(
+        node,
+        ConfigDiagnosticKind::Ignored { key: "allowed_lock_waits" },
+        "a thread that waits for a lock only fails a run if it is in a proven deadlock",
+    );
     for upgrade in plan.actions.values().filter_map(|action| action.upgrade.as_ref()) {
         review.remark(
             node,

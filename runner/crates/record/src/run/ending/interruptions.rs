@@ -8,7 +8,6 @@ use sim_core::engine::{Continuation, Simulator};
 use sim_core::report::{PropertyResult, ReasonKind, Warning};
 use sim_core::{Duration, NodeId, ProcessStatus, Time};
 use sim_probe::programs::{Interruption, Program, Programs, Role, State, Suspicion};
-use sim_probe::unflushed::BufferCheck;
 use sim_probe::work::{self, RunWork, Stage};
 
 use super::cluster::{ClusterState, Sufficiency, stopped_clock};
@@ -20,7 +19,7 @@ use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, script, suspects};
 use crate::run::report::RunReport;
 use crate::run::runnable::RunnableScenario;
-use crate::run::{unflushed, watch};
+use crate::run::watch;
 
 /// Each control run can take as long as its run, so a greater number deserves a warning.
 const MANY_CONTROL_RUNS: usize = 20;
@@ -96,13 +95,10 @@ struct ControlRun<'a> {
 
 impl ControlRun<'_> {
     fn execute(&self) -> Option<Doubt> {
-        let buffers = unflushed::new_check(self.scenario);
         control::repeat(self.scenario, self.rule, just_before(self.time()), |run| {
-            let (doubt, mut work) =
-                BufferCheck::scope(buffers.as_ref(), || work::collect(|| self.drive(run)));
-            // The search sends a signal, which a program that always runs to its end need not expect.
-            work.programs.forget_unfinished_machines();
-            doubt.or_else(|| Some(self.doubt(ASSERTIONS, &buffers?.finish(&work.programs)?)))
+            let (doubt, work) = work::collect(|| self.drive(run));
+            doubt
+                .or_else(|| Some(self.doubt(ASSERTIONS, &crate::run::work::ambiguous_line(&work)?)))
         })
     }
 
@@ -154,7 +150,7 @@ impl ControlRun<'_> {
         if ending.findings.stuck.is_none() && ending.findings.doubt.is_none() {
             ending.findings.doubt = self.find_unfinished(&awaited, &mut ending.prober, limit)?;
         }
-        ending.check_locks()?;
+        ending.check_lock_cycles();
         ending.check_handlers()?;
         let stuck = ending.findings.stuck.as_ref();
         let stuck = stuck.map(|it| it.evidence(self.scenario.names()).text);

@@ -1,4 +1,4 @@
-//! Checks nodes again while the ending waits for a program, a lock or a handler.
+//! Checks nodes again while the ending waits for a program or a handler.
 //!
 //! A failure here only makes the run inconclusive. The system has already worked in the state in which the scenario left it, and
 //! the ending may since have restarted a node that the scenario never would.

@@ -102,7 +102,6 @@ impl Host {
         };
         if let Some(job) = self.crash_test.job() {
             self.await_children(job);
-            self.watch_log_of(job);
         }
         Ok(())
     }

@@ -1,21 +1,14 @@
 //! Decides whether a program whose threads wait forever has deadlocked, or has merely parked them.
 
-use sim_core::{Duration, Time};
+use sim_core::Time;
 use sim_linux::JobId;
 use sim_os::Rule;
-use sim_probe::programs::Role;
 
 use super::{ConfigError, CrashTestPhase, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::linux::DEADLOCKED;
 
 const NEVER_JOINED: &str = "it deadlocked: one thread waits for another to end, but every thread waits \
                             without a timeout";
-
-/// Returns the time until the next sample of a test's locks. It grows, because a sample reads the whole heap of a Go program.
-fn sample_interval(now: Time) -> Duration {
-    let fraction = |divisor: u64| Duration::from_nanos(now.as_nanos() / divisor);
-    fraction(4).clamp(Duration::from_millis(10), Duration::from_millis(500)).max(fraction(16))
-}
 
 impl Host {
     /// Treats a deadlocked program like one that has exited, as the watchdog of a service manager would.
@@ -42,24 +35,6 @@ impl Host {
             self.crash_test = CrashTestPhase::Idle;
         }
         Ok(())
-    }
-
-    /// A test may exit without joining its workers, so their waits must be known before then. Call this before each step.
-    pub(super) fn sample_lock_waits(&mut self, now: Time) {
-        if self.next_lock_sample.is_some_and(|due| due <= now)
-            && self.role().is_some_and(|role| role != Role::Server)
-        {
-            self.next_lock_sample = Some(now.saturating_add(sample_interval(now)));
-            self.watch_lock_waits();
-        }
-    }
-
-    pub(super) fn watch_lock_waits(&mut self) {
-        if !self.is_installing {
-            let patterns = &self.plan.allowed_lock_waits;
-            let is_allowed = |line: &str| patterns.iter().any(|it| it.is_match(line));
-            self.guest.watch_lock_waits((!patterns.is_empty()).then_some(&is_allowed));
-        }
     }
 
     /// Given a server whose threads all wait forever, returns why that is a failure, if it is one.

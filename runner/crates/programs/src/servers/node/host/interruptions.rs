@@ -1,10 +1,9 @@
 //! Tells the run when a crash, a kill or an action ends the programs, and whether that may hide a failure.
 
 use sim_core::NodeId;
-use sim_linux::JobId;
 use sim_os::Rule;
 use sim_os::net::Packet;
-use sim_probe::programs::{Role, Suspicion};
+use sim_probe::programs::Suspicion;
 use sim_probe::work;
 
 use super::Host;
@@ -27,9 +26,9 @@ impl Host {
         if self.is_installing || self.is_killed || !has_control_runs {
             return;
         }
-        let (jobs, suspects_all) = (self.tested_jobs(), self.suspects_every_interruption());
-        let has_programs = !jobs.is_empty() || !self.plan.tests.is_empty();
-        let suspicion = if has_programs && (suspects_all || self.guest.may_hold_failure()) {
+        let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
+        let has_programs = jobs.iter().any(Option::is_some) || !self.plan.tests.is_empty();
+        let suspicion = if has_programs && self.suspects_every_interruption() {
             Suspicion::UnreportedFailure
         } else if self.looks_hung() {
             Suspicion::Hang
@@ -37,24 +36,12 @@ impl Host {
             Suspicion::None
         };
         work::access(|run| run.programs.interrupt(self.plan.node(), suspicion));
-        // The control run reaches the end of such a program, so there is no need to guess what it would have printed.
-        if suspects_all && self.role() == Some(Role::LogsDone) {
-            jobs.into_iter().for_each(|job| self.guest.search_only_pending_lines_of(job));
-        }
     }
 
-    fn looks_hung(&mut self) -> bool {
-        // Computing takes no time, so a working server rarely leaves a connection or a thread waiting, unless it is syncing.
-        self.pending_syncs == 0 && (self.guest.has_neglected_connection() || self.awaits_lock())
-            || self.guest.find_mutex_deadlock().is_some()
-    }
-
-    /// Forgets the waits afterwards, because a fault may prolong them until the program exits. A control run checks them instead.
-    fn awaits_lock(&mut self) -> bool {
-        self.watch_lock_waits();
-        let has_waits = self.guest.has_lock_waits();
-        self.guest.forget_lock_waits();
-        has_waits
+    fn looks_hung(&self) -> bool {
+        // Computing takes no time, so a working server rarely leaves a connection waiting, unless it is syncing.
+        self.pending_syncs == 0 && self.guest.has_neglected_connection()
+            || self.guest.find_lock_cycle().is_some()
     }
 
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
@@ -66,14 +53,7 @@ impl Host {
         }
     }
 
-    /// Returns the jobs of the server and of the crash test that are running.
-    pub(super) fn tested_jobs(&self) -> Vec<JobId> {
-        let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
-        jobs.into_iter().flatten().collect()
-    }
-
-    /// A test can keep a failure in any form until it reports it, so no search of its memory can rule one out. Clients and test
-    /// commands look at the system from outside.
+    /// A program that tests itself may only report a failure later. Clients and test commands look at the system from outside.
     pub(super) fn suspects_every_interruption(&self) -> bool {
         let (plan, cluster) = (&self.plan, &self.plan.cluster);
         let by_default = (cluster.checks_logs || !cluster.is_project)
@@ -89,7 +69,7 @@ impl Drop for Host {
         // The run cannot pass after a panic, and the guest may be in the middle of a change.
         if !std::thread::panicking() {
             self.note_interruption();
-            self.search_lost_buffers();
+            self.report_cut_off_line();
             self.forget_deadline_of_check();
         }
     }

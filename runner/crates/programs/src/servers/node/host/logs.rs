@@ -3,10 +3,9 @@
 use std::borrow::Cow;
 
 use regex_lite::Regex;
-use sim_core::report::{Warning, warn};
 use sim_linux::{JobExit, Termination};
 use sim_os::Rule;
-use sim_probe::unflushed::BufferCheck;
+use sim_probe::work;
 
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
@@ -43,7 +42,7 @@ impl Host {
 
     /// A server's first start often logs errors that later ones must not, so the installation is exempt. A program without
     /// clients begins its test as soon as it is ready, however.
-    pub(super) fn is_exempt_from_forbid(&self) -> bool {
+    fn is_exempt_from_forbid(&self) -> bool {
         let is_testing = matches!(self.phase, ServerPhase::Ready(Some(_)))
             && !self.plan.cluster.is_driven()
             && self.plan.machine.revision.has(Rule::Completion);
@@ -78,11 +77,7 @@ impl Host {
                 pattern.inner,
                 clipped(&line.plain)
             );
-            match BufferCheck::current() {
-                Some(check) => check.search(|| Some(text)),
-                // The scenario accepts a pass without evidence.
-                None => warn(Warning::new(pattern.inner.as_str(), text)),
-            }
+            work::access(|run| run.ambiguous_line.get_or_insert(text).clone());
         }
     }
 
@@ -104,7 +99,37 @@ impl Host {
         }
     }
 
-    pub(super) fn incomplete_lines(&mut self) -> Vec<String> {
+    /// Call this when the programs are stopped.
+    pub(super) fn report_cut_off_line(&mut self) {
+        if let Some(text) = self.find_cut_off_line() {
+            work::access(|run| run.ambiguous_line.get_or_insert(text).clone());
+        }
+    }
+
+    /// A line that is forbidden as it stands might have continued harmlessly, so it is neither a violation nor a pass.
+    pub(super) fn find_cut_off_line(&mut self) -> Option<String> {
+        let plan = self.plan.clone();
+        if plan.forbidden.is_empty()
+            || self.is_exempt_from_forbid()
+            || !plan.machine.revision.has(Rule::LineBuffering)
+        {
+            return None;
+        }
+        let is_forbidden = |line: &String| {
+            let slashed = plan.slashed_forbidden.iter().map(|it| &it.inner);
+            let line = LogLine::new(line.trim_end_matches('\r'));
+            plan.forbidden.iter().chain(slashed).any(|pattern| line.shows(pattern))
+        };
+        let line = self.incomplete_lines().into_iter().find(is_forbidden)?;
+        Some(format!(
+            "a program on {} logged a failure, but was stopped before it had completed the line; end each line with a \
+             newline: {}",
+            plan.host(),
+            clipped(&without_colours(&line))
+        ))
+    }
+
+    fn incomplete_lines(&mut self) -> Vec<String> {
         self.guest.machine().incomplete_lines(self.plan.crash_test.is_some(), EXAMINED_BYTES)
     }
 
@@ -166,7 +191,7 @@ impl<'a> LogLine<'a> {
     }
 
     /// Like [`matches`](Self::matches), but also tries each text with which a carriage return overwrites the line.
-    pub(super) fn shows(&self, pattern: &Regex) -> bool {
+    fn shows(&self, pattern: &Regex) -> bool {
         self.matches(pattern)
             || self.written.contains('\r')
                 && self.written.split('\r').any(|it| LogLine::new(it).matches(pattern))

@@ -46,7 +46,7 @@ pub(super) fn load_or_install(
     let lookups: Vec<_> = plans.iter().map(|plan| plan.image.take_lookups()).collect();
     // If a file was edited meanwhile, the installation may have seen both versions.
     if let Ok(installed) = &installed
-        && installed.unflushed.is_none()
+        && installed.ambiguous_line.is_none()
         && plans.iter().zip(&lookups).all(|(plan, lookups)| plan.image.is_unchanged(lookups))
         && let Some(entry) = encode(installed, lookups)
     {

@@ -1,11 +1,10 @@
-//! Examines the programs that are still running when a run is over.
+//! Shares a host with the start-up of its cluster and with the ending of its run.
 
 use std::cell::RefCell;
 use std::ops::Deref;
 
 use sim_core::{NodeId, RequestId};
-use sim_probe::programs::{MutexDeadlock, RunningMachine};
-use tracing::Dispatch;
+use sim_probe::programs::RunningMachine;
 
 use super::Host;
 
@@ -49,29 +48,11 @@ impl RunningMachine for SharedHost {
         self.borrow_mut().guest.detect_dead_connections();
     }
 
-    fn watch_lock_waits(&self) {
-        let mut host = self.borrow_mut();
-        host.next_lock_sample = None;
-        host.watch_lock_waits();
+    fn find_lock_cycle(&self) -> Option<String> {
+        self.borrow().guest.find_lock_cycle()
     }
 
-    fn has_lock_waits(&self) -> bool {
-        let mut host = self.borrow_mut();
-        host.next_lock_sample.is_none() && host.guest.has_lock_waits()
-    }
-
-    fn stacks_of_lock_waits(&self) -> String {
-        self.borrow().guest.stacks_of_lock_waits()
-    }
-
-    fn find_mutex_deadlock(&self) -> Option<MutexDeadlock> {
-        self.borrow().guest.find_mutex_deadlock()
-    }
-
-    fn find_unflushed_line(&self) -> Option<String> {
-        // What the programs do now is not part of the run, so it must not appear in its log.
-        tracing::dispatcher::with_default(&Dispatch::none(), || {
-            self.borrow_mut().find_unflushed_line()
-        })
+    fn find_cut_off_line(&self) -> Option<String> {
+        self.borrow_mut().find_cut_off_line()
     }
 }

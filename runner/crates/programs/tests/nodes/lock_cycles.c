@@ -21,7 +21,7 @@ static int is(const char *name) { return strstr(mode, name) != NULL; }
 static void *work(void *argument) {
     long me = (long)argument;
     int is_crossed = is("cycle") || is("recursive") || is("processes") || is("timed") || is("exits") ||
-                     is("executes") || is("robust") || is("idle") || is("kept");
+                     is("executes") || is("robust") || is("idle");
     pthread_mutex_t *first = &locks[is_crossed ? me : 0], *second = &locks[is_crossed ? !me : 1];
     if (is("upgrade")) pthread_rwlock_rdlock(&table);
     if (me == 1) pthread_rwlock_wrlock(&table);
@@ -29,7 +29,6 @@ static void *work(void *argument) {
         pthread_mutex_lock(first);
         usleep(is("slow") ? 6000000 : 50000);
         if (is("idle")) me ? sem_wait(&jobs) : pthread_cond_wait(&changed, first);
-        if (is("kept")) me ? pause() : pthread_rwlock_rdlock(&table);
         if (me == 0 && is("reader")) pthread_rwlock_rdlock(&table);
         if (me == 0 && is("writer")) pthread_rwlock_wrlock(&table);
         if (is("abandoned")) return NULL;

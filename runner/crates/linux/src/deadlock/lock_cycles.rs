@@ -5,21 +5,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use sim_probe::programs::{MutexDeadlock, MutexDeadlockKind};
-
-use super::futex_locks::FutexWait;
 use crate::abi::int;
-use crate::address_space::MemoryBacking;
-use crate::debug::StackOwner;
+use crate::address_space::{MemoryBacking, MemoryLocation};
 use crate::guest::Guest;
-use crate::thread::{Thread, Tid};
+use crate::thread::{Thread, Tid, WaitCondition};
 use crate::tracee::Registers;
 
 /// The operation with which glibc waits for anything but an ordinary mutex.
-pub(super) const ABSOLUTE_WAIT: i32 = libc::FUTEX_WAIT_BITSET | libc::FUTEX_CLOCK_REALTIME;
+const ABSOLUTE_WAIT: i32 = libc::FUTEX_WAIT_BITSET | libc::FUTEX_CLOCK_REALTIME;
 
 /// The value of a mutex's futex while threads may be waiting for it.
-pub(super) const CONTENDED: u32 = 2;
+const CONTENDED: u32 = 2;
 
 /// The value of either futex of a read-write lock while threads wait for its writer.
 const AWAITS_WRITER: u32 = 3;
@@ -62,16 +58,37 @@ fn find_cycle(mut waits: BTreeMap<Tid, Tid>) -> Option<Vec<Tid>> {
     None
 }
 
+/// Returns the futex on which a thread waits without a timeout.
+const fn awaited_futex(thread: &Thread) -> Option<MemoryLocation> {
+    match (thread.call.wait, thread.call.deadline) {
+        (Some(WaitCondition::Futex { location, .. }), None) => Some(location),
+        _ => None,
+    }
+}
+
 impl Guest {
-    pub(super) fn find_mutex_cycle(&self) -> Option<MutexDeadlock> {
+    /// Returns the stacks of threads that wait for each other's locks, or did so when their process ended. They are lines to
+    /// append to a message.
+    #[must_use]
+    pub fn find_lock_cycle(&self) -> Option<String> {
+        self.current_lock_cycle().or_else(|| self.past_lock_cycle.clone())
+    }
+
+    /// Call this before a process ends or executes another program, which would destroy the evidence.
+    pub(crate) fn remember_lock_cycle(&mut self) {
+        if self.past_lock_cycle.is_none() {
+            self.past_lock_cycle = self.current_lock_cycle();
+        }
+    }
+
+    fn current_lock_cycle(&self) -> Option<String> {
         // POSIX does not define the use of a mutex as a semaphore, but it works, and then the owner means nothing.
         let relockers = self.threads.values().filter(|it| it.has_relocked_mutex);
         let exempt_processes = BTreeSet::from_iter(relockers.map(|it| it.pid));
         let mut waits = BTreeMap::new();
         let threads = self.threads.iter().filter(|(_, it)| !exempt_processes.contains(&it.pid));
-        for FutexWait { tid, thread, futex } in
-            threads.filter_map(|(tid, it)| FutexWait::of(*tid, it))
-        {
+        for (&tid, thread) in threads {
+            let Some(futex) = awaited_futex(thread) else { continue };
             let is_private = matches!(futex.backing, MemoryBacking::Private(_));
             // After `fork`, the child's copy of a mutex can name a thread of the parent, which cannot unlock that copy.
             let can_unlock = |owner: &Thread| !is_private || owner.pid == thread.pid;
@@ -82,8 +99,7 @@ impl Guest {
                 waits.extend(self.joined_by(owner).map(|joined| (owner, joined)));
             }
         }
-        let cycle = Vec::from_iter(find_cycle(waits)?.into_iter().map(StackOwner::Thread));
-        Some(MutexDeadlock::new(MutexDeadlockKind::Cycle, self.stacks_of(cycle.iter())))
+        Some(self.stacks_of(&find_cycle(waits)?))
     }
 
     /// Given a thread that is in the call `futex`, returns the owner of the mutex that it is trying to lock.
@@ -102,7 +118,7 @@ impl Guest {
 
     /// If `waiter` is in `pthread_join`, returns the thread that it is joining.
     fn joined_by(&self, waiter: Tid) -> Option<Tid> {
-        let FutexWait { futex, .. } = FutexWait::of(waiter, &self.threads[&waiter])?;
+        let futex = awaited_futex(&self.threads[&waiter])?;
         self.threads.iter().find(|(_, it)| it.wakes_on_exit(futex)).map(|(tid, _)| *tid)
     }
 }
