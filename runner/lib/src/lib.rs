@@ -54,7 +54,9 @@
 
 pub use sim_histories::{Specification, Value};
 pub use sim_record::measures::{coverage, estimate, histogram, measure};
-pub use sim_record::run::{history, outcome, report, signature, variation};
+pub use sim_record::run::scenario::variation;
+pub use sim_record::run::seed::{history, signature};
+pub use sim_record::run::{outcome, report};
 /// The former name of [`run_trace`], kept for backward compatibility.
 #[doc(hidden)]
 pub use sim_record::trace::run_trace as chronicle;
@@ -125,29 +127,31 @@ pub mod catalogue {
     pub use sim_core::engine::Runnable;
     pub use sim_core::engine::RunnableSubject;
 
+    pub use sim_record::run::files::recording::ReplayResult;
     #[doc(hidden)]
-    pub use sim_record::run::catalogue::Entry;
-    pub use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
+    pub use sim_record::run::files::recording::Retraced;
     #[doc(hidden)]
-    pub use sim_record::run::explicit_choices::{Asked, Begun, Cut, SpeltOut};
-    pub use sim_record::run::explicit_choices::{
+    pub use sim_record::run::scenario::catalogue::Entry;
+    pub use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
+    #[doc(hidden)]
+    pub use sim_record::run::scenario::explicit_choices::{Asked, Begun, Cut, SpeltOut};
+    pub use sim_record::run::scenario::explicit_choices::{
         ExplicitChoices, GeneratedOperation, InterruptedStep, StepStart,
     };
     #[doc(hidden)]
-    pub use sim_record::run::prepared::{Notes, Prepared, Worker};
-    pub use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
-    pub use sim_record::run::recording::ReplayResult;
-    #[doc(hidden)]
-    pub use sim_record::run::recording::Retraced;
+    pub use sim_record::run::scenario::prepared::{Notes, Prepared, Worker};
+    pub use sim_record::run::scenario::prepared::{
+        PreparedScenario, SimulationWorker, WorkerOptions,
+    };
 }
 
 /// The recorded decisions and events of a saved failure.
 pub mod kept {
-    pub use sim_record::run::recording::{
+    pub use sim_record::run::files::recording::{
         CompactEventLog, EventLogEntry, RecordedDecisions, Recording, ReplayDivergence,
     };
     #[doc(hidden)]
-    pub use sim_record::run::recording::{Decisions, Departure, Event, Trail};
+    pub use sim_record::run::files::recording::{Decisions, Departure, Event, Trail};
 }
 
 /// Helpers for fuzzing the scenario loader and testing its suggested fixes. Not part of the public API.

@@ -3,9 +3,9 @@
 use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::{Verdict, VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;

@@ -26,7 +26,7 @@ use crate::measures::measure::MeasuredValue;
 use crate::measures::throughput::Throughput;
 use crate::run::outcome::OperationStats;
 use crate::run::report::{DetectionPoint, RunReport};
-use crate::run::signature::FailureGroupKey;
+use crate::run::seed::signature::FailureGroupKey;
 use crate::trace::run_trace::RunTrace;
 use crate::verdict::VerdictKind;
 use crate::verdict::evidence::SweepEvidence;

@@ -14,7 +14,7 @@ pub mod tally;
 pub mod unchecked;
 
 pub use self::reason::{VerdictReason, VerdictReasonKind};
-use crate::run::signals;
+use crate::run::process::signals;
 
 /// The result of a command or a test, with its reasons.
 ///

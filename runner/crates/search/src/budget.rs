@@ -5,8 +5,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use sim_core::Duration;
 
-use sim_record::run::stopwatch::Stopwatch;
-use sim_record::run::watch;
+use sim_record::run::process::stopwatch::Stopwatch;
+use sim_record::run::process::watch;
 
 /// An optional wall-clock time limit for one or more sweeps.
 #[derive(Clone, Copy)]

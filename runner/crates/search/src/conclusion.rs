@@ -9,7 +9,7 @@ mod repetition;
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };

@@ -9,7 +9,7 @@ use sim_core::Duration;
 
 use crate::budget::TimeBudget;
 use crate::sweep::{SeedProgress, SweepEvent, describe_slow_seeds};
-use sim_record::run::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
+use sim_record::run::process::stopwatch::{Stopwatch, in_seconds, pace, speed_up};
 use sim_record::verdict::summary::SweepSummary;
 use sim_text::durations::spent;
 use sim_text::words::{grouped, many};

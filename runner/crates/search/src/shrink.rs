@@ -64,8 +64,8 @@ use sim_yaml::{Node, list, map, scalar};
 
 use crate::budget::Deadline;
 use crate::progress::Spinner;
-use sim_record::run::catalogue::Catalogue;
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::catalogue::Catalogue;
 
 use self::batches::BatchSearch;
 use self::budget::ShrinkBudget;

@@ -25,8 +25,8 @@ use serde_json::Value as Json;
 use sim_histories::Model;
 
 use self::histories::HistoryExporter;
-use sim_record::run::prepared::PreparedScenario;
-use sim_record::run::recording::Recording;
+use sim_record::run::files::recording::Recording;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::trace::run_trace::RunTrace;
 
 /// An export format.

@@ -22,8 +22,8 @@ use std::path::{Path, PathBuf};
 use sim_core::Duration;
 
 use crate::invocation::CommandPrefix;
-use sim_record::run::file_parts::ScenarioIdentity;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::files::file_parts::ScenarioIdentity;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::Verdict;
 use sim_record::verdict::summary::SweepSummary;
 use sim_scenario::{ScenarioSource, path_under};

@@ -7,7 +7,7 @@ use anyhow::bail;
 
 use super::page::editor::{SaveMethod, TimelineEditor};
 use super::page::query::PageQuery;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 
 /// Renders the timeline of the run that a URL query string describes. The query gives the seed and any changes that the

@@ -4,8 +4,8 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 
 use super::{cells, threads, variations};
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::WorkerOptions;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::WorkerOptions;
 use sim_record::trace::text_trace_options::TextTraceOptions;
 use sim_record::verdict::lines::{ListLength, remark_entries};
 use sim_record::verdict::tally::describe_violations;

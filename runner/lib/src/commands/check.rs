@@ -18,8 +18,8 @@ use serde_json::{Value as Json, json};
 use sim_histories::{HistoryError, Verdict};
 
 use crate::commands::args::CheckArgs;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::signals;
+use sim_record::run::process::signals;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::VerdictReasonKind;
 use sim_record::verdict::checklist::{CheckStatus, Checklist};
 use sim_scenario::{ScenarioDiagnostic, ScenarioErrors};

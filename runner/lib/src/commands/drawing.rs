@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::Context as _;
 use sim_core::{Duration, Time};
 
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::trace::run_trace::RunTrace;
 use sim_search::budget::Deadline;
 use sim_search::explain::Explanation;

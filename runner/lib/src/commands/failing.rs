@@ -7,11 +7,11 @@ use sim_core::subject::{Flaw, Renames};
 
 use super::{INCONCLUSIVE, apply_overrides, prepare, results, seed_or_only};
 use crate::commands::args;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::files::saved_failure::{self, SavedFailure};
+use sim_record::run::process::signals;
 use sim_record::run::report::RunReport;
-use sim_record::run::saved_failure::{self, SavedFailure};
-use sim_record::run::signals;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::Deadline;
 use sim_search::progress::Spinner;

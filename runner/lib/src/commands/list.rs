@@ -15,7 +15,7 @@ use sim_core::check::builtin;
 use sim_core::subject::CoveragePoint;
 
 use crate::commands::args::{ListArgs, ListTopic};
-use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
+use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
 use sim_scenario::vocabulary::COMMON;
 use sim_scenario::{ScenarioSource, files_below, protocol_of};
 use sim_text::paths::shown;

@@ -15,8 +15,8 @@ use tiny_http::Server;
 use self::guard::RequestAuthorizer;
 use super::args::{self, ScenarioArgs};
 use super::replay;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::signals;
+use sim_record::run::process::signals;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_view::page::editor::{SaveMethod, TimelineEditor};
 use sim_view::page::query::PageQuery;
 use sim_view::terminal::{BufferedStdout, ColorMode};
@@ -41,8 +41,9 @@ pub(crate) struct PlayArgs {
 }
 
 pub(super) fn play(catalogue: &Catalogue, args: &PlayArgs, color: ColorMode) -> anyhow::Result<u8> {
-    let first =
-        |scenario: &dyn sim_record::run::prepared::PreparedScenario| Ok(scenario.seeds().start);
+    let first = |scenario: &dyn sim_record::run::scenario::prepared::PreparedScenario| {
+        Ok(scenario.seeds().start)
+    };
     let run = replay::find_run(catalogue, &args.scenario, args.seed, first)?;
     replay::ensure_reproducible_from_seed(&run)?;
     let stage = TimelineEditor {

@@ -9,8 +9,8 @@ use anyhow::Context as _;
 
 use super::{EXIT_ERROR, print, report_error};
 use crate::commands::args::FormatArg;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::stopwatch::Stopwatch;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
 use sim_search::sweep::SummaryDetail;

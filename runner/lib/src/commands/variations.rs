@@ -2,8 +2,8 @@
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictReasonKind::{Budget, Interrupted, Variations};
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::{ScenarioErrors, ScenarioSource};

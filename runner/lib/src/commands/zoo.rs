@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 
 use super::{INCONCLUSIVE, threads};
 use crate::commands::args::ZooArgs;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::signals;
+use sim_record::run::process::signals;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_search::zoo::{self, FlawSearchOptions, FlawSearchResults, FlawSearcher, ReplySwapResult};
 use sim_text::words::{WIDTH, many, wrapped};
 use sim_text::{files, outputs};

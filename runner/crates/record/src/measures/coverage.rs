@@ -8,7 +8,7 @@ use sim_core::Time;
 use sim_core::events::{Event, Observer};
 use sim_core::id::MachineId;
 
-use crate::run::signature::input_name;
+use crate::run::seed::signature::input_name;
 use sim_scenario::vocabulary::ProtocolVocabulary;
 
 /// How often a coverage point was reached.

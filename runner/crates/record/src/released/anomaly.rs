@@ -138,7 +138,7 @@ mod tests {
     use sim_core::{RequestId, Time};
 
     use super::*;
-    use crate::run::catalogue::Catalogue;
+    use crate::run::scenario::catalogue::Catalogue;
     use sim_scenario::ScenarioSource;
 
     #[test]

@@ -18,7 +18,7 @@ mod control;
 mod deadlocks;
 mod final_check;
 mod handlers;
-pub(super) mod interruptions;
+pub(crate) mod interruptions;
 mod prober;
 mod problem;
 mod read_back;
@@ -42,11 +42,11 @@ use self::cluster::{ClusterState, Sufficiency};
 use self::prober::{Probe, Prober, Route, Stopped};
 use self::problem::{Findings, Problem, Stuck, Symptom};
 pub use self::report::{EndingRemark, EndingReport};
-pub(super) use self::results::RunResults;
-pub(super) use self::rule::EndingRule;
+pub(crate) use self::results::RunResults;
+pub(crate) use self::rule::EndingRule;
 use self::stored::StoredData;
 use self::survey::Survey;
-use super::runnable::RunnableScenario;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// The results of a run's properties, which the ending can add to.
 trait Results {

@@ -8,9 +8,9 @@ use crate::measures::coverage::Coverage;
 use crate::measures::measure::MeasuredValue;
 use crate::measures::throughput::Throughput;
 use crate::run::ending::EndingReport;
-use crate::run::offenders::Offender;
 use crate::run::outcome::OperationStats;
-use crate::run::signature::FailureGroupKey;
+use crate::run::seed::offenders::Offender;
+use crate::run::seed::signature::FailureGroupKey;
 use crate::verdict::assertions::AssertionTally;
 use crate::verdict::evidence::SweepEvidence;
 

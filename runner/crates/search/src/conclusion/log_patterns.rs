@@ -1,6 +1,6 @@
 //! Reports the patterns under a server's `roles` and `points` that had no effect in a sweep.
 
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::summary::SweepSummary;
 
 /// Whether a sweep has to record coverage in order to tell which roles occurred.

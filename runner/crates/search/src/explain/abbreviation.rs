@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::StepText;
 use super::printed::{Brackets, MAX_DEPTH, first_word, named, words};
-use sim_record::run::watch;
+use sim_record::run::process::watch;
 use sim_record::trace::run_trace::{Effect, RunTrace};
 use sim_record::trace::state::{Edit, StateChange};
 

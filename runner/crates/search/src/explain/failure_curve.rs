@@ -10,7 +10,7 @@ use sim_core::{Duration, Time};
 
 use super::workers::{RerunOutcome, VariationRunner};
 use super::{EventSummary, FailingRun, FailureRateCurve, FailureRateJump, FailureRateSample};
-use sim_record::run::variation::RunVariation;
+use sim_record::run::scenario::variation::RunVariation;
 use sim_record::trace::run_trace::EventId;
 
 /// The number of reruns with fresh random choices for each point on the curve.

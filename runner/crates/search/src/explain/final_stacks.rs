@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_probe::{Listener, Observation};
-use sim_record::run::inspection::Inspection;
+use sim_record::run::seed::inspection::Inspection;
 
 use super::ExplainOptions;
 

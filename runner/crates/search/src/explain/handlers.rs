@@ -12,7 +12,7 @@ use sim_core::world::Endpoint;
 use super::evidence::{kind_of_input, step_start};
 use super::printed::first_word;
 use super::recorded::RecordedRun;
-use sim_record::run::watch;
+use sim_record::run::process::watch;
 use sim_record::trace::run_trace::source_locations::{self, SourceLocation};
 use sim_record::trace::run_trace::{Effect, EventId, EventKind, RunTrace};
 

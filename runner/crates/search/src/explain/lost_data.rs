@@ -7,8 +7,8 @@ use serde::Serialize;
 use sim_core::Time;
 use sim_core::report::PropertyResult;
 use sim_probe::{DiskLoss, FileLoss, Listener, LostWrite, Observation};
-use sim_record::run::inspection::Inspection;
 use sim_record::run::report::RunReport;
+use sim_record::run::seed::inspection::Inspection;
 use sim_record::trace::run_trace::{Effect, Event, EventKind, Operation, RunTrace};
 
 use super::ExplainOptions;

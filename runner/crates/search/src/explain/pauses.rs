@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use serde::Serialize;
 use sim_probe::{Listener, Observation, SystemCall, ThreadImage};
-use sim_record::run::inspection::Inspection;
+use sim_record::run::seed::inspection::Inspection;
 use sim_scenario::ScenarioSource;
 
 use super::ExplainOptions;

@@ -5,11 +5,11 @@ use std::ops::ControlFlow;
 use sim_core::Duration;
 
 use super::workers::VariationRunner;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::process::stopwatch::Stopwatch;
+use sim_record::run::process::watch::{self, RunProgress};
 use sim_record::run::report::RunReport;
-use sim_record::run::stopwatch::Stopwatch;
-use sim_record::run::variation::RunVariation;
-use sim_record::run::watch::{self, RunProgress};
+use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::scenario::variation::RunVariation;
 use sim_record::trace::run_trace::{EffectSourceLocations, RunTrace};
 use sim_record::trace::state::StateHistory;
 

@@ -3,7 +3,7 @@
 use sim_core::Time;
 
 use super::workers::{RerunOutcome, VariationRunner};
-use sim_record::run::variation::RunVariation;
+use sim_record::run::scenario::variation::RunVariation;
 use sim_record::trace::run_trace::RunTrace;
 
 /// Returns the time at which the violation happened. For an invariant, this is the time at which it was detected. A

@@ -8,8 +8,8 @@ use super::ExplainOptions;
 use crate::budget::Deadline;
 use crate::progress::Spinner;
 use crate::threads::in_parallel;
-use sim_record::run::prepared::{PreparedScenario, SimulationWorker};
-use sim_record::run::variation::RunVariation;
+use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker};
+use sim_record::run::scenario::variation::RunVariation;
 
 /// Reruns the failing seed with small changes, such as a different message delay.
 pub(super) struct VariationRunner<'a> {

@@ -16,7 +16,7 @@ use sim_core::rng::RngKey;
 use sim_core::schedule::ScheduledDecision;
 use sim_yaml::{Node, map, scalar};
 
-use sim_record::run::panics;
+use sim_record::run::process::panics;
 use sim_scenario::schedule_entry::as_node;
 
 use super::draft::{CandidateScenario, PAUSE, length};

@@ -206,7 +206,7 @@ mod tests {
     use crate::shrink::control::ReferenceImplementation;
     use crate::shrink::preconditions::ShrinkConstraints;
     use crate::shrink::signature::FailureFingerprint;
-    use sim_record::run::catalogue::Catalogue;
+    use sim_record::run::scenario::catalogue::Catalogue;
 
     const TEXT: &str = "\
 nodes: [A, { name: B, config: { standing: learner } }, C, D]

@@ -8,9 +8,9 @@ use sim_core::check::builtin;
 use sim_yaml::{list, map, scalar};
 
 use crate::budget::Deadline;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::{PreparedScenario, SimulationWorker, WorkerOptions};
 
 use super::control::{ReferenceImplementation, ReferenceRunResult};
 use super::draft::CandidateScenario;

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use sim_core::{Duration, Time};
 use sim_probe::{CodeSite, Listener, Observation, Pause};
-use sim_record::run::inspection::Inspection;
+use sim_record::run::seed::inspection::Inspection;
 use sim_scenario::schedule_entry::as_node;
 use sim_yaml::{Node, list, map, scalar};
 

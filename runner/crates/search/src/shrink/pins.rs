@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use sim_core::{Duration, Time};
 use sim_yaml::Node;
 
-use sim_record::run::explicit_choices::InterruptedStep;
+use sim_record::run::scenario::explicit_choices::InterruptedStep;
 use sim_scenario::schedule_entry::{as_node, mid_step_crash};
 
 use super::draft::{CandidateScenario, length};

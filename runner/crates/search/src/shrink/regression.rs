@@ -13,9 +13,9 @@ use sim_core::Duration;
 use sim_core::check::builtin::ASSERTIONS;
 use sim_core::fault::FaultCategory;
 use sim_core::report::{PropertyResult, Reason, ReasonKind};
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioErrors, ScenarioSource};
 

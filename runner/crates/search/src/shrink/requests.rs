@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use sim_core::Time;
 use sim_yaml::{Node, scalar};
 
-use sim_record::run::explicit_choices::GeneratedOperation;
+use sim_record::run::scenario::explicit_choices::GeneratedOperation;
 use sim_record::trace::run_trace::{DeliveryStatus, RunTrace};
 use sim_scenario::schedule_entry::as_node;
 

@@ -3,8 +3,8 @@
 //! Nothing else would notice that a correction makes a program hang.
 
 use sim_core::{Duration, Time};
-use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_yaml::{Node, map, scalar};
 
 use super::draft::{CandidateScenario, length, path};

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use sim_core::Time;
 use sim_probe::test_kind::TestKind;
 use sim_probe::{Listener, Observation};
-use sim_record::run::inspection::Inspection;
+use sim_record::run::seed::inspection::Inspection;
 use sim_yaml::{Node, list, map, scalar};
 
 use super::batches::BatchSearch;

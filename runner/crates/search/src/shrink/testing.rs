@@ -8,7 +8,7 @@ use super::outages::OutageLimits;
 use super::search::Shrinker;
 use super::{ReferenceImplementation, SharedBestResult, ShrinkOptions};
 use crate::progress::Spinner;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_scenario::ScenarioSource;
 
 /// Calls `test` with a search that starts from the first failing seed of a scenario with a flaw.

@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use sim_core::subject::Flaw;
 use sim_core::{Duration, Time};
 
-use sim_record::run::prepared::PreparedScenario;
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::prepared::PreparedScenario;
 
 /// The result of one search.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use sim_core::Duration;
 use sim_core::schedule::{ScheduledDecision, ScheduledDelivery};
 
 use super::model::DebuggerSession;
-use sim_record::run::variation::RandomDecision;
+use sim_record::run::scenario::variation::RandomDecision;
 use sim_text::{outputs, paths};
 
 /// Describes the values that the user can enter to override a random decision.

@@ -6,8 +6,8 @@ use std::rc::Rc;
 use sim_core::Time;
 use sim_core::world::Endpoint;
 
-use sim_record::run::editable::{EditableRun, EditedScenario};
-use sim_record::run::variation::{RandomDecision, RunVariation};
+use sim_record::run::scenario::editable::{EditableRun, EditedScenario};
+use sim_record::run::scenario::variation::{RandomDecision, RunVariation};
 use sim_record::trace::run_trace::{DeliveryStatus, Effect, EventId, EventKind, Message, RunTrace};
 use sim_scenario::AddedScenarioEntry;
 

@@ -10,7 +10,7 @@ use ratatui::crossterm::terminal::{
     EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode,
 };
 
-use sim_record::run::panics;
+use sim_record::run::process::panics;
 
 /// A full-screen terminal that is restored when dropped.
 pub(super) struct FullScreenTerminal {

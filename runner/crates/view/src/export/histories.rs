@@ -10,10 +10,10 @@ use sim_histories::{Model, NO_CHECK};
 
 use super::read_back::{self, VerdictComparison};
 use super::{ExportFormat, elle, jepsen, lines, maelstrom};
-use sim_record::run::history::{Operation, OperationStatus};
-use sim_record::run::prepared::PreparedScenario;
-use sim_record::run::recording::Recording;
+use sim_record::run::files::recording::Recording;
 use sim_record::run::report::RunReport;
+use sim_record::run::scenario::prepared::PreparedScenario;
+use sim_record::run::seed::history::{Operation, OperationStatus};
 use sim_text::words::{clipped, many};
 
 /// The advice to show when a history cannot be exported in the requested format.

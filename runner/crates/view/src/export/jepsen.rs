@@ -18,7 +18,7 @@ use sim_core::history::{GenericOperation, HistoryTimestamp, Value};
 
 use super::edn::{EdnValue, is_keyword};
 use super::elle;
-use sim_record::run::history::{Operation, OperationStatus};
+use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// Formats the history, with one event per line.
 pub(super) fn text(history: &[Operation]) -> String {

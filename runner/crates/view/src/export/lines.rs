@@ -10,7 +10,7 @@ use sim_core::history::{Access, Value};
 use super::exact;
 use super::jepsen::is_transaction;
 use super::maelstrom::MaelstromOperation;
-use sim_record::run::history::{Operation, OperationStatus};
+use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// A client operation in the JSON Lines export.
 #[derive(Serialize)]

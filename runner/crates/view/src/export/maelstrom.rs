@@ -10,7 +10,7 @@ use sim_core::history::Value;
 
 use super::edn::{EdnValue, is_keyword};
 use super::jepsen::{ABSENT, HistoryWriter, JepsenOperation};
-use sim_record::run::history::{Operation, OperationStatus};
+use sim_record::run::seed::history::{Operation, OperationStatus};
 
 /// The protocols whose client operations are exported in Maelstrom's history format.
 pub(super) const PROTOCOLS: [&str; 2] = ["maelstrom", "linux"];

@@ -7,7 +7,7 @@ use std::path::Path;
 use serde_json::Value as Json;
 
 use super::{events, mermaid, perfetto, shiviz};
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{DeliveryStatus, EventId, EventKind, RunTrace};
 use sim_scenario::ScenarioSource;
 

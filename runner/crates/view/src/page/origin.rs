@@ -7,9 +7,9 @@ use sim_core::check::builtin;
 
 use super::RunMetadata;
 use crate::invocation::CommandPrefix;
-use sim_record::run::catalogue::{Catalogue, CatalogueEntry};
-use sim_record::run::file_parts::BuildInfo;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::files::file_parts::BuildInfo;
+use sim_record::run::scenario::catalogue::{Catalogue, CatalogueEntry};
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_scenario::ScenarioSource;
 use sim_text::paths;

@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::scenario_report::ScenarioReport;
 use super::suite::{self, SuiteReport};
 use crate::document::{HtmlDocument, escaped};
-use sim_record::run::file_parts::BuildInfo;
+use sim_record::run::files::file_parts::BuildInfo;
 use sim_record::verdict::Verdict;
 use sim_record::verdict::lines::ListLength;
 use sim_text::durations::spent;

@@ -23,7 +23,7 @@ use self::properties::{measured, properties};
 pub use self::results::results_folder;
 use crate::report::{ExecutionDetails, SweepReport};
 use crate::terminal::{BAD, DOUBTFUL, GOOD};
-use sim_record::run::stopwatch::{pace, speed_up};
+use sim_record::run::process::stopwatch::{pace, speed_up};
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};

@@ -9,8 +9,8 @@ use super::human;
 use super::json::SCHEMA;
 use super::scenario_report::{ScenarioReport, UnmetExpectation};
 use super::suite::SuiteReport;
-use sim_record::run::file_parts::BuildInfo;
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::files::file_parts::BuildInfo;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::verdict::{Verdict, VerdictReason, VerdictReasonKind};
 
 /// Builds an inconclusive report about the input at `path`. The first line of `why` is the reason in the verdict, and

@@ -6,7 +6,7 @@ use sim_core::Duration;
 use super::html::{GridDetails, SweepStatistics};
 use super::json::JsonSweepReport;
 use super::{ExecutionDetails, SweepReport, human};
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::verdict::property_results::{groups, property_results};
 use sim_record::verdict::tally::violation_sentence;
 use sim_record::verdict::{Verdict, VerdictKind};

@@ -8,7 +8,7 @@ use clap::Args;
 use sim_core::Duration;
 
 use super::{FormatArg, FormatArgParser, OverrideArgs, SeedSelection, duration, jobs, seed};
-use sim_record::run::shards::Shard;
+use sim_record::run::files::shards::Shard;
 use sim_view::report::format::ReportFormat;
 
 impl RunArgs {

@@ -11,9 +11,9 @@ use sim_histories::{
 use super::consistency::ConsistencyArg;
 use super::{CheckError, evidence, jepsen_folder, model, open, weaker};
 use crate::commands::args::CheckArgs;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::memory::used;
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::memory::used;
+use sim_record::run::process::stopwatch::Stopwatch;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_view::check_report::{CheckedHistory, ModelsByVerdict};
 
 /// A history that has its verdict, but has not been checked against other consistency models yet.

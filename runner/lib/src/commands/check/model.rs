@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use clap::builder::{PossibleValue, TypedValueParser};
 use sim_histories::{HistoryError, Model};
 
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_text::suggest::closest;
 
 /// Looks up a model by name.

@@ -11,7 +11,7 @@ use sim_histories::{HistoryError, unreadable};
 
 use super::InputFile;
 use super::etcd::EtcdTrace;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_text::names::NodeNames;
 use sim_text::suggest::closest;
 use sim_view::check_report::trace::{CheckedTrace, InvariantResult};

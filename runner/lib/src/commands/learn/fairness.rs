@@ -10,7 +10,7 @@ use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
 use sim_core::report::ReasonKind;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
 use sim_search::shrink::{self, ReferenceImplementation, SharedBestResult, ShrinkOptions};

@@ -3,8 +3,8 @@
 
 use super::course::{Exercise, WrongSolution};
 use super::grader::SolutionFailure;
-use sim_record::run::catalogue::Catalogue;
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::catalogue::Catalogue;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_view::page::origin;
 
 /// The titles of the hints, from least to most revealing.

@@ -16,7 +16,7 @@ use super::LearnArgs;
 use super::course::Exercise;
 use super::grader::{Grader, SolutionFailure};
 use super::lesson::{pause, sim};
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_text::words::clipped;
 
 /// The default wall-clock time limit for testing one solution. `--budget` overrides it.

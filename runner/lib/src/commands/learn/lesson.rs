@@ -17,7 +17,7 @@ use super::grader::{self, Grader, ScenarioVerdict, SolutionFailure};
 use super::hints::{self, HINTS};
 use super::language::Language;
 use super::progress::LearnerProgress;
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::verdict::VerdictKind;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;

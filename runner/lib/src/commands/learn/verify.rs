@@ -8,7 +8,7 @@ use super::course::{Course, Exercise, WrongSolution};
 use super::grader::{Grader, SolutionFailure};
 use super::language::Language;
 use super::{LearnArgs, fairness};
-use sim_record::run::stopwatch::Stopwatch;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_text::durations::spent;
 use sim_text::words::many;
 use sim_view::terminal::{BAD, BufferedStdout, ColorMode, GOOD};

@@ -9,8 +9,8 @@ use sim_core::{Duration, Time};
 
 use super::{ReplayTarget, at};
 use crate::commands::args::ReplayArgs;
+use sim_record::run::process::watch::{self, RunProgress};
 use sim_record::run::report::RunReport;
-use sim_record::run::watch::{self, RunProgress};
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_search::progress::StatusLine;
 use sim_text::durations::rough;

@@ -4,7 +4,7 @@ use anyhow::{Context as _, anyhow};
 
 use super::{ReplayTarget, excerpt};
 use crate::commands::args::ReplayArgs;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_text::outputs;
 use sim_text::words::{WIDTH, wrapped};
 use sim_view::export::{ExportFormat, exported};

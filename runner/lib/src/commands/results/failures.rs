@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use super::ResultsFolder;
-use sim_record::run::file_parts::ScenarioIdentity;
+use sim_record::run::files::file_parts::ScenarioIdentity;
 use sim_text::words::many;
 use sim_text::{files, inputs, outputs, paths, stamps};
 use sim_view::report::SavedResults;

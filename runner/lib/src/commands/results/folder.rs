@@ -9,8 +9,8 @@ use anyhow::Context as _;
 use serde::{Deserialize, Serialize};
 
 use super::{MATRIX, SUMMARY, read_report};
-use sim_record::run::file_parts::ScenarioIdentity;
-use sim_record::run::shards;
+use sim_record::run::files::file_parts::ScenarioIdentity;
+use sim_record::run::files::shards;
 use sim_scenario::{ScenarioSource, path_under};
 use sim_text::paths;
 use sim_text::stamps::{self, StampFolder};

@@ -6,8 +6,8 @@ use std::cell::{Cell, OnceCell};
 
 use sim_core::Duration;
 use sim_core::check::builtin;
+use sim_record::run::process::stopwatch::Stopwatch;
 use sim_record::run::report::RunReport;
-use sim_record::run::stopwatch::Stopwatch;
 use sim_record::verdict::summary::SweepSummary;
 use sim_search::conclusion::SweepObserver;
 use sim_search::sweep::{SeedProgress, SweepEvent, describe_slow_seeds};

@@ -3,8 +3,8 @@
 use std::sync::Once;
 
 use sim_core::check::builtin::REPLY;
-use sim_record::run::prepared::PreparedScenario;
-use sim_record::run::std_clocks;
+use sim_record::run::process::std_clocks;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictKind};

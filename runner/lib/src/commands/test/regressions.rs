@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;

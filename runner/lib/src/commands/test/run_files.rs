@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-use sim_record::run::prepared::PreparedScenario;
+use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::trace::run_trace::{RunTrace, TraceCaptureOptions};
 use sim_record::trace::text_trace_options::{StateFilter, TextTraceOptions};
 use sim_scenario::ScenarioSource;

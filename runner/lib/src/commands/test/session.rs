@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::atomic::AtomicBool;
 
-use sim_record::run::prepared::{PreparedScenario, WorkerOptions};
+use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::{Verdict, VerdictKind};
 use sim_scenario::ScenarioSource;

@@ -9,8 +9,8 @@ use super::completion::with_programs;
 use super::prober::{Prober, Stopped};
 use super::problem::Symptom;
 use super::{EndingRule, Results, survey};
-use crate::run::runnable::RunnableScenario;
-use crate::run::watch;
+use crate::run::process::watch;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// Returns the faults whose effects the system still had to bear at the end, or `None` if it had no others.
 pub(super) fn lasting_faults(run: &dyn Continuation) -> Option<Vec<Fault>> {

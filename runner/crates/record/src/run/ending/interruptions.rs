@@ -17,9 +17,9 @@ use super::prober::{Prober, Stopped};
 use super::problem::Problem;
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, script, suspects};
+use crate::run::process::watch;
 use crate::run::report::RunReport;
-use crate::run::runnable::RunnableScenario;
-use crate::run::watch;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// Each control run can take as long as its run, so a greater number deserves a warning.
 const MANY_CONTROL_RUNS: usize = 20;
@@ -29,17 +29,17 @@ const MANY_CONTROL_RUNS: usize = 20;
 const WORKLOAD_EVENTS: u64 = 256;
 
 /// Call this before the first event of a run. Without a rule, it has no control runs.
-pub(in crate::run) fn prepare(rule: Option<&EndingRule>) {
+pub(crate) fn prepare(rule: Option<&EndingRule>) {
     with_programs(|programs| programs.has_control_runs = rule.is_some_and(|it| !it.may_be_stuck));
 }
 
 /// Call this after each event until the scheduled end.
-pub(in crate::run) fn record_time(now: Time) {
+pub(crate) fn record_time(now: Time) {
     with_programs(|programs| programs.finish_event(now));
 }
 
 /// Makes a run inconclusive if one of its control runs does not pass. This must not be called during a run.
-pub(in crate::run) fn overrule(
+pub(crate) fn overrule(
     report: &mut RunReport,
     run: &dyn Simulator,
     work: &RunWork,
@@ -97,8 +97,9 @@ impl ControlRun<'_> {
     fn execute(&self) -> Option<Doubt> {
         control::repeat(self.scenario, self.rule, just_before(self.time()), |run| {
             let (doubt, work) = work::collect(|| self.drive(run));
-            doubt
-                .or_else(|| Some(self.doubt(ASSERTIONS, &crate::run::work::ambiguous_line(&work)?)))
+            doubt.or_else(|| {
+                Some(self.doubt(ASSERTIONS, &crate::run::findings::work::ambiguous_line(&work)?))
+            })
         })
     }
 

@@ -11,7 +11,7 @@ use sim_core::{Duration, NodeId, Time};
 
 use super::cluster::{ClusterState, active_faults, is_degradation};
 use super::rule::EndingRule;
-use crate::run::watch;
+use crate::run::process::watch;
 
 /// The *light load*: no more probes than this are in progress at once.
 const CONCURRENCY: usize = 4;

@@ -17,7 +17,7 @@ use super::prober::{Miss, Route};
 use super::survey::Survey;
 use super::{Ending, EndingRemark, EndingRule, control};
 use crate::run::report::RunReport;
-use crate::run::runnable::RunnableScenario;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// The number of characters of a request or a reply that a message quotes.
 const QUOTED: usize = 120;
@@ -68,9 +68,9 @@ pub(super) struct Stuck {
 
 /// What an ending found.
 #[derive(Default)]
-pub(in crate::run) struct Findings {
+pub(crate) struct Findings {
     pub(super) has_continued: bool,
-    pub(in crate::run) was_stopped: bool,
+    pub(crate) was_stopped: bool,
     pub(super) stuck: Option<Stuck>,
     pub(super) loss: Option<Evidence>,
     /// Why the system may have hung, although nothing proves that.
@@ -108,7 +108,7 @@ impl Findings {
     }
 
     /// Adds the findings to a report. This may run the seed again, so it must not be called during a run.
-    pub(in crate::run) fn report(
+    pub(crate) fn report(
         mut self,
         scenario: &RunnableScenario,
         rule: &EndingRule,

@@ -6,18 +6,18 @@ use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 
 use super::stored::name_lost_write;
 use super::{EndingRule, Findings, Results};
-use crate::run::checks::{CheckedRun, PropertyChecks};
-use crate::run::runnable::RunnableScenario;
+use crate::run::scenario::runnable::RunnableScenario;
+use crate::run::seed::checks::{CheckedRun, PropertyChecks};
 
 /// The results at the scheduled end, with the means to check the run again.
-pub(in crate::run) struct RunResults<'a> {
-    pub(in crate::run) checks: &'a PropertyChecks<'a>,
-    pub(in crate::run) checked: &'a mut CheckedRun,
+pub(crate) struct RunResults<'a> {
+    pub(crate) checks: &'a PropertyChecks<'a>,
+    pub(crate) checked: &'a mut CheckedRun,
 }
 
 impl RunResults<'_> {
     /// Gives the run its ending, if it has a `rule` for one and has reached its scheduled end without a violation.
-    pub(in crate::run) fn conclude(
+    pub(crate) fn conclude(
         mut self,
         scenario: &RunnableScenario,
         rule: Option<&EndingRule>,

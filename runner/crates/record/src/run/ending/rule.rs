@@ -6,7 +6,7 @@ use sim_core::subject::{FaultClass, FaultModel, PermanentCrashTolerance, Require
 use sim_core::{Duration, NodeId, Time};
 use sim_scenario::ending::NeededNodes;
 
-use crate::run::runnable::RunnableScenario;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// Programs are expected to cope with messages and syncs that take this long. It is the slowest sync that a swarm draws by
 /// default.
@@ -15,7 +15,7 @@ const ORDINARY_DELAY: Duration = Duration::from_millis(20);
 const FALLBACK_DELAY: Duration = Duration::from_millis(1);
 
 /// The settings of one run's ending.
-pub(in crate::run) struct EndingRule {
+pub(crate) struct EndingRule {
     pub(super) seed: u64,
     /// The scheduled end. A run that `run.until` stops earlier is short by design.
     pub(super) end: Time,
@@ -63,7 +63,7 @@ pub(super) enum Needs {
 
 impl EndingRule {
     /// Returns the rule for a run, or `None` if it has no ending.
-    pub(in crate::run) fn of(
+    pub(crate) fn of(
         scenario: &RunnableScenario,
         plan: &RunPlan,
         cutoff: Time,

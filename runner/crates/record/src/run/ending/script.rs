@@ -18,8 +18,8 @@ use super::control::{self, NoResults, end_faults, just_before};
 use super::handlers::{OpenRequest, forget_replies, has_response};
 use super::prober::{Probe, Route, Stopped};
 use super::{Ending, EndingRule};
-use crate::run::runnable::RunnableScenario;
-use crate::run::watch;
+use crate::run::process::watch;
+use crate::run::scenario::runnable::RunnableScenario;
 
 /// A request as the script describes it.
 struct Written {

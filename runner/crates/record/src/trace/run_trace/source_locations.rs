@@ -8,7 +8,7 @@ use sim_core::events::Event as EngineEvent;
 use sim_core::world::Endpoint;
 
 use super::EventId;
-use crate::run::own_source::OwnSource;
+use crate::run::process::own_source::OwnSource;
 
 /// A location in the source code.
 pub type SourceLocation = &'static Location<'static>;

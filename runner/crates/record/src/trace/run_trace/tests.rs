@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::*;
-use crate::run::catalogue::Catalogue;
-use crate::run::prepared::PreparedScenario;
+use crate::run::scenario::catalogue::Catalogue;
+use crate::run::scenario::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
 
 fn source(scenario: &str) -> ScenarioSource {

@@ -6,7 +6,7 @@ use sim_core::Duration;
 use sim_core::world::Endpoint;
 
 use crate::explain::StepText;
-use sim_record::run::watch;
+use sim_record::run::process::watch;
 use sim_record::trace::run_trace::{
     DeliveryStatus, Effect, Event, EventId, EventKind, Message, MessageId, RunTrace,
 };

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::page::{self, origin::RunOrigin};
 use crate::report::SweepReport;
-use sim_record::run::catalogue::Catalogue;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::trace::run_trace::{EventId, EventKind, RunTrace, TraceCaptureOptions};
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::Failure;

@@ -7,7 +7,7 @@ use sim_core::{Duration, Time};
 
 use super::INDENT;
 use crate::report::{ExecutionDetails, SweepReport};
-use sim_record::run::history::{Operation, OperationStatus};
+use sim_record::run::seed::history::{Operation, OperationStatus};
 use sim_record::verdict::VerdictKind;
 use sim_text::words::{WIDTH, clipped, many, readable, wrapped};
 

@@ -1,0 +1,364 @@
+//! The catalogue of protocols.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use serde_json::Value;
+use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSubject, TraceCodec};
+use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
+use sim_histories::{Model, Specification};
+
+use crate::run::controls::kernel_control::KernelControl;
+use crate::run::scenario::prepared::PreparedScenario;
+use crate::run::scenario::runnable::RunnableScenario;
+use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};
+
+/// The protocols that can be run by name, and any custom models for `sim check`.
+pub struct Catalogue {
+    entries: Vec<RegisteredProtocol>,
+    models: Vec<Model>,
+    scenarios: BuiltInScenarios,
+}
+
+impl Catalogue {
+    /// Creates a catalogue that contains no protocols.
+    #[must_use]
+    pub const fn empty() -> Self {
+        Self { entries: Vec::new(), models: Vec::new(), scenarios: BuiltInScenarios::NONE }
+    }
+
+    /// Adds a protocol. The generic simulation engine is instantiated for this protocol, and compiled as part of the
+    /// calling crate.
+    #[must_use]
+    pub fn with<S: RunnableSubject>(self) -> Self {
+        self.with_engine(engine::of::<S>())
+    }
+
+    /// Adds a protocol whose engine was instantiated in another crate.
+    #[must_use]
+    pub fn with_engine(mut self, engine: Box<dyn Engine>) -> Self {
+        self.entries.push(RegisteredProtocol {
+            facts: engine.facts(),
+            engine: engine.into(),
+            seeds_hash_maps: false,
+            completion: None,
+        });
+        self
+    }
+
+    /// Lets the protocol that was added last add keys to each of its scenarios, such as the nodes of a compose file.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_completion(mut self, complete: fn(&mut sim_yaml::Node)) -> Self {
+        self.entries.last_mut().expect("a protocol has been added").completion = Some(complete);
+        self
+    }
+
+    /// Lets the seed decide the order of every `HashMap`, and the random bytes from the operating system, in the
+    /// protocols that have been added so far. Each of their runs then starts a thread. This works on macOS and on Linux
+    /// with glibc, and needs the feature `seed-hash-maps`.
+    #[cfg(feature = "seed-hash-maps")]
+    #[must_use]
+    pub fn seed_hash_maps(mut self) -> Self {
+        self.entries.iter_mut().for_each(|entry| entry.seeds_hash_maps = true);
+        self
+    }
+
+    /// Adds a custom model against which `sim check` can check histories.
+    #[must_use]
+    pub fn with_model<S: Specification>(mut self) -> Self {
+        self.models.push(Model::specified::<S>());
+        self
+    }
+
+    /// Sets the scenarios that can be run by name without a file.
+    #[must_use]
+    #[doc(hidden)]
+    pub fn with_scenarios(self, scenarios: BuiltInScenarios) -> Self {
+        Self { scenarios, ..self }
+    }
+
+    /// The scenarios that can be run by name without a file.
+    #[doc(hidden)]
+    pub fn scenarios(&self) -> BuiltInScenarios {
+        sim_scenario::released::shipped_or(self.scenarios)
+    }
+
+    /// Reads a scenario from the file at `path`. If there is no such file, looks for a built-in scenario with that
+    /// name.
+    #[doc(hidden)]
+    pub fn read(&self, path: impl AsRef<Path>) -> Result<ScenarioSource, ScenarioErrors> {
+        ScenarioSource::find(path, self.scenarios())
+    }
+
+    /// Returns the renames of a scenario's protocol, or none if the scenario does not name a known protocol.
+    #[doc(hidden)]
+    pub fn renames_of(&self, source: &ScenarioSource) -> Renames {
+        self.protocol_of(source).map_or(Renames::NONE, |entry| entry.facts.renames)
+    }
+
+    /// Returns the declarations and parsers of the protocol with this name.
+    #[doc(hidden)]
+    pub fn usage_of(
+        &self,
+        protocol: &str,
+    ) -> Option<crate::run::scenario::usage::ProtocolUsage<'_>> {
+        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol)?;
+        Some(crate::run::scenario::usage::ProtocolUsage {
+            facts: &entry.facts,
+            terms: entry.engine.terms(),
+        })
+    }
+
+    fn protocol_of(&self, source: &ScenarioSource) -> Option<&RegisteredProtocol> {
+        let known: Vec<&str> = self.entries().map(CatalogueEntry::name).collect();
+        let protocol = sim_scenario::protocol_of(source, &known).ok()?;
+        self.entries.iter().find(|entry| entry.facts.name == protocol)
+    }
+
+    /// Applies overrides, each of which may use either name of a renamed key. Warns about names that may be misspelt.
+    #[doc(hidden)]
+    pub fn overridden(
+        &self,
+        source: ScenarioSource,
+        overrides: &[String],
+    ) -> Result<ScenarioSource, ScenarioErrors> {
+        if overrides.is_empty() {
+            return Ok(source);
+        }
+        let Some(entry) = self.protocol_of(&source) else {
+            return source.with_overrides(overrides);
+        };
+        let (before, renames) = (source.text.clone(), entry.facts.renames);
+        let source = source.with_overrides_for(renames, overrides)?;
+        sim_scenario::warn_of_added_names(
+            &before,
+            &source.text,
+            renames,
+            &mut *entry.engine.terms(),
+        );
+        Ok(source)
+    }
+
+    /// The custom models that were added with [`with_model`](Self::with_model).
+    #[doc(hidden)]
+    pub fn models(&self) -> &[Model] {
+        &self.models
+    }
+
+    /// Iterates over the protocols in the order in which they were added.
+    pub fn entries(&self) -> impl Iterator<Item = &dyn CatalogueEntry> {
+        self.entries.iter().map(|entry| entry as &dyn CatalogueEntry)
+    }
+
+    /// Looks up the protocol that a scenario uses.
+    #[doc(hidden)]
+    pub fn entry_of(&self, scenario: &dyn PreparedScenario) -> Option<&dyn CatalogueEntry> {
+        self.entries().find(|entry| entry.name() == scenario.protocol())
+    }
+
+    /// Returns the flaw that the scenario enables, if any. A flaw is a known bug that can be switched on. `text` is the
+    /// scenario's source text.
+    #[doc(hidden)]
+    pub fn flaw_of(&self, scenario: &dyn PreparedScenario, text: &str) -> Option<&'static Flaw> {
+        let tree = sim_scenario::tree_of(text);
+        let named = tree.get("config")?.get("flaw")?.text()?;
+        let named = scenario.renames().identifier(NameKind::Flaw, named);
+        self.entry_of(scenario)?.flaws().iter().find(|flaw| flaw.name == named)
+    }
+
+    /// Builds the JSON schema for scenario files that use any of the registered protocols.
+    #[doc(hidden)]
+    pub fn json_schema(&self) -> Value {
+        let protocols = self.entries().map(|entry| [entry.name(), entry.promise()]);
+        let protocols: Vec<[&str; 2]> = protocols.collect();
+        sim_scenario::json_schema::of_scenarios(
+            &protocols,
+            self.entries().map(CatalogueEntry::json_schema),
+        )
+    }
+
+    /// Reads a scenario, and prepares it to run.
+    ///
+    /// # Errors
+    ///
+    /// Returns all errors in the scenario, each with its source position.
+    pub fn prepare(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+        self.prepare_parsed(&ParsedScenario::new(source)?)
+    }
+
+    /// Like [`prepare`](Self::prepare), for a scenario that has been parsed.
+    #[doc(hidden)]
+    pub fn prepare_parsed(
+        &self,
+        parsed: &ParsedScenario<'_>,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+        let known: Vec<&str> = self.entries.iter().map(|entry| entry.facts.name).collect();
+        let protocol = parsed.protocol(&known, self.scenarios())?;
+        let entry = self.entries.iter().find(|entry| entry.facts.name == protocol);
+        Ok(Box::new(entry.expect("the scenario names a known protocol").compile(parsed)?))
+    }
+}
+
+impl FromIterator<Box<dyn Engine>> for Catalogue {
+    fn from_iter<I: IntoIterator<Item = Box<dyn Engine>>>(engines: I) -> Self {
+        engines.into_iter().fold(Self::empty(), Self::with_engine)
+    }
+}
+
+/// A protocol in the catalogue, which can describe its features and compile scenarios.
+pub trait CatalogueEntry: Send + Sync {
+    /// The name that scenarios use for the protocol.
+    fn name(&self) -> &'static str;
+    /// A one-line summary of the protocol's guarantee.
+    fn promise(&self) -> &'static str;
+    /// The name, kind (`always` or `eventually`) and description of each property.
+    fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)>;
+    /// The protocol's coverage points.
+    fn points(&self) -> &'static [CoveragePoint];
+    /// The name and description of each measurable quantity.
+    fn quantities(&self) -> Vec<[&'static str; 2]>;
+    /// The protocol's `buggify` sites: places in its code where the simulator can force a legal but unlikely path.
+    fn sites(&self) -> &'static [CoveragePoint];
+    /// The name and description of each way in which a Byzantine node can forge a message.
+    fn forgeries(&self) -> Vec<[&'static str; 2]>;
+    /// The name and description of each adversarial scheduler.
+    fn schedulers(&self) -> Vec<[&'static str; 2]>;
+    /// The known bugs that a scenario can switch on with `config.flaw`.
+    fn flaws(&self) -> &'static [Flaw];
+    /// The current names of the identifiers that the other methods return.
+    fn renames(&self) -> Renames {
+        Renames::NONE
+    }
+    /// Returns the request types whose replies cannot be checked by any property, each with an explanation of why not.
+    fn unjudged(&self) -> &'static [CoveragePoint] {
+        &[]
+    }
+    /// The names of the client operations.
+    fn operations(&self) -> &'static [&'static str];
+    /// A checker for traces from other implementations, if the protocol has one.
+    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
+        None
+    }
+    /// The JSON schema for the protocol-specific parts of a scenario, such as `config` and property names.
+    fn json_schema(&self) -> Value {
+        Value::Bool(true)
+    }
+    /// Reads a scenario, and prepares it to run.
+    ///
+    /// # Errors
+    ///
+    /// Returns all errors in the scenario, each with its source position.
+    fn prepare(&self, source: &ScenarioSource)
+    -> Result<Box<dyn PreparedScenario>, ScenarioErrors>;
+}
+
+/// The former name of [`CatalogueEntry`], kept for backward compatibility.
+#[doc(hidden)]
+pub use self::CatalogueEntry as Entry;
+
+/// A protocol's simulation engine, together with its metadata.
+#[derive(Clone)]
+pub(crate) struct RegisteredProtocol {
+    engine: Arc<dyn Engine>,
+    facts: ProtocolMetadata,
+    seeds_hash_maps: bool,
+    completion: Option<fn(&mut sim_yaml::Node)>,
+}
+
+impl RegisteredProtocol {
+    pub(crate) fn compile(
+        &self,
+        parsed: &ParsedScenario<'_>,
+    ) -> Result<RunnableScenario, ScenarioErrors> {
+        let completed = self.completion.map(|complete| parsed.completed_by(complete));
+        let parsed = completed.as_ref().unwrap_or(parsed);
+        let mut terms = self.engine.terms();
+        let scenario = sim_scenario::compile(parsed, &self.facts, &mut *terms)?;
+        let mut runnable = RunnableScenario::new(scenario, terms, self.facts.clone());
+        runnable.seeds_hash_maps = self.seeds_hash_maps;
+        if self.facts.runs_programs
+            && let Some(source) = parsed.source_if_kernel_is_earlier()
+        {
+            runnable.kernel_control =
+                Some(Box::new(KernelControl::new(self.clone(), source.clone())));
+        }
+        Ok(runnable)
+    }
+}
+
+impl CatalogueEntry for RegisteredProtocol {
+    fn name(&self) -> &'static str {
+        self.facts.name
+    }
+
+    fn promise(&self) -> &'static str {
+        self.facts.promise
+    }
+
+    fn properties(&self) -> Vec<(&'static str, &'static str, &'static str)> {
+        let tense = |tense| match tense {
+            PropertyKind::EachStep | PropertyKind::History => "always",
+            PropertyKind::Eventually => "eventually",
+        };
+        self.facts
+            .properties
+            .iter()
+            .map(|property| (property.name, tense(property.tense), property.about))
+            .collect()
+    }
+
+    fn points(&self) -> &'static [CoveragePoint] {
+        self.facts.points
+    }
+
+    fn quantities(&self) -> Vec<[&'static str; 2]> {
+        self.facts.quantities.iter().map(|quantity| [quantity.name, quantity.about]).collect()
+    }
+
+    fn sites(&self) -> &'static [CoveragePoint] {
+        self.facts.sites
+    }
+
+    fn forgeries(&self) -> Vec<[&'static str; 2]> {
+        self.facts.forgeries.clone()
+    }
+
+    fn schedulers(&self) -> Vec<[&'static str; 2]> {
+        self.facts.schedulers.clone()
+    }
+
+    fn flaws(&self) -> &'static [Flaw] {
+        self.facts.flaws
+    }
+
+    fn renames(&self) -> Renames {
+        self.facts.renames
+    }
+
+    fn unjudged(&self) -> &'static [CoveragePoint] {
+        self.facts.unjudged
+    }
+
+    fn operations(&self) -> &'static [&'static str] {
+        self.facts.operations
+    }
+
+    fn tracer(&self) -> Option<Box<dyn TraceCodec>> {
+        Some(self.facts.tracer?())
+    }
+
+    fn json_schema(&self) -> Value {
+        sim_scenario::json_schema::of_protocol(&self.facts, &mut *self.engine.terms())
+    }
+
+    fn prepare(
+        &self,
+        source: &ScenarioSource,
+    ) -> Result<Box<dyn PreparedScenario>, ScenarioErrors> {
+        Ok(Box::new(self.compile(&ParsedScenario::new(source)?)?))
+    }
+}

@@ -1,0 +1,397 @@
+//! Connects a compiled scenario to the engine.
+
+mod evidence_rule;
+mod outline;
+mod prepared;
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::rc::Rc;
+use std::sync::{Mutex, PoisonError};
+
+use sim_core::check::builtin;
+use sim_core::client::ScriptPosition;
+use sim_core::engine::{
+    PropertyKind, ProtocolMetadata, RequiredProperty, RunPlan, Simulator, TaskId, TaskSource,
+    ValueStore,
+};
+use sim_core::events::Observer;
+use sim_core::id::NodeId;
+use sim_core::report::Warning;
+use sim_core::schedule::{DecisionSchedule, ScheduledDecision};
+use sim_core::world::RequestPacing;
+use tracing::Level;
+
+use crate::measures::measure::{MeasuredQuantity, QuantityKind};
+use crate::run::controls::kernel_control::KernelControl;
+use crate::run::files::recording::{DecisionLog, EventLogRecorder};
+use crate::run::process::{panics, watch};
+use crate::run::report::RunReport;
+use crate::run::scenario::variation::RunVariation;
+use crate::run::seed::seed_runner::SeedRunner;
+use crate::trace::named_environment::EnvironmentWithNames;
+use crate::verdict::summary::VerdictContext;
+use sim_scenario::{CompiledScenario, ScenarioSettings};
+use sim_text::names::NodeNames;
+
+/// A compiled scenario, together with the protocol-specific values that it refers to.
+pub(crate) struct RunnableScenario {
+    pub(crate) scenario: CompiledScenario,
+    pub(crate) terms: Box<dyn ValueStore + Send + Sync>,
+    pub(crate) facts: ProtocolMetadata,
+    pub(crate) seeds_hash_maps: bool,
+    /// Whether the command will also run variations of this scenario.
+    pub(crate) relies_on_variations: bool,
+    /// Set if programs run on an earlier revision of the kernel.
+    pub(crate) kernel_control: Option<Box<KernelControl>>,
+    /// The scripted operations of each client.
+    listed: Vec<Vec<TaskId>>,
+}
+
+impl RunnableScenario {
+    pub(crate) fn new(
+        scenario: CompiledScenario,
+        terms: Box<dyn ValueStore + Send + Sync>,
+        facts: ProtocolMetadata,
+    ) -> Self {
+        let facts = sim_scenario::with_declared_names(facts, &*terms);
+        let asks = scenario.asks.iter();
+        let listed = asks.map(|asks| asks.iter().map(|ask| ask.task).collect()).collect();
+        Self {
+            scenario,
+            terms,
+            facts,
+            seeds_hash_maps: false,
+            relies_on_variations: false,
+            kernel_control: None,
+            listed,
+        }
+    }
+
+    pub(crate) const fn outline(&self) -> &ScenarioSettings {
+        &self.scenario.outline
+    }
+
+    /// The names of the nodes.
+    pub(crate) const fn names(&self) -> &NodeNames {
+        &self.outline().names
+    }
+
+    /// Returns the most verbose log level to include in a trace. For services, the default is `INFO`, because debug
+    /// output from libraries would drown out the service's own messages.
+    pub(crate) fn log_level(&self, everything: bool) -> Level {
+        if self.terms.is_service() && !everything { Level::INFO } else { Level::TRACE }
+    }
+
+    /// Returns the environment and the faults of a seed, with the names of the nodes.
+    pub(crate) fn named_environment(&self, seed: u64) -> EnvironmentWithNames {
+        let drawn = self.scenario.draw(seed);
+        EnvironmentWithNames::drawn(self.names(), drawn.to_released())
+            .with_actions_of(drawn.plan)
+            .with_renames(self.facts.renames)
+    }
+
+    /// Creates a simulator for this scenario's protocol.
+    pub(crate) fn simulator(&self) -> Box<dyn Simulator + '_> {
+        self.warm_up();
+        self.terms.simulator()
+    }
+
+    /// If the protocol is a real service or has seeded hash maps, runs seed 0 once before any other seed.
+    ///
+    /// Some libraries lazily initialise static variables from random bytes or the current time, and these variables
+    /// persist across runs. Always running the same seed first ensures that they get the same values in every process.
+    ///
+    /// Returns warnings about calls that bypass the simulation only during this one-time initialisation, such as
+    /// starting a global timer thread. Later runs do not repeat these calls, but the warnings still apply to them.
+    pub(crate) fn warm_up(&self) -> Vec<Warning> {
+        static WARM: Mutex<BTreeMap<&str, Vec<Warning>>> = Mutex::new(BTreeMap::new());
+        if !self.terms.is_service() && !self.seeds_hash_maps {
+            return Vec::new();
+        }
+        let run = || {
+            let _seed_guard = panics::enter_seed(0);
+            let mut simulation = self.terms.simulator();
+            simulation.begin(self.plan(0));
+            watch::run(&mut *simulation)
+        };
+        let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
+        let lasting = warm.entry(self.facts.name).or_insert_with(|| {
+            let mut first = run();
+            if !first.is_empty() {
+                let second = run();
+                first.retain(|entry| second.iter().all(|other| other.topic != entry.topic));
+            }
+            first
+        });
+        lasting.clone()
+    }
+
+    /// Builds the `RunPlan` for the given seed, which contains everything that the engine needs to execute the run.
+    pub(crate) fn plan(&self, seed: u64) -> RunPlan {
+        let expect = &self.outline().expect;
+        let drawn = self.scenario.draw(seed);
+        let generated = self.scenario.generated_requests(&drawn, seed);
+        let world = drawn.world;
+        let configs = self.scenario.configs_of(seed);
+        let cluster = configs.cluster(world.nodes).with_regions(&world.network.regions.of);
+        let mut plan = RunPlan::new(seed, world, cluster);
+        plan.faults = Some(drawn.plan);
+        plan.upgrades = configs.upgrades().to_vec();
+        plan.script.clone_from(&self.scenario.script);
+        plan.script.extend(generated.into_iter().map(|(line, _)| line));
+        plan.script.sort_by_key(|line| line.at);
+        self.add_expectations(&mut plan);
+        plan.seeded_resume = self.scenario.seeded_resume;
+        plan.seeds_hash_maps = self.seeds_hash_maps;
+        plan.crash_limit.clone_from(&self.scenario.crash_limit);
+        if !self.listed.is_empty() {
+            plan.load = TaskSource::Listed(self.listed.clone().into());
+        }
+        for property in &self.facts.properties {
+            let within = expect.within(property.name);
+            let is_demanded = match property.tense {
+                PropertyKind::EachStep => expect.judges(property.name),
+                PropertyKind::Eventually => within.is_some(),
+                PropertyKind::History => false,
+            };
+            if is_demanded {
+                plan.demands.push(RequiredProperty { property: property.name, within });
+            }
+        }
+        plan.admin = drawn.admin;
+        let must_serve = !sim_scenario::may_stop_serving(plan.admin.as_ref(), &self.facts);
+        plan.reply_within = expect.within(builtin::REPLY).filter(|_| must_serve);
+        plan.restore_check.clone_from(&self.scenario.restore_check);
+        plan.traffic.clone_from(&self.scenario.traffic);
+        plan.tries_every_node = self.scenario.tries_every_node;
+        plan.begins_when_free = self.scenario.queue;
+        plan
+    }
+
+    /// Adds the script's expectations to a plan whose script is complete.
+    fn add_expectations(&self, plan: &mut RunPlan) {
+        // Generated requests shift the written lines. They expect nothing, and leave the order of those lines unchanged.
+        let mut lines = (0..plan.script.len()).filter(|index| plan.script[*index].expect.is_some());
+        for (position, expected) in &self.scenario.expectations {
+            let position = match *position {
+                ScriptPosition::Line(_) => {
+                    ScriptPosition::Line(lines.next().expect("the plan has every written line"))
+                }
+                other => other,
+            };
+            plan.expectations.insert(position, *expected);
+        }
+        if !plan.expectations.is_empty() {
+            plan.demands.push(RequiredProperty { property: builtin::SCRIPT, within: None });
+        }
+    }
+
+    /// Like `plan`, but also applies the reseeding and the end time in `variation`.
+    pub(crate) fn plan_variation(&self, seed: u64, variation: &RunVariation) -> RunPlan {
+        let mut plan = self.plan(seed);
+        plan.reseeds.clone_from(&variation.reseeds);
+        plan.world.end = variation.until.map_or(plan.world.end, |until| until.min(plan.world.end));
+        plan
+    }
+
+    /// Returns the decisions that the scenario specifies rather than leaving to chance. These are the entries in its
+    /// `schedule` and the times of its scripted requests.
+    pub(crate) fn schedule(&self) -> Option<Rc<RefCell<DecisionSchedule>>> {
+        self.schedule_with(&[])
+    }
+
+    /// Like `schedule`, but also includes the decisions in `more`, which take precedence over the scenario's own.
+    pub(crate) fn schedule_with(
+        &self,
+        more: &[ScheduledDecision],
+    ) -> Option<Rc<RefCell<DecisionSchedule>>> {
+        let asks = self.scenario.asks.iter();
+        let times: Vec<Vec<_>> = asks.map(|asks| asks.iter().map(|ask| ask.at).collect()).collect();
+        let schedule = outline::schedule_with(self.outline(), &times, more)?;
+        if self.terms.is_service() && !self.draws_task_delays() {
+            schedule.borrow_mut().fix_task_delays();
+        }
+        Some(schedule)
+    }
+
+    /// Whether a service's async tasks are delayed at random.
+    ///
+    /// A scenario with a `schedule` describes one specific interleaving, so tasks are only delayed where the schedule
+    /// says so. This lets the shrinker remove a delay by deleting its schedule entry. It also keeps schedules written
+    /// for earlier releases working as before.
+    fn draws_task_delays(&self) -> bool {
+        self.terms.is_service() && self.outline().schedule.is_empty()
+    }
+
+    pub(crate) fn event_log_recorder(&self) -> EventLogRecorder {
+        EventLogRecorder::new(self.names(), self.facts.messages)
+    }
+
+    /// Creates an empty log of random decisions.
+    pub(crate) fn tape(&self) -> DecisionLog {
+        DecisionLog::blank(self.names(), self.facts.messages)
+    }
+
+    /// Returns the names of the properties of the given kind that this scenario checks.
+    pub(crate) fn checked_properties(
+        &self,
+        tense: PropertyKind,
+    ) -> impl Iterator<Item = &'static str> + '_ {
+        let properties =
+            self.facts.properties.iter().filter(move |property| property.tense == tense);
+        let expect = &self.outline().expect;
+        properties.map(|property| property.name).filter(|property| expect.judges(property))
+    }
+
+    /// Returns the information about the scenario that is needed to reach a verdict, in addition to its
+    /// [`Expectations`](crate::verdict::summary::Expectations).
+    pub(crate) fn conditions(&self) -> VerdictContext {
+        let world = &self.outline().world;
+        VerdictContext {
+            inapplicable: self.inapplicable(),
+            warnings: self.scenario.warnings.clone(),
+            scheduled: world.faults.iter().map(|fault| fault.kind.family()).collect(),
+            fault_windows: crate::run::scenario::fault_windows::of(self),
+            required_actions: self.scenario.required_actions.iter().copied().collect(),
+            may_end_early: !world.until.is_empty(),
+            samples_liveness: self.scenario.samples_liveness(),
+            tests_administration: self.scenario.tests_administration(),
+            is_schedule_optional: self.scenario.is_schedule_optional,
+            evidence: self.evidence_rule(),
+            requires_assertions: !self.scenario.is_evidence_optional,
+            is_race_without_variations: self.scenario.is_shrunk_race && !self.relies_on_variations,
+            messages: self.message_rule(),
+            renames: self.facts.renames,
+        }
+    }
+
+    /// Returns the properties that `always: all` enables but that cannot be checked, because the scenario has no client
+    /// requests.
+    pub(crate) fn inapplicable(&self) -> Vec<&'static str> {
+        let is_inapplicable =
+            |name: &&str| self.clients() == 0 && self.scenario.implied.contains(name);
+        self.checked_properties(PropertyKind::History).filter(is_inapplicable).collect()
+    }
+
+    /// Returns the properties that are checked against a run's history. Properties that are expected to fail are placed
+    /// last, so that they cannot hide an unexpected violation.
+    pub(crate) fn history_properties(&self) -> Vec<&'static str> {
+        let answers = self.scenario.answered_within.map(|_| builtin::ANSWERED_WITHIN);
+        let mut properties: Vec<&str> =
+            self.checked_properties(PropertyKind::History).chain(answers).collect();
+        properties.sort_by_key(|property| self.outline().expect.violated.contains(property));
+        properties
+    }
+
+    /// Returns the properties that are checked after every step. A violation stops the run, so all of them held in any
+    /// run that finished normally.
+    pub(crate) fn step_properties(&self) -> Vec<&'static str> {
+        let mut judged: Vec<&str> = self.checked_properties(PropertyKind::EachStep).collect();
+        let expect = &self.outline().expect;
+        let builtin = [builtin::NO_PANIC, builtin::NO_RUNAWAY];
+        judged.extend(builtin.into_iter().filter(|property| expect.judges(property)));
+        judged.extend(self.scenario.restore_check.as_ref().map(|_| builtin::STATE_IS_RESTORED));
+        if self.scripted() > 0 {
+            judged.push(builtin::SCRIPT);
+        }
+        judged
+    }
+
+    /// The number of script lines with an expected result.
+    pub(crate) fn scripted(&self) -> u64 {
+        self.scenario.expectations.len() as u64
+    }
+
+    /// Returns whether the `run.until` condition stopped the run early, while a scripted request with an expected
+    /// result was still unfinished.
+    pub(crate) fn ended_before_script_finished(&self, simulation: &dyn Simulator) -> bool {
+        if self.scripted() == 0 || simulation.world().end == self.outline().world.end {
+            return false;
+        }
+        let mut completed = 0;
+        simulation.operations(&mut |operation| {
+            completed += u64::from(operation.ended.is_some() && operation.has_expectation);
+        });
+        completed < self.scripted()
+    }
+
+    /// The number of clients, including one for each node that the script submits requests to.
+    pub(crate) fn clients(&self) -> u32 {
+        let beside = u32::try_from(self.nodes_with_local_client().len()).unwrap_or(u32::MAX);
+        self.outline().world.clients.count.saturating_add(beside)
+    }
+
+    /// The IDs of the clients whose requests come from the script.
+    pub(crate) fn scripted_clients(&self) -> Range<u32> {
+        let first = self.outline().world.clients.count;
+        if self.scenario.asks.is_empty() { first..self.clients() } else { 0..u32::MAX }
+    }
+
+    /// Returns the maximum number of clients in a run. This can be unbounded, because an open-loop workload adds a
+    /// client whenever all existing clients are busy.
+    pub(crate) fn most_clients(&self) -> u32 {
+        let is_open = matches!(self.outline().world.clients.pace, RequestPacing::Open { .. });
+        if is_open && !self.scenario.queue { u32::MAX } else { self.clients() }
+    }
+
+    /// The nodes that have a co-located client for scripted requests.
+    fn nodes_with_local_client(&self) -> BTreeSet<NodeId> {
+        if self.scenario.generates_requests() {
+            return (0..).map(NodeId).take(self.names().iter().count()).collect();
+        }
+        self.scenario.script.iter().map(|line| line.through).collect()
+    }
+
+    /// Returns the quantities to measure. Their theoretical values are omitted if the scenario randomises its
+    /// environment, because the predictions would not apply.
+    pub(crate) fn measures(&self) -> Vec<MeasuredQuantity> {
+        let world = &self.outline().world;
+        let cluster = self.scenario.configs.cluster(world.nodes);
+        let measure = |&name: &&'static str| {
+            let is_drawn = self.outline().swarm.is_some();
+            let law = if is_drawn { None } else { self.terms.law(name, world, &cluster) };
+            MeasuredQuantity { name, sort: QuantityKind::of(name, &self.facts), law }
+        };
+        self.outline().measure.iter().map(measure).collect()
+    }
+
+    /// Whether parsing the script line `line` gives an operation whose `Debug` output is `printed`.
+    pub(crate) fn parses_to(&self, line: &str, printed: &str) -> bool {
+        self.terms
+            .reprint(line, &|name| self.names().find(name))
+            .is_some_and(|parsed| parsed == printed)
+    }
+
+    /// Runs the scenario with the given seed and an observer attached, and checks its properties. Returns the outcome
+    /// and the observer.
+    pub(crate) fn run_observed<F: Observer + 'static>(
+        &self,
+        seed: u64,
+        begin: impl for<'b> FnOnce(&'b mut SeedRunner<'_>) -> &'b mut dyn Simulator,
+        observer: F,
+    ) -> (RunReport, F) {
+        let mut runner = SeedRunner::new(self);
+        let observer = Rc::new(RefCell::new(observer));
+        begin(&mut runner).follow(Box::new(Rc::clone(&observer)));
+        let outcome = watch::event_by_event(|| runner.finish(seed));
+        // Drop the simulation first, because it holds the only other reference to the observer.
+        drop(runner);
+        let observer = Rc::into_inner(observer).expect("no other reference remains");
+        (outcome, observer.into_inner())
+    }
+
+    /// Runs a plan with an observer attached, skipping the history checks and the ending.
+    pub(crate) fn run_unchecked(
+        &self,
+        plan: RunPlan,
+        observer: Box<dyn Observer>,
+    ) -> Box<dyn Simulator + '_> {
+        let mut simulation = self.simulator();
+        simulation.begin(plan);
+        simulation.follow(observer);
+        watch::run(&mut *simulation);
+        simulation
+    }
+}

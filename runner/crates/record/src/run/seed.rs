@@ -1,0 +1,13 @@
+//! Runs one seed, checks its properties and measures it.
+
+pub(crate) mod chained;
+pub(crate) mod checks;
+pub mod history;
+pub mod inspection;
+pub(crate) mod meter;
+pub mod offenders;
+pub(crate) mod reply_deadline;
+pub(crate) mod restore_check;
+pub(crate) mod seed_runner;
+pub mod signature;
+pub(crate) mod statistics;
