@@ -116,7 +116,7 @@ fn every_link_of_the_front_page_and_its_form_open_a_run() {
         let is_violated = site.browser.text("page.run.verdict") == "violated";
         assert_eq!(
             is_violated,
-            link.contains("flaw") || link.contains("coordinator_gone"),
+            link.contains("flaw") || link.contains("coordinator_dies"),
             "{link}"
         );
     }
