@@ -67,11 +67,7 @@ release_target=$PWD/target/package/build
 sim=$release_target/release/sim
 step_release_build() {
     show .ci/packages || return
-    # For an example, Cargo also builds the libraries of the tests. Neither program uses these large ones.
-    local levels=()
-    set_opt_level release 0 wast wasm-encoder http tungstenite libyaml-rs yaml_serde nix portable-pty vt100 clojure-reader
-    (cd target/package/crates/sim-runner &&
-        cargo build --release --bin sim --example peer --target-dir "$release_target" "${levels[@]}")
+    (cd target/package/crates/sim-runner && cargo build --release --bin sim --example peer --target-dir "$release_target")
 }
 
 # Makes sure that `$sim` is built, or else ends the step.
