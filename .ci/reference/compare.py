@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -43,7 +44,9 @@ def differences(command: list[str], stored_table: Path, new_table: Path) -> list
     grid = json.loads(new_table.with_suffix(".json").read_text(encoding="utf-8"))
     stored, new = (read_table(table, len(grid["axes"])) for table in (stored_table, new_table))
     if (stored.columns, stored.labels) != (new.columns, new.labels):
-        return [f"the grid now has other columns or rows than those that are stored: see {new_table}"]
+        names = [{*table.columns, *(", ".join(label) for label in table.labels)} for table in (stored, new)]
+        odd = "; ".join(sorted(names[0] ^ names[1])) or "their order"
+        return [f"{new_table} has other columns or rows: {odd}"]
 
     found = []
     for cell, stored_row, new_row in zip(grid["cells"], stored.rows, new.rows, strict=True):
@@ -70,6 +73,11 @@ def main() -> None:
     parser.add_argument("--seeds", help="as for `sim run`, which also gets all other arguments")
     options, arguments = parser.parse_known_args()
 
+    if not STORED.is_dir():
+        parser.error(f"there is no folder {STORED}; run this from the root of the repository")
+    if not shutil.which(options.sim):
+        parser.error(f"`{options.sim}` is not an executable; give its path, such as target/release/sim")
+
     command = [options.sim, "run", *arguments]
     options.out.mkdir(parents=True, exist_ok=True)
     out = Path(tempfile.mkdtemp(dir=options.out))
@@ -78,7 +86,13 @@ def main() -> None:
         sys.exit(f"the grid did not pass: its exit code is {code}, and {new_table.with_suffix('.json')} has the reasons")
 
     stored_table = STORED / new_table.relative_to(out)
-    if found := differences(command, stored_table, new_table):
+    if not stored_table.is_file():
+        sys.exit(f"{stored_table} does not exist; record it as {STORED}/README.md describes")
+    try:
+        found = differences(command, stored_table, new_table)
+    except ValueError as error:
+        sys.exit(f"{error}; restore the table, or record it again as {STORED}/README.md describes")
+    if found:
         print(*(f"{stored_table}: {difference}" for difference in found), sep="\n", file=sys.stderr)
         sys.exit(f"Find the cause. If the change is intended, record the table again as {STORED}/README.md describes.")
     print(f"{stored_table} agrees with the measurements")

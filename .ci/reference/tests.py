@@ -38,6 +38,11 @@ class Figures(unittest.TestCase):
         results = [agrees(stored, "x", [{"x": it}]) for it in ("59", "61", "139", "141")]
         self.assertEqual(results, [False, True, True, False])
 
+    def test_a_wrong_interval_does_not_widen_its_own_tolerance(self) -> None:
+        measured = {"x": "100", "x low": "99", "x high": "101"}
+        stored = {"x": "200", "x low": "99", "x high": "1010"}
+        self.assertEqual([agrees(stored, it, [measured]) for it in stored], [False, True, False])
+
     def test_repetitions_give_the_error_of_a_percentile(self) -> None:
         repeated = [{"p99": it} for it in ("90ms", "100ms", "110ms")]
         results = [agrees({"p99": it}, "p99", repeated) for it in ("59ms", "61ms", "139ms", "141ms")]
@@ -76,6 +81,14 @@ class Command(unittest.TestCase):
         label, _, *others = second.split(",")
         self.table.write_text("\n".join([header, first, ",".join([label, "20.0", *others])]))
         self.assert_fails("(5%) messages: 20.0 is stored")
+
+    def test_a_table_from_a_spreadsheet_passes(self) -> None:
+        self.table.write_text(self.table.read_text() + "\n", encoding="utf-8-sig", newline="\r\n")
+        self.assertEqual(self.compare().returncode, 0)
+
+    def test_a_malformed_row_is_named(self) -> None:
+        self.table.write_text(self.table.read_text() + "<<<<<<< HEAD\n")
+        self.assert_fails("matrix.csv:4: this row has 1 columns")
 
     def test_a_slower_system_fails(self) -> None:
         self.assert_fails("(0%) half in:", "--set", "network.latency=5ms..15ms")
