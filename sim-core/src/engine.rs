@@ -40,6 +40,8 @@ pub use self::simulator::{MetricValue, OperationView, Simulator};
 pub use self::tracer::TracedNodes;
 pub use self::tracer::{StateReconstructor, tracer};
 pub use self::value_store::{TypedValueStore, ValueStore};
+#[doc(hidden)]
+pub use crate::contract::supervision::Supervision;
 pub use crate::observe::tracer::TraceCodec;
 #[doc(hidden)]
 pub use crate::observe::tracer::Tracer;

@@ -139,9 +139,9 @@ pub use self::operations::{Operations, Scope};
 pub use self::quantity::{Gauge, Law, Quantity};
 pub use self::quantity::{MeasurementFn, MetricDefinition, RunOf, TheoreticalValue};
 pub use self::renames::{NameKind, Rename, Renames};
-#[doc(hidden)]
-pub use self::review::Finding;
 pub use self::review::{ConfigDiagnostic, ConfigDiagnosticKind, ConfigDiagnostics};
+#[doc(hidden)]
+pub use self::review::{Finding, MachinePrograms};
 pub use self::usage::{RequestUsage, SettingUsage, Usage};
 use crate::check::{ClusterPoint, ExplorableInvariant, HistoryChecker, Invariant, LivenessChecker};
 use crate::contract::client::{Client, ReplyKind};

@@ -109,7 +109,7 @@ fn a_variation_finds_the_bug_that_the_exact_case_misses() {
     let _ = sandbox.sim(&["replay", "x.yaml", "--set", only.unwrap()]).assert_code(1);
     let _ = sandbox.sim(&["run", "x.yaml", "--seeds=1"]).assert_code(1);
     let _ = sandbox.sim(&["run", "x.yaml", "--shard=1/1", "--out=shard"]).assert_code(0);
-    let _ = sandbox.sim(&["merge", "shard"]).assert_code(3);
+    let _ = sandbox.sim(&["merge", "shard"]).assert_code(1);
     let fixed = sandbox.sim(&["run", "x.yaml", "--set=config.flaw=none"]).assert_code(0);
     assert!(fixed.out.contains("no violation in 60 variations"), "{}", fixed.out);
 }

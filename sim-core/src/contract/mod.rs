@@ -11,3 +11,4 @@ pub mod protocol;
 pub mod signed;
 
 pub(crate) mod aspect;
+pub(crate) mod supervision;

@@ -137,6 +137,50 @@ pub enum ConfigDiagnosticKind {
         /// The path of the program on the host.
         path: String,
     },
+    /// The node is a Linux machine with these kinds of programs.
+    #[doc(hidden)]
+    Machine(MachinePrograms),
+}
+
+/// The kinds of programs on one or several Linux machines.
+///
+/// ```
+/// use sim_core::subject::MachinePrograms;
+///
+/// let (mut first, mut second) = (MachinePrograms::default(), MachinePrograms::default());
+/// (first.has_command, second.has_client) = (true, true);
+/// assert!(first.with(second).has_command && first.with(second).has_client);
+/// ```
+#[non_exhaustive]
+#[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
+pub struct MachinePrograms {
+    /// Whether there is a server, or another program that starts with its machine.
+    pub has_command: bool,
+    /// Whether a program passes requests on to the servers.
+    pub has_client: bool,
+    /// Whether there is a workload whose files are checked after a crash.
+    pub has_crash_test: bool,
+    /// Whether a program must log a line to show that it has finished or is making progress.
+    pub awaits_line: bool,
+    /// Whether there are test commands that the seed schedules.
+    pub has_scheduled_tests: bool,
+    /// Whether a test must exit before its run can pass, which only the ending can wait for.
+    pub has_awaited_test: bool,
+}
+
+impl MachinePrograms {
+    /// Returns the programs of both.
+    #[must_use]
+    pub const fn with(self, other: Self) -> Self {
+        Self {
+            has_command: self.has_command || other.has_command,
+            has_client: self.has_client || other.has_client,
+            has_crash_test: self.has_crash_test || other.has_crash_test,
+            awaits_line: self.awaits_line || other.awaits_line,
+            has_scheduled_tests: self.has_scheduled_tests || other.has_scheduled_tests,
+            has_awaited_test: self.has_awaited_test || other.has_awaited_test,
+        }
+    }
 }
 
 /// The former name of [`ConfigDiagnosticKind`], kept for backward compatibility.

@@ -237,6 +237,8 @@ pub enum ReasonKind {
     Stuck,
     /// An acknowledged write was lost, but the scenario does not make that a violation.
     DataLoss,
+    /// A program neither finished nor made progress, or left a request open, but nothing proves that it is stuck.
+    Hang,
 }
 
 impl ReasonKind {

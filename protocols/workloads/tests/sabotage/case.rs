@@ -97,13 +97,13 @@ impl Case<'_> {
         let Self { protocol, variant, scenario, .. } = self;
         let text =
             format!("protocol: {protocol}\nconfig: {{ variant: {variant:?} }}\n{}", scenario.text);
-        let prepared = ScenarioSource::new("sabotage.yaml", &text)
-            .with_overrides(&scenario.overrides)
-            .and_then(|source| catalogue.prepare(&source))
-            .map_err(|errors| format!("refused: {errors}"))?;
-        let (mut verdict, mut runs) = sweep(&*prepared, self.seeds());
+        let refused = |errors| format!("refused: {errors}");
+        let source = ScenarioSource::new("sabotage.yaml", &text);
+        let source = source.with_overrides(&scenario.overrides).map_err(refused)?;
+        let prepared = catalogue.prepare(&source).map_err(refused)?;
+        let (mut verdict, mut runs) = sweep(catalogue, (&source, &*prepared), self.seeds());
         if verdict.reasons().iter().any(|it| it.kind == VerdictReasonKind::LivenessNotSampled) {
-            (verdict, runs) = sweep(&*prepared, 129);
+            (verdict, runs) = sweep(catalogue, (&source, &*prepared), 129);
         }
 
         // A swarm's safety runs need no ending. They are shorter than seed 0, which always checks liveness.
@@ -128,7 +128,11 @@ impl Case<'_> {
     }
 }
 
-fn sweep(scenario: &dyn PreparedScenario, seeds: u64) -> (Verdict, Vec<RunReport>) {
+fn sweep(
+    catalogue: &Catalogue,
+    scenario: (&ScenarioSource, &dyn PreparedScenario),
+    seeds: u64,
+) -> (Verdict, Vec<RunReport>) {
     let settings = SweepSettings {
         seeds: 0..seeds,
         jobs: 1,
@@ -137,12 +141,12 @@ fn sweep(scenario: &dyn PreparedScenario, seeds: u64) -> (Verdict, Vec<RunReport
         notes: WorkerOptions { signatures: false, coverage: false },
         stop: &AtomicBool::new(false),
     };
-    let (sweep, mut runs) = (Sweep::new(scenario, settings), Vec::new());
+    let (sweep, mut runs) = (Sweep::new(catalogue, scenario, settings), Vec::new());
     let result = sweep.run(TimeBudget::new(None), SummaryDetail::Totals, |_, event| {
         if let SweepEvent::Counted(run) = event {
             runs.push(run.clone());
         }
         ControlFlow::Continue(())
     });
-    (sweep.conclude(result, |_, _| {}).verdict, runs)
+    (sweep.conclude(result, |_, _| {}).expect("the scenario has no variations").verdict, runs)
 }

@@ -86,16 +86,20 @@ impl Executable {
         let real = path.canonicalize().map_err(|error| format!("{error}; check the path"))?;
         let mut language = language_of(&real);
         let mut launcher = Vec::new();
-        let interpreter = match (interpreter_line(contents), language) {
-            (Some(line), _) => Some(line),
-            _ if is_x86_64(contents) => None,
-            (None, Some(language)) => {
-                let words = std::iter::once(&"/usr/bin/env").chain(language.command);
-                launcher.extend(words.map(|word| word.to_string()));
-                Some(launcher.clone())
-            }
-            (None, None) => return Err("it is not an executable for x86-64; rebuild it".into()),
-        };
+        let interpreter =
+            match (interpreter_line(contents), language) {
+                (Some(line), _) => Some(line),
+                _ if is_x86_64(contents) => None,
+                (None, Some(language)) => {
+                    let words = std::iter::once(&"/usr/bin/env").chain(language.command);
+                    launcher.extend(words.map(|word| word.to_string()));
+                    Some(launcher.clone())
+                }
+                (None, None) => return Err(
+                    "it is not an executable for x86-64; rebuild it, or give a script a `#!` line"
+                        .into(),
+                ),
+            };
         let mut installed = None;
         let mut search_path = PATH.to_owned();
         if let Some(line) = interpreter {

@@ -1,17 +1,9 @@
-//! Carries the assertions of programs from the machines of a run to its report.
+//! The assertions of programs, as a machine reports them.
 //!
 //! A program only declares its assertions while it runs, so they cannot be among the engine's properties. Like warnings,
 //! they are not effects of a step, and do not change the run's fingerprint.
 
-use std::cell::RefCell;
 use std::collections::BTreeMap;
-
-use crate::collector;
-
-thread_local! {
-    /// What has been reported so far, during a call to [`collect`].
-    static COLLECTED: RefCell<Option<RunAssertions>> = const { RefCell::new(None) };
-}
 
 /// What an assertion claims.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -59,7 +51,7 @@ pub struct AssertionState {
     pub is_optional: bool,
 }
 
-/// What the programs of one run or installation have reported.
+/// What the programs of one machine, run or installation have reported.
 #[non_exhaustive]
 #[derive(Clone, Default, Debug)]
 pub struct RunAssertions {
@@ -84,6 +76,15 @@ impl RunAssertions {
         state.is_optional &= is_optional;
     }
 
+    /// Adds the assertions of another machine.
+    pub fn merge(&mut self, other: &Self) {
+        self.are_expected |= other.are_expected;
+        self.has_output |= other.has_output;
+        for (key, state) in &other.states {
+            self.add(key.clone(), state.outcome, state.is_optional);
+        }
+    }
+
     /// Adds the assertions of a successful installation.
     pub fn add_installation(&mut self, installation: &Self) {
         for (key, state) in &installation.states {
@@ -100,14 +101,4 @@ impl RunAssertions {
                 *kind == AssertionKind::Unreachable || state.outcome >= AssertionOutcome::Held
             })
     }
-}
-
-/// Changes the assertions of the run on this thread. Has no effect outside [`collect`].
-pub fn update(change: impl FnOnce(&mut RunAssertions)) {
-    collector::access(&COLLECTED, change);
-}
-
-/// Calls `run`, and returns its result with the assertions that it reported on this thread.
-pub fn collect<T>(run: impl FnOnce() -> T) -> (T, RunAssertions) {
-    collector::collect(&COLLECTED, run)
 }

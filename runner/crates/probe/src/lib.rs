@@ -4,21 +4,20 @@
 //! keeps the [`Probe`] that is current when it boots. That handover needs a thread-local, because the engine's `Context`
 //! has no room for a tool's data. Sweeps have no listener, and listening never changes a run.
 //!
-//! The modules [`assertions`], [`stalls`] and [`work`] also bypass the engine, but collect their data even
-//! without a listener.
+//! No verdict depends on a listener. What a verdict needs is in the [report of each machine](machine), which the runner gets
+//! from the engine.
 //!
 //! This crate is an implementation detail of `sim-runner`.
 
 #![forbid(unsafe_code)]
 
 pub mod assertions;
-mod collector;
+pub mod machine;
 pub mod programs;
 pub mod progress;
 pub mod stalls;
 pub mod test_kind;
 mod threads;
-pub mod work;
 
 use std::cell::RefCell;
 use std::fs::File;

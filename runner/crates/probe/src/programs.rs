@@ -3,14 +3,12 @@
 mod interruptions;
 mod silences;
 
-use std::collections::BTreeMap;
-use std::rc::{Rc, Weak};
-
 use sim_core::id::ClientId;
 use sim_core::{Duration, NodeId, RequestId, Time};
 
 pub use self::interruptions::{Interruption, Suspicion};
 pub use self::silences::Silences;
+use crate::machine::MachineReport;
 
 /// The ending waits for a sleep of up to this length. A longer one counts as lasting forever.
 pub const LONGEST_SLEEP: Duration = Duration::from_secs(24 * 60 * 60);
@@ -124,7 +122,7 @@ pub struct Program {
     /// The periods in which it showed none.
     pub silences: Silences,
     /// The time of the latest scheduled event after which it was still running.
-    last_running: Time,
+    pub last_running: Time,
 }
 
 impl Program {
@@ -141,36 +139,10 @@ impl Program {
     }
 }
 
-/// The programs of a run, at most one for each node.
-#[derive(Default, Debug)]
-pub struct Programs {
-    by_node: BTreeMap<NodeId, Program>,
-    machines: BTreeMap<NodeId, Weak<dyn RunningMachine>>,
-    interruptions: Vec<Interruption>,
-    /// The node that handles the requests of each client. It is missing if none of them has arrived.
-    pub receivers: BTreeMap<ClientId, NodeId>,
-    /// When the actions began, except on nodes with `control_runs: none`.
-    pub action_times: Vec<Time>,
-    /// Whether such an action has begun in the current event, whose time is not known yet.
-    pub has_new_action: bool,
-    /// Whether the interruptions of this run can get control runs. Only the runner changes this.
-    pub has_control_runs: bool,
-    /// Whether this is the part of a control run in which no action may stop a program. Only the runner changes this.
-    pub are_protected: bool,
-    /// Whether the ending is waiting for the programs to finish. Only the runner changes this.
-    pub are_awaited: bool,
-}
-
-impl Programs {
-    /// Counts a step of a node's machine, and returns its program for the caller to update.
-    pub fn step(
-        &mut self,
-        node: NodeId,
-        role: Role,
-        state: State,
-        has_progressed: bool,
-    ) -> &mut Program {
-        let program = self.by_node.entry(node).or_insert_with(|| Program {
+impl MachineReport {
+    /// Counts a step of the machine, and returns its program for the caller to update.
+    pub fn step(&mut self, role: Role, state: State, has_progressed: bool) -> &mut Program {
+        let program = self.program.get_or_insert_with(|| Program {
             role,
             state: State::Unfinished,
             has_timer: false,
@@ -196,48 +168,5 @@ impl Programs {
             program.state = state;
         }
         program
-    }
-
-    /// Records that the machine of a node has booted.
-    pub fn add_machine(&mut self, node: NodeId, machine: Weak<dyn RunningMachine>) {
-        self.machines.insert(node, machine);
-    }
-
-    /// Returns the machine of a node, unless it is down.
-    #[must_use]
-    pub fn machine(&self, node: NodeId) -> Option<Rc<dyn RunningMachine>> {
-        self.machines.get(&node)?.upgrade()
-    }
-
-    /// Whether the nodes are Linux machines, and one has booted.
-    #[must_use]
-    pub fn has_machines(&self) -> bool {
-        !self.machines.is_empty()
-    }
-
-    /// Whether there are servers that only other programs test, all of which had finished before `time`.
-    #[must_use]
-    pub fn were_servers_untested_from(&self, time: Time) -> bool {
-        let (servers, tests): (Vec<&Program>, Vec<&Program>) =
-            self.by_node.values().partition(|it| it.role == Role::Server);
-        servers.iter().any(|it| !it.works_unasked())
-            && tests.iter().any(|it| it.tests_servers())
-            && tests.iter().all(|it| it.last_running < time)
-    }
-
-    /// Iterates over the machines that are up.
-    pub fn machines(&self) -> impl Iterator<Item = Rc<dyn RunningMachine>> {
-        self.machines.values().filter_map(Weak::upgrade)
-    }
-
-    /// Returns the program of a node, if it has one that has taken a step.
-    #[must_use]
-    pub fn get(&self, node: NodeId) -> Option<&Program> {
-        self.by_node.get(&node)
-    }
-
-    /// Iterates over the programs in the order of their nodes.
-    pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Program)> {
-        self.by_node.iter().map(|(node, program)| (*node, program))
     }
 }

@@ -1,19 +1,11 @@
-//! Carries the nodes that may be waiting for a declined system call to the verdict of their run.
+//! The nodes of a run that may be waiting for a declined system call.
 //!
 //! Unlike a warning, such a suspicion ends when its node recovers, and other nodes can refute it.
 
-use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::NodeId;
 use sim_core::report::FailureKind;
-
-use crate::collector;
-
-thread_local! {
-    /// The state of the run so far, during a call to [`collect`].
-    static COLLECTED: RefCell<Option<RunStalls>> = const { RefCell::new(None) };
-}
 
 /// The numbers of requests and of successful replies.
 #[non_exhaustive]
@@ -27,7 +19,7 @@ pub struct Traffic {
 
 /// What the nodes of a run know about the declined calls that they repeat.
 #[non_exhaustive]
-#[derive(Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub struct RunStalls {
     /// The calls that each node keeps repeating while it is not ready or not answering.
     pub repeated: BTreeMap<NodeId, BTreeSet<String>>,
@@ -39,8 +31,6 @@ pub struct RunStalls {
     pub traffic: Traffic,
     /// The failure with which a node stopped the run because its program was late.
     pub missed_deadline: Option<FailureKind>,
-    /// Whether the run only serves to observe retries, so that no program is ever late.
-    pub ignores_deadlines: bool,
 }
 
 impl RunStalls {
@@ -79,24 +69,4 @@ pub fn excuse(node: &str, calls: &[String]) -> String {
         "{node} may be waiting for a call that the simulated kernel keeps declining: {}",
         calls.join(", ")
     )
-}
-
-/// Records that a program has missed a deadline. Returns whether its node should now stop the run with `failure`.
-#[must_use]
-pub fn enforce_deadline(failure: FailureKind) -> bool {
-    let is_ignored = access(|run| {
-        run.missed_deadline = Some(failure);
-        run.ignores_deadlines
-    });
-    is_ignored != Some(true)
-}
-
-/// Reads or changes the state of the run on this thread. Returns `None` outside [`collect`].
-pub fn access<T>(access: impl FnOnce(&mut RunStalls) -> T) -> Option<T> {
-    collector::access(&COLLECTED, access)
-}
-
-/// Calls `run`, and returns the state that it left on this thread.
-pub fn collect(run: impl FnOnce()) -> RunStalls {
-    collector::collect(&COLLECTED, run).1
 }

@@ -18,6 +18,8 @@ pub enum TestKind {
     Eventually,
     /// In the ending, after the drivers have finished.
     Finally,
+    /// Once, as soon as the start-up is over. This is `config.test`, which needs no prefix.
+    Plain,
 }
 
 impl TestKind {
@@ -50,7 +52,7 @@ impl TestKind {
         matches!(self, Self::Eventually | Self::Finally)
     }
 
-    /// Whether such a command runs while there are faults.
+    /// Whether the schedule starts such a command while there are faults.
     #[must_use]
     pub const fn is_timed(self) -> bool {
         self.is_driver() || matches!(self, Self::Anytime)

@@ -14,6 +14,7 @@ use sim_core::subject::Readiness;
 use sim_core::{Cluster, Context, NodeId, Protocol, RequestId, Time};
 use sim_os::{Disk, Effect, SyncTicket};
 use sim_probe::Probe;
+use sim_probe::machine::RunLink;
 
 use crate::config::Config;
 use crate::envelope::{Envelope, client, envelope};
@@ -117,6 +118,7 @@ pub struct Node {
     config: Config,
     process: NodeBackend,
     handshake: Handshake,
+    link: RunLink,
     /// Only a Linux program has this.
     stalls: Option<StallWatch<()>>,
     /// The state that the program last published.
@@ -167,6 +169,7 @@ impl Protocol for Node {
             config: cluster.config(me).clone(),
             process: NodeBackend::NotStarted,
             handshake: Handshake::default(),
+            link: RunLink::default(),
             stalls: None,
             state: None,
             recovered: Vec::new(),
@@ -195,6 +198,7 @@ impl Protocol for Node {
         };
         let disk = Disk::with_files(cx.mount_point(), std::mem::take(&mut self.recovered));
         disk.warn_of_losses();
+        self.link = RunLink::of(&cx.supervision());
         let is_first = !cx.supervisor_state::<HasStarted>().0.swap(true, Ordering::Relaxed);
         match program.start(self.name(), &self.config, &disk, cx.entropy(), is_first) {
             Ok(running) => self.process = NodeBackend::Program(running),
@@ -316,7 +320,8 @@ impl Node {
             let deadline = guest.deadline();
             if let Some(calls) = guest.take_declined_calls() {
                 let calls = calls.into_iter().map(|call| ((), call));
-                self.stalls.get_or_insert_with(StallWatch::new).on_step(cx.now(), calls, deadline);
+                let watch = self.stalls.get_or_insert_with(|| StallWatch::new(self.link.clone()));
+                watch.on_step(cx.now(), calls, deadline);
             }
             effects.into_iter().for_each(|effect| self.apply(cx, effect));
             if let Some(end) = end {
@@ -354,7 +359,7 @@ impl Node {
     /// Sets the timer for the program's own deadline or the handshake timeout, whichever is earlier.
     fn wake_at(&mut self, cx: &mut Context<Self>, deadline: Option<Time>) {
         if let Some(why) = self.handshake.overdue(cx.now())
-            && sim_probe::stalls::enforce_deadline(FailureKind::NodeFailure)
+            && self.link.enforce_deadline(FailureKind::NodeFailure)
         {
             if let Some(excuse) = self.stalls.as_ref().and_then(|it| it.excuse("it")) {
                 self.end(&Termination::Unsupported(excuse));

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use sim_core::{Duration, NodeId, Time};
+use sim_probe::machine::RunLink;
 use sim_probe::stalls::{self, Traffic};
 
 use crate::answer::is_success;
@@ -72,8 +73,8 @@ impl Repeats {
 }
 
 /// Watches the declined calls of one machine, from its start to its crash. A `Job` identifies a program on it.
-#[derive(Debug)]
 pub(crate) struct StallWatch<Job> {
+    link: RunLink,
     calls: BTreeMap<(Job, String), Repeats>,
     own_traffic: Traffic,
     /// The traffic that counts for this node, now and when it last worked.
@@ -86,9 +87,10 @@ pub(crate) struct StallWatch<Job> {
 }
 
 impl<Job: Ord> StallWatch<Job> {
-    pub(crate) fn new() -> Self {
+    pub(crate) fn new(link: RunLink) -> Self {
         let (calls, own_traffic, traffic, at_success) = Default::default();
         Self {
+            link,
             calls,
             own_traffic,
             traffic,
@@ -101,13 +103,13 @@ impl<Job: Ord> StallWatch<Job> {
 
     pub(crate) fn on_request(&mut self) {
         self.own_traffic.requests += 1;
-        stalls::access(|run| run.traffic.requests += 1);
+        self.link.stalls().traffic.requests += 1;
     }
 
     pub(crate) fn on_reply(&mut self, body: &str) {
         if is_success(body) {
             self.own_traffic.successes += 1;
-            stalls::access(|run| run.traffic.successes += 1);
+            self.link.stalls().traffic.successes += 1;
         }
     }
 
@@ -128,35 +130,33 @@ impl<Job: Ord> StallWatch<Job> {
     /// Tells the run what a step has shown. An installation must not do this, because several runs share it.
     pub(crate) fn publish(&mut self, node: NodeId, is_ready: bool, sign: SignOfHealth) {
         let was_ready = std::mem::replace(&mut self.is_ready, is_ready);
-        stalls::access(|run| {
-            self.traffic =
-                if let SignOfHealth::AnyReplies = sign { run.traffic } else { self.own_traffic };
-            let has_succeeded = self.traffic.successes > self.at_success.successes;
-            if has_succeeded {
-                self.at_success = self.traffic;
-            }
-            if is_ready && (!was_ready || has_succeeded || matches!(sign, SignOfHealth::Readiness))
-            {
-                for ((_, call), repeats) in self.calls.iter_mut().filter(|(_, it)| it.rounds > 0) {
-                    // A start counts once, because it may have been delayed until its retries ran out.
-                    let survived = repeats.survived + if was_ready { repeats.rounds } else { 1 };
-                    *repeats = Repeats { survived, ..Repeats::default() };
-                    if survived > 1 {
-                        run.harmless.insert(call.clone());
-                    }
+        let mut run = self.link.stalls();
+        self.traffic =
+            if let SignOfHealth::AnyReplies = sign { run.traffic } else { self.own_traffic };
+        let has_succeeded = self.traffic.successes > self.at_success.successes;
+        if has_succeeded {
+            self.at_success = self.traffic;
+        }
+        if is_ready && (!was_ready || has_succeeded || matches!(sign, SignOfHealth::Readiness)) {
+            for ((_, call), repeats) in self.calls.iter_mut().filter(|(_, it)| it.rounds > 0) {
+                // A start counts once, because it may have been delayed until its retries ran out.
+                let survived = repeats.survived + if was_ready { repeats.rounds } else { 1 };
+                *repeats = Repeats { survived, ..Repeats::default() };
+                if survived > 1 {
+                    run.harmless.insert(call.clone());
                 }
             }
-            let owes_answer = self.traffic.requests > self.at_success.requests;
-            let (repeated, attempted) = if !is_ready || owes_answer {
-                (self.repeated(), self.attempted())
-            } else {
-                Default::default()
-            };
-            if !repeated.is_empty() || !attempted.is_empty() || self.published.is_some() {
-                run.repeated.insert(*self.published.insert(node), repeated);
-                run.attempted.insert(node, attempted);
-            }
-        });
+        }
+        let owes_answer = self.traffic.requests > self.at_success.requests;
+        let (repeated, attempted) = if !is_ready || owes_answer {
+            (self.repeated(), self.attempted())
+        } else {
+            Default::default()
+        };
+        if !repeated.is_empty() || !attempted.is_empty() || self.published.is_some() {
+            run.repeated.insert(*self.published.insert(node), repeated);
+            run.attempted.insert(node, attempted);
+        }
     }
 
     fn repeated(&self) -> BTreeSet<String> {
@@ -174,7 +174,7 @@ impl<Job: Ord> StallWatch<Job> {
     /// If a declined call can explain that the node called `name` has missed a deadline, returns a clause that says so.
     pub(crate) fn excuse(&self, name: &str) -> Option<String> {
         let mut calls = Vec::from_iter(self.repeated());
-        stalls::access(|run| calls.retain(|call| !run.harmless.contains(call)));
+        calls.retain(|call| !self.link.stalls().harmless.contains(call));
         (!calls.is_empty()).then(|| stalls::excuse(name, &calls))
     }
 }
@@ -183,7 +183,9 @@ impl<Job: Ord> StallWatch<Job> {
 impl<Job> Drop for StallWatch<Job> {
     fn drop(&mut self) {
         if let Some(node) = self.published {
-            stalls::access(|run| (run.repeated.remove(&node), run.attempted.remove(&node)));
+            let mut run = self.link.stalls();
+            run.repeated.remove(&node);
+            run.attempted.remove(&node);
         }
     }
 }

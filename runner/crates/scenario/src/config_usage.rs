@@ -7,11 +7,14 @@ use sim_core::subject::{ConfigDiagnostic, ConfigDiagnosticKind};
 use sim_text::suggest;
 use sim_yaml::Node;
 
+use crate::NodeKind;
 use crate::error::ScenarioDiagnostic;
 
 /// What the nodes of a scenario take from their configs, in all runs and including upgrades.
 #[derive(Clone, Default, Debug)]
 pub struct ConfigUsage {
+    /// What the nodes are.
+    pub kind: NodeKind,
     /// The programs that run directly on the host's processor.
     pub native_programs: BTreeSet<String>,
     /// The roles that have a log pattern.
@@ -27,6 +30,9 @@ impl ConfigUsage {
         match &remark.finding {
             ConfigDiagnosticKind::NativeProgram { path } => {
                 self.native_programs.insert(path.clone());
+            }
+            ConfigDiagnosticKind::Machine(programs) => {
+                self.kind = NodeKind::Linux(self.kind.programs().with(*programs));
             }
             ConfigDiagnosticKind::LogPatterns { roles, points } => {
                 self.role_patterns.extend(roles);

@@ -4,7 +4,7 @@ use sim_core::check::builtin;
 use sim_core::{Duration, NodeId};
 use sim_yaml::{Node, document, list, map, scalar};
 
-use crate::{CompiledScenario, ScenarioSource, yaml};
+use crate::{CompiledScenario, NodeKind, ScenarioSource, yaml};
 
 /// The name and description of each property that the ending checks.
 pub const PROPERTIES: [[&str; 2]; 2] = [
@@ -77,6 +77,11 @@ pub enum NeededNodes {
 }
 
 impl CompiledScenario {
+    /// Returns what the nodes are.
+    pub const fn kind(&self) -> NodeKind {
+        self.config_usage.kind
+    }
+
     /// Whether any run can have an ending. Those that `run.until` cuts short never do, and the safety runs of
     /// in-process nodes only do if it [is listed](EndingSettings::is_listed).
     pub fn has_ending(&self) -> bool {
@@ -88,7 +93,8 @@ impl CompiledScenario {
         let keeps_ending =
             self.ending.has_programs_without_requests || self.ending.has_real_servers;
         let is_exact = !expect.violated.is_empty() || is_scripted && !keeps_ending;
-        !is_disabled && (is_listed || (!self.is_evidence_optional && (is_written || !is_exact)))
+        let is_needed = !self.is_evidence_optional || self.kind().programs().has_awaited_test;
+        !is_disabled && (is_listed || (is_needed && (is_written || !is_exact)))
     }
 
     /// Whether the ending may send requests from the mix. Clients with a script need not implement any others, so their

@@ -3,8 +3,8 @@
 use sim_yaml::{self as yaml, Node, Value};
 
 use crate::ending::STAYS_UP;
-use crate::splice::{edit_configs, has_config, has_config_key, holds_anywhere};
-use crate::{ParsedScenario, ScenarioSource, overrides};
+use crate::splice::{edit_configs, has_config, holds_anywhere};
+use crate::{NodeKind, ParsedScenario, ScenarioSource, overrides};
 
 /// The latest revision of `sim-os`, on which this crate does not depend. A test of the binary compares the two.
 const LATEST: u32 = 2;
@@ -33,23 +33,50 @@ impl ScenarioSource {
     /// Whether an earlier release has shrunk this scenario. Only its opening comment distinguishes it from others.
     #[doc(hidden)]
     pub fn is_earlier_regression(&self) -> bool {
-        let mut comment = self.text.lines().take_while(|line| line.starts_with('#'));
-        comment.any(|line| line.starts_with("# Shrunk ")) && !self.has(&["regression"])
+        has_shrinker_header(&self.text) && !self.has(&["regression"])
     }
 }
 
+/// Whether the opening comment has the lines that every release has written: the seed from which the scenario was shrunk, and
+/// its sizes before and after. Longer lines are wrapped, so others can come between them.
+fn has_shrinker_header(text: &str) -> bool {
+    let mut comment = text.lines().take_while(|line| line.starts_with('#'));
+    comment.any(|line| line.starts_with("# Shrunk ") && line.contains(" from seed "))
+        && comment.any(|line| line.starts_with("#   from "))
+        && comment.next().is_some_and(|line| line.starts_with("#   to   "))
+}
+
+/// Moves the nodes that name a revision to the latest one.
+pub fn move_to_latest_kernel(tree: &mut Node) {
+    edit_configs(tree, &|config| {
+        if config.get("kernel").is_some() {
+            config.set("kernel", Some(yaml::scalar(LATEST.to_string())));
+        }
+    });
+}
+
 impl ParsedScenario<'_> {
+    /// Returns a remark if the scenario's opening comment has selected the first revision.
+    pub(crate) fn remark_on_kernel(&self) -> Option<String> {
+        (has_first_kernel(&self.tree) && self.source.is_earlier_regression()).then(|| {
+            format!(
+                "an earlier release shrank this scenario, so it runs on revision 1 of the simulated kernel; \
+                 `config.kernel: {LATEST}` selects the latest"
+            )
+        })
+    }
+
     /// Returns the source of a scenario of programs, if one of its nodes may run on an earlier revision.
     pub fn source_if_kernel_is_earlier(&self) -> Option<&ScenarioSource> {
         has_config(&self.tree, "kernel", |it| it.text() != Some(&LATEST.to_string()))
             .then_some(self.source)
     }
 
-    /// Moves all nodes to the latest revision.
+    /// Moves all nodes, which are of this kind, to the latest revision.
     #[must_use]
-    pub fn on_latest_kernel(mut self) -> Self {
-        edit_configs(&mut self.tree, &|config| config.set("kernel", None));
-        if self.source.is_earlier_regression() && has_config_key(&self.tree, "client") {
+    pub fn on_latest_kernel(mut self, kind: NodeKind) -> Self {
+        move_to_latest_kernel(&mut self.tree);
+        if self.source.is_earlier_regression() && kind.programs().has_client {
             restore_stays_up(&mut self.tree);
         }
         self
@@ -110,9 +137,11 @@ mod tests {
             let source = ScenarioSource::from_bytes("a.yaml".as_ref(), text.into());
             source.expect("the text is UTF-8").text.contains("kernel: 1")
         };
-        let old = "# It fails.\n# Shrunk from seed 3 of b.yaml:\nprotocol: linux\n";
+        let old = "# It fails.\n# Shrunk from seed 3 of b.yaml:\n#   from 9 faults\n#   to   1 fault\nprotocol: linux\n";
         assert!(is_migrated(old) && is_migrated(&old.replace('\n', "\r\n")));
         assert!(!is_migrated(&format!("{old}regression: {{ variations: 2 }}\n")));
-        assert!(!is_migrated("protocol: linux\n"));
+        for comment in ["", "# Shrunk by hand.\n", "# Shrunk from seed 3 of b.yaml, by hand.\n"] {
+            assert!(!is_migrated(&format!("{comment}protocol: linux\n")), "{comment}");
+        }
     }
 }

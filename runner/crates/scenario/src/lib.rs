@@ -31,6 +31,7 @@ pub mod json_schema;
 mod kernel_revision;
 pub mod lines;
 mod matrix;
+mod node_kind;
 mod overrides;
 mod program_file;
 pub mod quantities;
@@ -99,8 +100,9 @@ pub use self::explicit::{explicit, fault_entries, key_order};
 use self::generators::GeneratorSettings;
 use self::generators::tactics::SwarmRandomizer;
 pub use self::generators::{DrawnRun, may_stop_serving};
-pub use self::kernel_revision::with_latest_kernel;
+pub use self::kernel_revision::{move_to_latest_kernel, with_latest_kernel};
 pub use self::matrix::{Matrix, MatrixCell};
+pub use self::node_kind::NodeKind;
 pub use self::program_file::pinned;
 use self::quantity::ExpectedRange;
 pub use self::renamed_files::path_under;
@@ -638,6 +640,7 @@ pub fn compile(
     compiled.warnings.extend(unused.iter().map(|warning| warning.with_line_number(&source.text)));
     found.extend(unused);
     compiled.warnings.extend(warnings::of_overrides(&source.overrides, tree, facts.renames));
+    compiled.warnings.extend(parsed.remark_on_kernel().filter(|_| facts.runs_programs));
     warnings::print(source, found);
     Ok(compiled)
 }

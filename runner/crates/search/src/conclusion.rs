@@ -5,22 +5,27 @@ mod further_seeds;
 mod log_patterns;
 mod open_ended;
 mod repetition;
+mod variations;
 
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
 
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictReasonKind::{
     Budget, Interrupted, NoViolation, Nondeterministic, UncountedViolation,
 };
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{Verdict, VerdictReason};
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 
 pub use self::open_ended::SweepLength;
 use self::repetition::Repetition;
 pub use self::repetition::{DeterminismResult, NondeterministicSeed};
+pub use self::variations::VariationPolicy;
 use crate::budget::TimeBudget;
 use crate::progress::so_far;
+use crate::shrink::Variation;
 use crate::sweep::{
     Reruns, SeedProgress, SummaryDetail, SweepEvent, SweepSettings, describe_slow_seeds, within,
 };
@@ -29,6 +34,9 @@ use crate::unfinished::UnfinishedSeeds;
 /// A scenario, the seeds to run it on, and the runs to repeat afterwards.
 #[non_exhaustive]
 pub struct Sweep<'a> {
+    catalogue: &'a Catalogue,
+    /// The text of the scenario, from which its variations are drawn.
+    source: &'a ScenarioSource,
     /// The scenario to run.
     pub scenario: &'a dyn PreparedScenario,
     /// The seeds, and how to run them.
@@ -40,6 +48,8 @@ pub struct Sweep<'a> {
     pub saved_failures: usize,
     /// Whether the following seeds of a swarm run too, if the only seed is not enough for a verdict.
     pub may_add_seeds: bool,
+    /// Which variations run after the seeds.
+    pub variations: VariationPolicy,
 }
 
 /// Learns of a sweep's runs as they finish, before there is a verdict.
@@ -58,6 +68,8 @@ pub struct SweepResult {
     fingerprints: Vec<u64>,
     /// The remark about seeds that were added.
     further_seeds: Option<VerdictReason>,
+    /// The budget and the detail of the sweep, which apply to its variations too.
+    limits: (TimeBudget, SummaryDetail),
 }
 
 /// The verdict of a sweep, and what it is based on.
@@ -71,19 +83,28 @@ pub struct Conclusion {
     pub unfinished: UnfinishedSeeds,
     /// The result of repeating seeds, if the caller asked for it or two runs differ.
     pub determinism: Option<DeterminismResult>,
+    /// The variation that has failed although the scenario's own seeds did not. The other fields then describe its run.
+    pub variation: Option<Variation>,
 }
 
 impl<'a> Sweep<'a> {
     /// Creates a sweep that repeats no more runs than every verdict needs.
     #[must_use]
-    pub const fn new(scenario: &'a dyn PreparedScenario, settings: SweepSettings<'a>) -> Self {
+    pub const fn new(
+        catalogue: &'a Catalogue,
+        (source, scenario): (&'a ScenarioSource, &'a dyn PreparedScenario),
+        settings: SweepSettings<'a>,
+    ) -> Self {
         Self {
+            catalogue,
+            source,
             scenario,
             settings,
             observer: None,
             verified_seeds: None,
             saved_failures: 1,
             may_add_seeds: false,
+            variations: VariationPolicy::Written,
         }
     }
 
@@ -124,16 +145,31 @@ impl<'a> Sweep<'a> {
             (&settings, budget, &reruns, detail),
             &mut on_event,
         );
-        SweepResult { summary, unfinished, fingerprints, further_seeds }
+        SweepResult { summary, unfinished, fingerprints, further_seeds, limits: (budget, detail) }
     }
 
-    /// Decides the verdict. This runs some seeds again, and `on_repetition` receives the progress of those runs.
+    /// Decides the verdict. This runs some seeds again, and then the variations. `on_repetition` receives the progress of
+    /// the repeated runs.
+    ///
+    /// # Errors
+    /// Fails if a variation is not a valid scenario.
     pub fn conclude(
         &self,
         result: SweepResult,
         mut on_repetition: impl FnMut(&SweepSummary, SweepEvent<'_>),
+    ) -> Result<Conclusion, ScenarioErrors> {
+        let limits = result.limits;
+        let conclusion = self.conclude_seeds(result, &mut on_repetition);
+        self.with_variations(conclusion, limits, &mut on_repetition)
+    }
+
+    /// Decides what the sweep's own seeds show.
+    fn conclude_seeds(
+        &self,
+        result: SweepResult,
+        mut on_repetition: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
     ) -> Conclusion {
-        let SweepResult { mut summary, unfinished, fingerprints, further_seeds } = result;
+        let SweepResult { mut summary, unfinished, fingerprints, further_seeds, .. } = result;
         log_patterns::review(&mut summary, self.scenario, self.settings.notes.coverage);
         let repetition = match self.was_stopped(&summary) {
             true => Repetition::Interrupted { seeds: 0 },
@@ -151,12 +187,14 @@ impl<'a> Sweep<'a> {
         let verdict = verdict.with_warnings(summary.warnings());
         let is_reported = self.verified_seeds.is_some() || difference.is_some();
         let determinism = is_reported.then_some(DeterminismResult { seeds, difference });
-        Conclusion { verdict, summary, unfinished, determinism }
+        Conclusion { verdict, summary, unfinished, determinism, variation: None }
     }
 
     /// Runs the sweep and decides its verdict, without reporting any progress.
-    #[must_use]
-    pub fn run_and_conclude(&self, budget: TimeBudget) -> Conclusion {
+    ///
+    /// # Errors
+    /// See [`conclude`](Self::conclude).
+    pub fn run_and_conclude(&self, budget: TimeBudget) -> Result<Conclusion, ScenarioErrors> {
         let result = self.run(budget, SummaryDetail::Totals, |_, _| ControlFlow::Continue(()));
         self.conclude(result, |_, _| {})
     }
@@ -174,7 +212,13 @@ impl SweepResult {
     pub fn of_shards(summary: SweepSummary, first_fingerprint: Option<u64>) -> Self {
         assert_eq!(first_fingerprint.is_some(), summary.ran > 0, "the first run must be repeated");
         let fingerprints = Vec::from_iter(first_fingerprint);
-        Self { summary, unfinished: UnfinishedSeeds::default(), fingerprints, further_seeds: None }
+        Self {
+            summary,
+            unfinished: UnfinishedSeeds::default(),
+            fingerprints,
+            further_seeds: None,
+            limits: (TimeBudget::new(None), SummaryDetail::OverTime),
+        }
     }
 
     /// The aggregated results of the runs.
@@ -199,7 +243,16 @@ impl Conclusion {
             verdict.add_reasons([Interrupted.with_text(format!("still running: {seeds}"))]);
         }
         let unfinished = UnfinishedSeeds::default();
-        Self { verdict, summary: summary.clone(), unfinished, determinism: None }
+        Self { verdict, summary: summary.clone(), unfinished, determinism: None, variation: None }
+    }
+
+    /// Returns the scenario that this describes, given the one that was swept.
+    #[must_use]
+    pub fn scenario<'a>(
+        &'a self,
+        swept: (&'a ScenarioSource, &'a dyn PreparedScenario),
+    ) -> (&'a ScenarioSource, &'a dyn PreparedScenario) {
+        self.variation.as_ref().map_or(swept, |it| (&it.source, &*it.scenario))
     }
 
     /// The seed whose two runs differ, if there is one.

@@ -80,7 +80,7 @@ use self::signature::{FailureFingerprint, MatchStrictness};
 pub use self::control::{ReferenceImplementation, ReferenceRunResult};
 pub use self::header::{FailureOrigin, ScenarioHeader};
 pub(crate) use self::pauses::without_pauses;
-pub use self::regression::{RegressionResult, RegressionSweep, Variation};
+pub use self::regression::{RegressionResult, RegressionSweep, Variation, obstacle};
 pub use self::regression_plan::RegressionPlan;
 pub use self::size::CounterexampleSize;
 
@@ -198,7 +198,7 @@ pub fn shrink(options: &ShrinkOptions<'_>) -> ShrinkResult {
     let deadline = search.deadline.after_percent(ROUNDING_ENDS);
     let mut original = search.best.clone();
     let found = deadline.run(|| {
-        if servers::are_used_by(&search.best) {
+        if search.best.kind.is_linux() {
             servers::shrink(&mut search, options.has_drawn_faults);
             return Counterexample::of(&search);
         }
@@ -266,9 +266,12 @@ pub fn tidy(options: &ShrinkOptions<'_>) -> ShrinkResult {
 impl<'a> Shrinker<'a> {
     fn of(options: &ShrinkOptions<'a>) -> Self {
         let renames = options.catalogue.renames_of(&ScenarioSource::new("", &options.text));
-        let original =
+        let mut original =
             CandidateScenario::new(&options.text, options.seed).with_identifiers(renames);
         let scenario = original.prepare(options.catalogue);
+        if let Some(scenario) = &scenario {
+            original = original.with_kind_of(&**scenario);
+        }
         let earlier_regression = scenario.as_ref().and_then(|it| it.regression().cloned());
         let original_ending = scenario.as_ref().and_then(|it| it.ending_section());
         let original = server_ending::with_written_mix(original, scenario.as_deref());
@@ -277,9 +280,7 @@ impl<'a> Shrinker<'a> {
         // Preconditions stop the shrinker from producing a scenario that even a correct system would fail. Skip them if
         // candidates can instead be tested against the same code with the bug disabled. Always keep them for real
         // servers, whose config must not be simplified.
-        let mut preconditions = match options.control.is_same_code()
-            && !servers::are_used_by(&first)
-        {
+        let mut preconditions = match options.control.is_same_code() && !first.kind.is_linux() {
             true => ShrinkConstraints::waived(property),
             false => {
                 ShrinkConstraints::of(&mut first, property, options.outcome.ended, has_drawn_faults)
@@ -437,7 +438,7 @@ impl<'a> Shrinker<'a> {
         };
         // Estimate how many seeds fail the shrunk scenario. Skip this for real servers, because it would take as long
         // as the search itself.
-        let failing_seeds = match found.fails_on_every_seed || servers::are_used_by(&found.draft) {
+        let failing_seeds = match found.fails_on_every_seed || found.draft.kind.is_linux() {
             true => None,
             false => self.oracle.failing_seeds(&found.draft, SAMPLE, &self.deadline),
         };

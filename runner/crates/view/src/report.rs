@@ -64,6 +64,7 @@ impl<'a> SweepReport<'a> {
         scenario: &'a dyn PreparedScenario,
         conclusion: &'a Conclusion,
     ) -> Self {
+        let (source, scenario) = conclusion.scenario((source, scenario));
         let (verdict, determinism) = (conclusion.verdict.clone(), conclusion.determinism.clone());
         Self { verdict, determinism, ..Self::interim(path, source, scenario, &conclusion.summary) }
     }

@@ -67,16 +67,10 @@ fn failure_of(
         notes: WorkerOptions { signatures: true, coverage: false },
         stop: &AtomicBool::new(false),
     };
-    let limits = (plan.jobs, TimeBudget::new(None), plan.stop);
-    let mut conclusion = Sweep::new(scenario, plan).run_and_conclude(TimeBudget::new(None));
-    if let Some(failing) =
-        variations::first_failing(catalogue, (source, scenario), limits, &mut conclusion.verdict)?
-    {
-        let report = failure_of(catalogue, &failing.source)?;
-        let report = report.as_deref().unwrap_or("INCONCLUSIVE: two runs differ");
-        return Ok(Some(format!("with regression.only={}: {report}", failing.number)));
-    }
-    let Conclusion { verdict, summary, .. } = &conclusion;
+    let conclusion =
+        Sweep::new(catalogue, (source, scenario), plan).run_and_conclude(TimeBudget::new(None))?;
+    let Conclusion { verdict, summary, variation, .. } = &conclusion;
+    let (_, scenario) = conclusion.scenario((source, scenario));
     if verdict.kind() == VerdictKind::Passed {
         return Ok(None);
     }
@@ -101,5 +95,6 @@ fn failure_of(
         told.expect("writing to memory cannot fail");
         report = format!("{report}\n\n{}", String::from_utf8_lossy(&story));
     }
-    Ok(Some(report))
+    let prefix = variation.as_ref().map(|it| format!("with regression.only={}: ", it.number));
+    Ok(Some(prefix.unwrap_or_default() + &report))
 }

@@ -73,7 +73,7 @@ pub(super) fn run(
     results::withdraw_pass(&out);
     for (place, (cell, (source, scenario))) in matrix.cells.iter().zip(cells).enumerate() {
         let scenario = scenario.as_ref();
-        let sweep = plan(args, scenario, stop);
+        let sweep = plan(task.catalogue, args, (source, scenario), stop);
         let budget = task.budget.share(cells.len() - place);
         let began = clock.elapsed();
         let labels = cell.labels.join(", ");
@@ -137,7 +137,7 @@ pub(super) fn run(
             ControlFlow::Continue(())
         });
         let summary = result.summary().clone();
-        let conclusion = sweep.conclude(result, |_, event| show_progress(&summary, event));
+        let conclusion = sweep.conclude(result, |_, event| show_progress(&summary, event))?;
         grid.add(ended(&conclusion)?);
         if tables.is_due() {
             grid.place()?;

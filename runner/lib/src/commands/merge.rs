@@ -20,7 +20,6 @@ use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::summary::SweepSummary;
 use sim_record::verdict::{VerdictKind, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
-use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{NondeterministicSeed, Sweep, SweepResult};
 use sim_search::sweep::SweepSettings;
 use sim_text::words::many;
@@ -97,23 +96,13 @@ pub(super) fn merge(
         notes: WorkerOptions { signatures: true, coverage: sweep.coverage },
         stop: &AtomicBool::new(false),
     };
-    let mut merged = Sweep::new(scenario, settings);
+    let mut merged = Sweep::new(catalogue, (&source, scenario), settings);
     merged.saved_failures = sweep.max_failures;
-    let mut conclusion = merged.conclude(SweepResult::of_shards(summary, first), |_, _| {});
-    let (limits, verdict) =
-        ((1, TimeBudget::new(None), merged.settings.stop), &mut conclusion.verdict);
-    if let Some(failing) =
-        super::variations::first_failing(catalogue, (&source, scenario), limits, verdict)?
-    {
-        verdict.prevent_pass(VerdictReasonKind::Variations.with_text(format!(
-            "variation {} of this regression fails; run the scenario without --shard to see it",
-            failing.number
-        )));
-    }
+    let conclusion = merged.conclude(SweepResult::of_shards(summary, first), |_, _| {})?;
     let report = SweepReport::new(&sweep.scenario.path, &source, scenario, &conclusion);
     // If this build ran the shards, then a difference is nondeterminism, which the verdict reports.
     if !is_own_build || conclusion.difference().is_none() {
-        check_failures(scenario, &report, sweep.max_failures)?;
+        check_failures(report.prepared, &report, sweep.max_failures)?;
     }
     drop(ends);
     let results = results::write(&folder, &report, sweep.max_failures, args.prune)?;

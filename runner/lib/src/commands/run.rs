@@ -9,7 +9,7 @@ use sim_core::subject::Flaw;
 
 use super::planned::{self, PlannedScenario, SweepPlan};
 use super::reports::ReportWriter;
-use super::{exit_code, matrix, shard, threads, variations};
+use super::{exit_code, matrix, shard, threads};
 use crate::commands::args::{RunArgs, SeedSelection};
 use crate::commands::results::{self, ResultsFolder, SaveThrottle};
 use sim_record::run::process::{panics, signals};
@@ -18,9 +18,8 @@ use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::{VerdictKind, VerdictReason, VerdictReasonKind};
 use sim_scenario::ScenarioSource;
 use sim_search::budget::TimeBudget;
-use sim_search::conclusion::{Conclusion, Sweep};
+use sim_search::conclusion::{Conclusion, Sweep, VariationPolicy};
 use sim_search::progress::SweepProgress;
-use sim_search::shrink::Variation;
 use sim_search::sweep::{SweepEvent, SweepSettings};
 use sim_text::paths;
 use sim_view::invocation::CommandPrefix;
@@ -49,7 +48,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
         else {
             anyhow::bail!("--shard works on a single scenario: name only one");
         };
-        return shard::run(args, shard, (source, scenario.as_ref()), color);
+        return shard::run(catalogue, args, shard, (source, scenario.as_ref()), color);
     }
     let reports =
         ReportWriter::new(&args.formats, args.quiet, color, scenarios.len()).verbose(args.verbose);
@@ -68,7 +67,6 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
             budget,
             stop,
             invocation: &invocation,
-            is_variation: false,
         };
         match &planned.work {
             SweepPlan::Sweep(scenario) => sweep(&task, scenario.as_ref())?,
@@ -83,7 +81,7 @@ pub(super) fn run(catalogue: &Catalogue, args: &RunArgs, color: ColorMode) -> an
 
 /// A scenario and the context needed to run it.
 pub(super) struct ScenarioJob<'a> {
-    catalogue: &'a Catalogue,
+    pub(super) catalogue: &'a Catalogue,
     pub(super) args: &'a RunArgs,
     pub(super) color: ColorMode,
     pub(super) planned: &'a PlannedScenario,
@@ -91,8 +89,6 @@ pub(super) struct ScenarioJob<'a> {
     pub(super) budget: TimeBudget,
     pub(super) stop: &'static AtomicBool,
     pub(super) invocation: &'a CommandPrefix,
-    /// Whether the scenario is a failing variation, which keeps its seed whatever `--seeds` says.
-    is_variation: bool,
 }
 
 impl ScenarioJob<'_> {
@@ -108,10 +104,8 @@ impl ScenarioJob<'_> {
 fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Result<()> {
     let ScenarioJob { args, planned: PlannedScenario { source, .. }, reports, budget, .. } = *task;
     install_panic_hint(task.invocation, source);
-    let (mut sweep, path) = (plan(args, scenario, task.stop), paths::shown(&source.path));
-    if task.is_variation {
-        sweep.settings.seeds = scenario.seeds();
-    }
+    let sweep = plan(task.catalogue, args, (source, scenario), task.stop);
+    let path = paths::shown(&source.path);
     let what = match reports.is_single_scenario() {
         true => String::from("run"),
         false => format!("of {} ({}) run", source.name, reports.place()),
@@ -138,7 +132,7 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
 
     let mut progress =
         SweepProgress::new("rerun", result.seeds_to_repeat(), args.quiet, TimeBudget::new(None));
-    let mut conclusion = sweep.conclude(result, |repeated, event| {
+    let conclusion = sweep.conclude(result, |repeated, event| {
         progress.update(repeated, &event);
         if let SweepEvent::Overdue(overdue) = event {
             progress.over();
@@ -147,29 +141,7 @@ fn sweep(task: &ScenarioJob<'_>, scenario: &dyn PreparedScenario) -> anyhow::Res
         }
     });
     progress.over();
-    if args.seed.is_none() {
-        let (limits, verdict) = ((sweep.settings.jobs, budget, task.stop), &mut conclusion.verdict);
-        if let Some(failing) =
-            variations::first_failing(task.catalogue, (source, scenario), limits, verdict)?
-        {
-            return report_variation(task, failing);
-        }
-    } else {
-        variations::note_skipped(scenario, &mut conclusion.verdict);
-    }
-    reports.add(save_results(task, &sweep, &conclusion, elapsed)?)
-}
-
-/// Runs and reports a failing variation in place of its regression.
-fn report_variation(task: &ScenarioJob<'_>, variation: Variation) -> anyhow::Result<()> {
-    let Variation { source, scenario, .. } = variation;
-    let work = SweepPlan::Sweep(task.catalogue.prepare(&source)?);
-    let (written, flaw) = (task.planned.written.clone(), task.planned.flaw);
-    let planned = &PlannedScenario { source, written, work, flaw };
-    sweep(
-        &ScenarioJob { planned, budget: TimeBudget::new(None), is_variation: true, ..*task },
-        &*scenario,
-    )
+    reports.add(save_results(task, &sweep, &conclusion?, elapsed)?)
 }
 
 /// Configures the panic handler so that, if the simulator itself panics, it prints a command that replays the seed that
@@ -189,8 +161,9 @@ fn save_results(
     let ScenarioJob { args, planned, reports, invocation, .. } = *task;
     let PlannedScenario { source, written, flaw, .. } = planned;
     let Conclusion { summary, unfinished, .. } = conclusion;
+    let (source, scenario) = conclusion.scenario((source, sweep.scenario));
     let path = paths::shown(&source.path);
-    let mut report = SweepReport::new(&path, source, sweep.scenario, conclusion);
+    let mut report = SweepReport::new(&path, source, scenario, conclusion);
     if let Some(flaw) = flaw.filter(|(flaw, _)| flaw.scenario != source.name) {
         report.verdict.add_remarks(undetected_flaw_hint(flaw, conclusion));
     }
@@ -234,8 +207,9 @@ pub(super) fn stopped_by_budget(seeds: &str) -> VerdictReason {
 
 /// Builds the sweep that the command-line arguments ask for.
 pub(super) fn plan<'a>(
+    catalogue: &'a Catalogue,
     args: &RunArgs,
-    scenario: &'a dyn PreparedScenario,
+    (source, scenario): (&'a ScenarioSource, &'a dyn PreparedScenario),
     stop: &'a AtomicBool,
 ) -> Sweep<'a> {
     let settings = SweepSettings {
@@ -246,10 +220,13 @@ pub(super) fn plan<'a>(
         notes: WorkerOptions { signatures: true, coverage: args.coverage },
         stop,
     };
-    let mut sweep = Sweep::new(scenario, settings);
+    let mut sweep = Sweep::new(catalogue, (source, scenario), settings);
     sweep.verified_seeds = args.verify_determinism.map(|verify| verify.0);
     sweep.saved_failures = args.max_failures;
     sweep.may_add_seeds = args.seed.is_some() && args.shard.is_none();
+    if args.seed.is_some() {
+        sweep.variations = VariationPolicy::SkippedBy("--seed");
+    }
     sweep
 }
 

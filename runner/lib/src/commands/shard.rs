@@ -9,6 +9,7 @@ use crate::commands::results::ResultsFolder;
 use sim_record::run::files::file_parts::BuildInfo;
 use sim_record::run::files::shards::{Shard, ShardWriter, SweepParameters, program};
 use sim_record::run::process::signals;
+use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_record::verdict::VerdictReasonKind;
 use sim_record::verdict::summary::SweepSummary;
@@ -28,12 +29,13 @@ use sim_view::terminal::{BufferedStdout, ColorMode};
 /// Runs one shard of a sweep. The exit code only indicates whether the shard ran to completion. Whether the scenario
 /// passed is decided later, by `sim merge`.
 pub(super) fn run(
+    catalogue: &Catalogue,
     args: &RunArgs,
     shard: Shard,
     (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
     color: ColorMode,
 ) -> anyhow::Result<u8> {
-    let mut sweep = plan(args, scenario, signals::install_handlers());
+    let mut sweep = plan(catalogue, args, (source, scenario), signals::install_handlers());
     let path = paths::shown(&source.path);
     let invocation = CommandPrefix::of_this_process();
     install_panic_hint(&invocation, source);

@@ -125,6 +125,30 @@ fn no_driver_passes_a_nondeterministic_protocol() {
 }
 
 #[test]
+fn every_driver_runs_the_variations_of_a_regression() {
+    for (panics, code) in [(false, 0), (true, 1)] {
+        let section = format!(
+            "regression: {{ variations: 20, vary: [schedule], unpinned: [config.panics={panics}] }}\n"
+        );
+        let case = |more| Case::new("pure", &format!("{section}{more}"));
+        assert_eq!(case("").run(&[]), code);
+        assert_eq!(case("matrix: { run.for: [2s, 3s] }").run(&[]), code);
+
+        let shards = case("");
+        assert_eq!(shards.run(&["--shard=1/1"]), 0);
+        assert_eq!(shards.sim(&["merge", shards.folder.path().to_str().unwrap()]), code);
+
+        let Case { catalogue, folder, scenario } = case("");
+        let test = Test::of::<Greeter>().file(&scenario).regressions(folder.path().join("saved"));
+        assert_eq!(test.try_run().is_err(), panics);
+        let panic = catch_unwind(AssertUnwindSafe(|| assert_passes(&catalogue, &scenario, &[])));
+        assert_eq!(panic.is_err(), panics);
+        let source = ScenarioSource::read(&scenario).unwrap();
+        assert_eq!(learn::grade(&catalogue, source, "pure".as_ref()).is_err(), panics);
+    }
+}
+
+#[test]
 fn a_violation_that_cannot_be_replayed_is_inconclusive_in_a_sweep_and_in_a_merge() {
     let (sweep, shards) = (Case::new("leaky", ""), Case::new("leaky", ""));
     assert_eq!(sweep.run(&["--set=config.panics=true"]), 3);

@@ -1,7 +1,7 @@
 //! The interface through which the runner gives a run its ending. It is internal to `sim`.
 
 use super::{DrawnTask, OperationView, Simulator, TypedSimulator};
-use crate::engine::TaskId;
+use crate::engine::{Supervision, TaskId};
 use crate::observe::history::Value;
 use crate::run::node::ProcessStatus;
 use crate::run::sim::{Activity, EndingStep, Simulation};
@@ -103,6 +103,8 @@ pub struct NodeView {
     pub is_clock_stopped: bool,
     /// How often the process has restarted.
     pub restarts: u32,
+    /// Where the node reports on its programs, if it runs any. This exists even while the node is down.
+    pub supervision: Option<Supervision>,
 }
 
 impl<S: Subject> TypedSimulator<'_, S> {
@@ -203,6 +205,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
     }
 
     fn node(&self, node: NodeId) -> NodeView {
+        let supervision = S::RUNS_PROGRAMS.then(|| self.simulation().supervision(node));
         let node = self.simulation().node(node);
         NodeView {
             status: node.status,
@@ -211,6 +214,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
             is_disk_failing: node.disk.may_refuse(),
             is_clock_stopped: node.clock.is_stopped(self.now()),
             restarts: node.incarnation,
+            supervision,
         }
     }
 

@@ -6,12 +6,13 @@ use super::traps::ArmedTraps;
 use super::{Event, RunState, Simulation};
 use crate::contract::client::Client;
 use crate::contract::protocol::Protocol;
+use crate::contract::supervision::Supervision;
 use crate::environment::fault::{Fault, FaultKind, FaultOrigin, PlannedFault};
 use crate::environment::network::{EndpointIndex, Link};
 use crate::environment::world::RunLimits;
 use crate::observe::trace::EndingPhase;
 use crate::run::node::Node;
-use crate::values::id::{ClientId, NodeId};
+use crate::values::id::{ClientId, MachineId, NodeId};
 use crate::values::time::{Duration, Time};
 
 /// Something that the ending of a run does. Each step is an event, so observers see it and its panics are caught.
@@ -95,6 +96,10 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
 
     pub(crate) fn node(&self, node: NodeId) -> &Node<P> {
         &self.nodes[node.index()]
+    }
+
+    pub(crate) fn supervision(&self, node: NodeId) -> Supervision {
+        self.state.supervisions.of(MachineId(node.0))
     }
 
     pub(crate) fn delivers(&self, from: NodeId, to: NodeId) -> bool {

@@ -5,6 +5,7 @@
 //! types, put it in an `impl RunState` block, either here or in the module that it relates to.
 
 use std::any::Any;
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::mem::{swap, take};
 use std::rc::Rc;
@@ -16,8 +17,8 @@ use super::shared_clocks::SharedClocks;
 use super::swap::ReplySwapper;
 use super::traps::{ArmedTraps, TriggeredFaultStates};
 use super::{AdminTasks, CrashLimit};
-use crate::contract::context::SupervisorSlot;
 use crate::contract::decide::SharedDecider;
+use crate::contract::supervision::Supervision;
 use crate::environment::clock::Clock;
 use crate::environment::fault::{Fault, FaultPlan, PlannedFault};
 use crate::environment::network::{LinkCounters, Network};
@@ -79,7 +80,7 @@ pub(super) struct RunState {
     pub(super) tries_every_node: bool,
     pub(super) crash_limit: Option<Box<CrashLimit>>,
     pub(super) admin_tasks: Option<Rc<AdminTasks>>,
-    pub(super) supervisors: SupervisorSlots,
+    pub(super) supervisions: Supervisions,
     pub(super) clocks: SharedClocks,
     /// Set if this run deliberately gives a client one wrong reply, to test that a checker detects it.
     pub(super) swap: Option<Box<ReplySwapper>>,
@@ -91,13 +92,18 @@ pub(super) struct RunState {
     pub(super) poisoned: bool,
 }
 
-/// The slots of the machines' supervisors. They are kept apart from the nodes and disks, on which faults act.
+/// The supervision of each machine that has needed one. It is kept apart from the nodes and disks, on which faults act.
 #[derive(Default)]
-pub(super) struct SupervisorSlots(BTreeMap<MachineId, SupervisorSlot>);
+pub(super) struct Supervisions(RefCell<BTreeMap<MachineId, Supervision>>);
 
-impl SupervisorSlots {
-    pub(super) fn of(&mut self, machine: MachineId) -> SupervisorSlot {
-        self.0.entry(machine).or_default().clone()
+impl Supervisions {
+    pub(super) fn of(&self, machine: MachineId) -> Supervision {
+        let mut all = self.0.borrow_mut();
+        if !all.contains_key(&machine) {
+            let new = all.values().next().map(Supervision::sibling).unwrap_or_default();
+            all.insert(machine, new);
+        }
+        all[&machine].clone()
     }
 }
 
@@ -156,7 +162,7 @@ impl RunState {
             tries_every_node: true,
             crash_limit: None,
             admin_tasks: None,
-            supervisors: SupervisorSlots::default(),
+            supervisions: Supervisions::default(),
             clocks: SharedClocks::default(),
             observed: false,
             cluster_observed: false,

@@ -2,7 +2,8 @@
 
 use sim_core::{Duration, NodeId, Time};
 
-use super::{Programs, Role};
+use super::Role;
+use crate::machine::MachineReport;
 
 /// The forced end of the programs of one machine, or an error of its disk after which they may give up.
 #[non_exhaustive]
@@ -32,11 +33,11 @@ pub enum Suspicion {
     UnreportedFailure,
 }
 
-impl Programs {
-    /// Records that the current event interrupts the programs of a node.
+impl MachineReport {
+    /// Records that the current event interrupts the programs of the machine, which is that of `node`.
     pub fn interrupt(&mut self, node: NodeId, suspicion: Suspicion) {
         let (last_step, silence) =
-            self.get(node).map(|it| (it.steps, it.silences.projected())).unwrap_or_default();
+            self.program.as_ref().map(|it| (it.steps, it.silences.projected())).unwrap_or_default();
         self.interruptions.push(Interruption { node, time: None, last_step, suspicion, silence });
     }
 
@@ -49,21 +50,15 @@ impl Programs {
         if std::mem::take(&mut self.has_new_action) {
             self.action_times.push(now);
         }
-        for program in self.by_node.values_mut().filter(|it| it.state.is_running()) {
+        if let Some(program) = self.program.as_mut().filter(|it| it.state.is_running()) {
             program.last_running = now;
         }
-    }
-
-    /// Returns the interruptions of the run, in order.
-    #[must_use]
-    pub fn interruptions(&self) -> &[Interruption] {
-        &self.interruptions
     }
 
     /// Whether an interrupted test had gone without progress for longer than it ever did otherwise.
     #[must_use]
     pub fn looked_stuck(&self, interruption: &Interruption) -> bool {
-        let test = self.get(interruption.node).filter(|program| program.role != Role::Server);
+        let test = self.program.as_ref().filter(|program| program.role != Role::Server);
         test.is_some_and(|test| test.silences.is_unusual(interruption.silence))
     }
 }
@@ -77,46 +72,46 @@ mod tests {
         Time::ZERO + Duration::from_secs(seconds)
     }
 
-    fn step(programs: &mut Programs) -> &mut Silences {
-        &mut programs.step(NodeId(0), Role::Driver, State::Unfinished, false).silences
+    fn step(report: &mut MachineReport) -> &mut Silences {
+        &mut report.step(Role::Driver, State::Unfinished, false).silences
     }
 
-    fn crash(programs: &mut Programs, seconds: u64) {
-        programs.interrupt(NodeId(0), Suspicion::None);
-        programs.finish_event(at(seconds));
-        step(programs).discard();
+    fn crash(report: &mut MachineReport, seconds: u64) {
+        report.interrupt(NodeId(0), Suspicion::None);
+        report.finish_event(at(seconds));
+        step(report).discard();
     }
 
-    fn suspected(programs: &Programs) -> Vec<Time> {
-        programs
-            .interruptions()
+    fn suspected(report: &MachineReport) -> Vec<Time> {
+        report
+            .interruptions
             .iter()
-            .filter(|it| programs.looked_stuck(it))
+            .filter(|it| report.looked_stuck(it))
             .map(|it| it.time.unwrap())
             .collect()
     }
 
     #[test]
     fn every_unusual_silence_is_suspected() {
-        let programs = &mut Programs::default();
+        let report = &mut MachineReport::default();
         // The program polls from 0 s to 8 s, and is blocked from 10 s until a crash at 12 s.
-        step(programs).extend(at(0), Some(at(7)));
-        step(programs).extend(at(7), Some(at(8)));
-        crash(programs, 7);
-        step(programs).extend(at(10), None);
-        crash(programs, 12);
-        assert_eq!(suspected(programs), [at(7), at(12)]);
-        step(programs).extend(at(13), Some(at(22)));
-        step(programs).end(at(22));
-        assert_eq!(suspected(programs), [at(12)]);
+        step(report).extend(at(0), Some(at(7)));
+        step(report).extend(at(7), Some(at(8)));
+        crash(report, 7);
+        step(report).extend(at(10), None);
+        crash(report, 12);
+        assert_eq!(suspected(report), [at(7), at(12)]);
+        step(report).extend(at(13), Some(at(22)));
+        step(report).end(at(22));
+        assert_eq!(suspected(report), [at(12)]);
     }
 
     #[test]
     fn a_program_that_has_finished_is_not_silent() {
-        let programs = &mut Programs::default();
-        step(programs).extend(at(5), None);
-        step(programs).discard();
-        crash(programs, 6);
-        assert_eq!(suspected(programs), []);
+        let report = &mut MachineReport::default();
+        step(report).extend(at(5), None);
+        step(report).discard();
+        crash(report, 6);
+        assert_eq!(suspected(report), []);
     }
 }

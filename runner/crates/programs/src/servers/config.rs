@@ -70,6 +70,8 @@ pub(crate) struct Config {
     pub(super) address: Option<Ipv4Addr>,
     /// Further host names.
     pub(super) aliases: Vec<String>,
+    /// A test that runs once, and must exit with 0.
+    pub(super) test: Option<TestConfig>,
     /// The test commands. The prefix of a name says when its command runs.
     pub(super) tests: BTreeMap<String, TestConfig>,
     /// The average time between the starts of two test commands.
@@ -125,7 +127,11 @@ impl Config {
 
     /// Whether a line that stays in a program's buffer could change the verdict.
     pub(super) const fn needs_every_line(&self) -> bool {
-        self.workload.is_some() || self.checks_log()
+        self.workload.is_some() || self.test.is_some() || self.checks_log()
+    }
+
+    pub(super) fn has_tests(&self) -> bool {
+        self.test.is_some() || !self.tests.is_empty()
     }
 
     pub(super) const fn checks_log(&self) -> bool {

@@ -52,7 +52,7 @@ impl Extension<Config, Operation> for ServerExtension {
         }
         declared.has_assertions |= config.check.is_some()
             || config.listens_to_sdks()
-            || !config.tests.is_empty()
+            || config.has_tests()
             || config.compose.is_some()
             || config.checks_log()
             || !config.operations.is_empty();

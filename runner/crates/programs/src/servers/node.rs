@@ -26,7 +26,7 @@ use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, Readiness};
 use sim_core::{Cluster, Context, Duration, NodeId, Protocol, RequestId, Time};
 use sim_os::net::Packet;
 use sim_os::{Disk, SyncTicket};
-use sim_probe::work;
+use sim_probe::machine::RunLink;
 use sim_text::intern::intern;
 
 pub(crate) use self::completion::complete;
@@ -130,6 +130,7 @@ pub(crate) struct Server {
     /// The files that were found after a restart. The first start uses the installed disk instead.
     recovered: Option<Vec<FileOperation>>,
     host: Option<Rc<SharedHost>>,
+    link: RunLink,
     test_schedule: Option<Vec<ScheduledTest>>,
     pause_only: PauseList,
     role: &'static str,
@@ -158,6 +159,7 @@ impl Protocol for Server {
             installation,
             recovered: None,
             host: None,
+            link: RunLink::default(),
             test_schedule: cluster.config(NodeId(0)).test_schedule.clone(),
             pause_only: cluster.config(me).pause_only.clone(),
             role: ROLES[0],
@@ -174,22 +176,24 @@ impl Protocol for Server {
     }
 
     fn on_start(&mut self, cx: &mut Context<Self>) {
+        self.link = RunLink::of(&cx.supervision());
         let disk = match self.recovered.take() {
             Some(files) => Disk::with_files(cx.mount_point(), files),
             None => {
-                let installed = self.installation.disk(cx.me()).unwrap_or_else(|it| it.end_run());
+                let installed = self.installation.disk(cx.me(), &mut self.link.report());
+                let installed = installed.unwrap_or_else(|it| it.end_run());
                 Disk::with_snapshot(cx.mount_point(), &installed)
             }
         };
         disk.warn_of_losses();
-        let host = Host::boot(self.plan.clone(), &disk, cx.supervisor_state(), cx.entropy());
+        let outside = (cx.supervisor_state(), self.link.clone());
+        let host = Host::boot(self.plan.clone(), &disk, outside, cx.entropy());
         let mut host = host.unwrap_or_else(|it| it.end_run());
         self.pause_only.0.iter().for_each(|pauses| host.pause_only(pauses));
         self.plan.warnings.iter().for_each(|text| warn(Warning::new(text, text)));
         host.is_starting_up = self.plan.cluster.has_startup() && !host.resume_tests(cx.now());
         let host = self.host.insert(Rc::new(host.into()));
-        let machine = Rc::downgrade(host);
-        work::access(|run| run.programs.add_machine(cx.me(), machine));
+        self.link.report().boot = Some(Rc::<SharedHost>::downgrade(host));
         if !host.borrow().is_starting_up {
             return self.step(cx, HostInput::Start);
         }
@@ -198,7 +202,7 @@ impl Protocol for Server {
             Some(entries) => TestSchedule::listed(plans, entries),
             None => Ok(TestSchedule::drawn(plans, self.action_key.about(hash::content("tests")))),
         };
-        startup::join(host, cx.wall() + TIME_LIMIT, plans, schedule)
+        startup::join(&cx.supervision().of_run(), host, cx.wall() + TIME_LIMIT, plans, schedule)
             .unwrap_or_else(|it| it.end_run());
         // By then, the last node has started too.
         Wake::reschedule(cx, &mut self.wake_time, Some(cx.now() + Duration::from_micros(1)));
@@ -232,12 +236,10 @@ impl Protocol for Server {
             let draw = self.action_key.about(cx.now().as_nanos()).draw();
             let may_stop_server = cx.may_stop_server();
             let run = ActionRun { id, name: intern(name), role: self.role, may_stop_server, draw };
-            if self.plan.allows_control_runs() {
-                work::access(|it| it.programs.has_new_action = true);
-            }
+            self.link.report().has_new_action |= self.plan.allows_control_runs();
             self.step(cx, HostInput::Action(run));
         } else if self.plan.client.is_some() {
-            work::access(|run| run.programs.receivers.insert(id.client, cx.me()));
+            self.link.report().latest_requests.insert(id.client, id.number);
             self.step(cx, HostInput::Request(id, request));
         } else if !self.plan.cluster.has_client {
             self.plan
@@ -296,6 +298,9 @@ impl Server {
         }
         if let HostInput::Request(..) = input {
             host.stalls.on_request();
+        }
+        if cx.has_had_fault() {
+            host.note_disturbance();
         }
         // Shift the wall clock forward to a time after the installation finished, so that the installed files do not
         // have timestamps in the future.

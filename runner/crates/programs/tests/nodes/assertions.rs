@@ -106,19 +106,6 @@ fn a_sweep_without_any_assertion_does_not_pass() {
 }
 
 #[test]
-#[ignore = "needs ptrace and /usr/bin/python3"]
-fn a_false_assertion_does_not_stay_in_a_buffer() {
-    let record = r#"{"antithesis_assert":{"must_hit":true,"assert_type":"always","message":"fine","hit":true,"condition":$IS_TRUE}}"#;
-    let script = format!(
-        "say always fine true true; exec /usr/bin/python3 - <<END\nimport time\n\
-         file = open('$ANTITHESIS_OUTPUT_DIR/sdk.jsonl', 'a'); print('{record}', file=file); time.sleep(9e6)\nEND"
-    );
-    let run = format!("config.env.RUN={}", json!(script));
-    expect(&[&run, "config.env.IS_TRUE='true'"], "passed", &["no_violation"]);
-    expect(&[&run, "config.env.IS_TRUE='false'"], "inconclusive", &["undecided"]);
-}
-
-#[test]
 #[ignore = "needs ptrace"]
 fn a_workload_that_only_reaches_an_assertion_has_done_work() {
     let crash_test = |workload| {

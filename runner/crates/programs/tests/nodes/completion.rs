@@ -28,7 +28,8 @@ expect: { always: [assertions] }
 "#;
 
 /// The comment that marks a regression of an earlier release.
-pub(crate) const SHRUNK: &str = "# Shrunk from seed 0";
+pub(crate) const SHRUNK: &str =
+    "# Shrunk from seed 0 of a.yaml:\n#   from 2 faults\n#   to   1 fault";
 pub(crate) const TWO_NODES: [&str; 2] = ["nodes=[n0, n1]", "config.env.NODE='{{ name }}'"];
 pub(crate) const LATE_CRASH: &str = "faults=[{ crash: n0, at: 2s, until: 2500ms }]";
 pub(crate) const POLL: &str = "until [ -e never ]; do sleep 1; done";

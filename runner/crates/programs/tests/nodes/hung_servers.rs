@@ -2,8 +2,9 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::completion::{PROGRAM, SHRUNK, TWO_NODES, expect};
+use crate::completion::{PROGRAM, SHRUNK, TWO_NODES, expect, source};
 use crate::control_runs::{ACTION, CRASH, KILL, RESTART};
+use crate::sweep_source;
 
 /// With clients, only suspected interruptions get a control run in this seed.
 const UNSAMPLED: &str = "run.seeds=1..2";
@@ -188,12 +189,41 @@ fn a_driver_that_is_killed_in_the_ending_prevents_a_pass() {
     let waits_on_futex = "perl -e 'syscall 202, $word = pack(q(l), 0), 128, 0, 0'";
     for (once, verdict, text) in [
         ("true", "passed", ""),
-        (waits_on_futex, "inconclusive", "deadlocked"),
-        ("sleep 9d", "inconclusive", "did not end within"),
+        (waits_on_futex, "failed", "assertions"),
+        ("sleep 9d", "inconclusive", "kind: Hang"),
     ] {
         let overrides =
             [tests, "config.ready=up", "run.for=6s", &format!("config.env.ONCE={once}")];
         expect(PROGRAM, &server("true"), &overrides, verdict, text);
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_final_command_runs_even_if_evidence_is_optional() {
+    for (command, verdict) in [("true", "passed"), ("false", "failed")] {
+        let tests = format!("config.tests={{ finally_a: '{command}' }}");
+        let overrides = [&tests, READY, "expect.evidence=optional"];
+        expect(PROGRAM, &server("true"), &overrides, verdict, "");
+    }
+}
+
+#[test]
+#[ignore = "needs ptrace"]
+fn a_damaged_disk_does_not_excuse_the_hangs_of_other_nodes() {
+    let damage = [
+        "nodes=[n0, n1, n2]",
+        "config.env.NODE='{{ name }}'",
+        "config.files={ notes: unused }",
+        "config.actions={ flip: { damage: notes } }",
+        "script=[{ at: 200ms, through: n0, do: flip }]",
+        "clients={ count: 3, think: 300ms, timeout: 1s, mix: { ping: 1 } }",
+        "run.ending.needs=majority",
+    ];
+    for (intact, verdict) in [("$NODE", "passed"), ("n0", "failed")] {
+        let script = server_that_once(6, &format!("[ $NODE = {intact} ] || sleep 9d"));
+        let summary = sweep_source(&source(PROGRAM, &script, &[CLIENTS, &damage].concat()));
+        assert_eq!(summary.unwrap().conclusion().kind().name(), verdict);
     }
 }
 
@@ -481,12 +511,12 @@ fn a_regression_of_an_earlier_release_notices_an_exit_of_its_server() {
     let settings = [CLIENTS, &["config.kernel=1", "expect.always=[assertions]"]].concat();
     for (command, verdict, text) in [("true", "passed", ""), ("exit 1", "inconclusive", "stays_up")]
     {
-        expect(
-            &format!("{SHRUNK}{PROGRAM}"),
-            &server_that_once(4, command),
-            &settings,
-            verdict,
-            text,
-        );
+        let scenario = format!("{SHRUNK}{PROGRAM}");
+        let summary =
+            sweep_source(&source(&scenario, &server_that_once(4, command), &settings)).unwrap();
+        let found = summary.conclusion();
+        assert_eq!(found.kind().name(), verdict, "{found:?}");
+        assert!(format!("{found:?}").contains(text), "{found:?}");
+        assert!(summary.warnings().concat().contains("revision 1"));
     }
 }

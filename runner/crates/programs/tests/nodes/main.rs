@@ -12,6 +12,7 @@ mod limits;
 mod linux;
 mod lock_cycles;
 mod messages;
+mod plain_tests;
 mod published;
 mod runtimes;
 mod servers;

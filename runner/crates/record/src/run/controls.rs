@@ -1,5 +1,80 @@
-//! Control runs, which repeat a seed with one change in order to decide what the run itself could not.
+//! *Control runs*, which repeat a seed with one change in order to decide what the run itself could not. They appear in no
+//! trace, and only add findings.
+//!
+//! | module | the change | the question |
+//! |---|---|---|
+//! | `baseline` | no faults | Is the system overloaded, or does a node ignore clients, by design? |
+//! | `stalls` | no deadlines | Is a node waiting for a call that the kernel declines? |
+//! | `interruptions` | no faults from a crash on | Has that crash hidden a hang or a failure? `suspects` chooses the crashes. |
+//! | `script` | an unanswered request is repeated | Had the server hung? |
+//! | `kernel` | the latest kernel | Does a pass depend on an earlier revision? |
 
-pub(crate) mod hidden;
-pub(crate) mod kernel_control;
-pub(crate) mod stalls;
+pub(crate) mod baseline;
+mod hidden;
+mod interruptions;
+pub(crate) mod kernel;
+mod script;
+mod stalls;
+mod suspects;
+
+use sim_core::engine::Simulator;
+
+use super::ending::EndingRule;
+use super::findings::{Findings, weigh};
+use super::programs::Machines;
+use super::report::RunReport;
+use super::scenario::runnable::RunnableScenario;
+
+/// A run of programs that is over, but whose findings have not been weighed. Its control runs must not start during a run.
+pub(crate) struct FinishedRun<'a> {
+    pub(crate) scenario: &'a RunnableScenario,
+    pub(crate) simulation: &'a dyn Simulator,
+    pub(crate) machines: &'a Machines,
+    pub(crate) rule: Option<&'a EndingRule>,
+    /// Whether the run has had an ending, and nothing has stopped it.
+    pub(crate) has_ended: bool,
+}
+
+impl FinishedRun<'_> {
+    /// Looks for a declined call that excuses a lack of progress.
+    pub(crate) fn examine_stalls(&self, report: &RunReport, findings: &mut Findings) {
+        let stalls = self.machines.stalls();
+        findings.missed_deadline.clone_from(&stalls.missed_deadline);
+        if !stalls.attempted.is_empty() {
+            let limit =
+                stalls::find_declined_call(&self.preview(report, findings), &stalls, self.scenario);
+            findings.limits.extend(limit);
+        }
+    }
+
+    /// Looks for a reason against a pass, if there is none so far.
+    pub(crate) fn challenge_pass(&self, report: &mut RunReport, findings: &mut Findings) {
+        let rule = self
+            .rule
+            .filter(|rule| self.has_ended && !rule.may_be_stuck && self.machines.have_booted());
+        let kernel = self.scenario.kernel_control();
+        if rule.is_none() && kernel.is_none() {
+            return;
+        }
+        let preview = self.preview(report, findings);
+        if !preview.has_passed() {
+            return;
+        }
+        let doubt = rule.and_then(|rule| {
+            interruptions::examine(self, rule, &preview.ending, &mut report.warnings)
+                .or_else(|| script::examine(self, rule))
+        });
+        match (doubt, kernel) {
+            (Some(doubt), _) => findings.doubts.push(doubt),
+            (None, Some(kernel)) => findings.doubts.extend(kernel.examine(report, self.scenario)),
+            (None, None) => {}
+        }
+    }
+
+    /// Returns the report that the run would have without further findings.
+    fn preview(&self, report: &RunReport, findings: &Findings) -> RunReport {
+        let mut preview = report.clone();
+        weigh(&mut preview, findings, self.scenario, self.rule);
+        preview
+    }
+}

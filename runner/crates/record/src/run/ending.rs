@@ -4,33 +4,20 @@
 //! - `rule` decides which runs have an ending, and what a failure there means.
 //! - `survey` and `stored` find what the run has not shown already.
 //! - `prober` sends the requests, and `cluster` knows which nodes can be expected to answer them.
-//! - `control` repeats a seed without faults, where that tells a bug from a design.
-//! - `script`, `handlers` and `rejections` examine the failed requests of real servers.
-//! - `final_check` lets health checks and test commands decide.
-//! - `completion` waits for the programs that get no requests, and `deadlocks` examines their threads.
-//! - `recheck` tries the nodes again during those waits.
-//! - `interruptions` looks for what a crash has hidden, and `suspects` chooses the crashes to examine.
-//! - `problem` describes what went wrong.
+//! - `problem` describes what went wrong, and `outcome` what has held.
+//!
+//! Nodes that run programs have further parts, which are in `run::programs`.
 
-mod cluster;
-mod completion;
-mod control;
-mod deadlocks;
-mod final_check;
-mod handlers;
-pub(crate) mod interruptions;
-mod prober;
-mod problem;
+pub(crate) mod cluster;
+mod outcome;
+pub(crate) mod prober;
+pub(crate) mod problem;
 mod read_back;
-mod recheck;
-mod rejections;
 mod report;
 mod results;
 mod rule;
-mod script;
 mod stored;
-mod survey;
-mod suspects;
+pub(crate) mod survey;
 
 use sim_core::engine::{Continuation, EndingStep, ProbeRequest};
 use sim_core::events::EndingPhase;
@@ -39,17 +26,20 @@ use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId};
 
 use self::cluster::{ClusterState, Sufficiency};
+use self::outcome::EndingOutcome;
 use self::prober::{Probe, Prober, Route, Stopped};
-use self::problem::{Findings, Problem, Stuck, Symptom};
+use self::problem::{Problem, Stuck, Symptom};
 pub use self::report::{EndingRemark, EndingReport};
 pub(crate) use self::results::RunResults;
 pub(crate) use self::rule::EndingRule;
 use self::stored::StoredData;
 use self::survey::Survey;
+use crate::run::findings::{ExcuseKind, Findings, ProblemKind};
+use crate::run::programs::Machines;
 use crate::run::scenario::runnable::RunnableScenario;
 
 /// The results of a run's properties, which the ending can add to.
-trait Results {
+pub(crate) trait Results {
     /// Checks the run again, and returns whether it still has no violation. `panic` is the source location of a panic
     /// that stopped it.
     fn check_again(&mut self, run: &mut dyn Continuation, panic: Option<String>) -> bool;
@@ -58,16 +48,16 @@ trait Results {
 }
 
 /// Gives a run that has reached its scheduled end an ending, if it needs one.
-fn run(
+pub(crate) fn run(
     scenario: &RunnableScenario,
     rule: &EndingRule,
-    run: &mut dyn Continuation,
+    (run, machines): (&mut dyn Continuation, &Machines),
     results: &mut dyn Results,
-) -> Findings {
+) -> (EndingOutcome, Findings) {
     let cluster = ClusterState::of(run, rule);
     let missed = rule.lists_durable.then(|| StoredData::of(run).missed_after_crash(run)).flatten();
-    let mut ending = Ending::new(scenario, rule, run, results);
-    ending.findings.has_missed_write = missed.is_some();
+    let mut ending = Ending::new(scenario, rule, (run, machines), results);
+    ending.outcome.has_missed_write = missed.is_some();
     // With one node, no other can have had the write.
     if let Some((write, read)) = missed.filter(|_| ending.prober.run.world().nodes == 1) {
         ending.findings.loss = Some(ending.lost_write(write, read, false));
@@ -76,37 +66,49 @@ fn run(
         if ending.prober.run.violation().is_some() {
             ending.results.check_again(ending.prober.run, panic);
         }
-        ending.findings.was_stopped = true;
+        ending.outcome.was_stopped = true;
     }
-    ending.findings.has_unread_writes = !ending.survey.unread.is_empty();
-    ending.findings.has_continued = ending.prober.has_begun();
-    ending.findings
+    ending.outcome.has_unread_writes = !ending.survey.unread.is_empty();
+    ending.outcome.has_continued = ending.prober.has_begun();
+    (ending.outcome, ending.findings)
 }
 
 /// An ending in progress.
-struct Ending<'a> {
-    scenario: &'a RunnableScenario,
-    rule: &'a EndingRule,
-    prober: Prober<'a>,
+pub(crate) struct Ending<'a> {
+    pub(crate) scenario: &'a RunnableScenario,
+    pub(crate) rule: &'a EndingRule,
+    pub(crate) prober: Prober<'a>,
+    pub(crate) machines: &'a Machines,
+    pub(crate) survey: Survey,
+    pub(crate) findings: Findings,
+    outcome: EndingOutcome,
     results: &'a mut dyn Results,
-    survey: Survey,
-    findings: Findings,
     /// Whether the system is still responsible for its data. It is not after the ending has restarted a node of a
     /// system that keeps everything in memory, in a scenario that itself never restarts one.
     trusts_data: bool,
 }
 
 impl<'a> Ending<'a> {
-    fn new(
+    pub(crate) fn new(
         scenario: &'a RunnableScenario,
         rule: &'a EndingRule,
-        run: &'a mut dyn Continuation,
+        (run, machines): (&'a mut dyn Continuation, &'a Machines),
         results: &'a mut dyn Results,
     ) -> Self {
         let survey = Survey::of(run, rule, results.needs_reads());
-        let findings = Findings::new(run, &survey);
+        let (outcome, findings) = (EndingOutcome::new(run, &survey), Findings::default());
         let prober = Prober::new(run, rule);
-        Self { scenario, rule, prober, results, survey, findings, trusts_data: true }
+        Self {
+            scenario,
+            rule,
+            prober,
+            machines,
+            survey,
+            findings,
+            outcome,
+            results,
+            trusts_data: true,
+        }
     }
 
     fn conduct(&mut self, cluster: &ClusterState) -> Result<(), Stopped> {
@@ -128,11 +130,11 @@ impl<'a> Ending<'a> {
         match problem {
             None if cluster.has_outage() => {
                 if self.survey.was_silent {
-                    self.findings.remark(EndingRemark::UnavailableUnderFault);
+                    self.findings.excuse(ProblemKind::NoProgress, [cluster.too_few_up()]);
                 }
                 self.reconnect(cluster)?;
             }
-            None => self.findings.needs_light_load = self.survey.was_silent,
+            None => self.outcome.needs_light_load = self.survey.was_silent,
             Some(problem) => self.repair_and_retry(cluster, problem)?,
         }
         if self.rule.runs_programs {
@@ -149,8 +151,8 @@ impl<'a> Ending<'a> {
     }
 
     /// Whether the system has to show that it works, and has not failed yet.
-    const fn needs_evidence(&self) -> bool {
-        self.findings.stuck.is_none() && self.findings.loss.is_none() && !self.rule.may_be_stuck
+    pub(crate) const fn needs_evidence(&self) -> bool {
+        !self.findings.has_proof() && !self.rule.may_be_stuck
     }
 
     /// Programs do not declare their timeouts, or how many syncs a request takes. Only an experiment can therefore tell a
@@ -170,7 +172,7 @@ impl<'a> Ending<'a> {
         }
         let problem = self.attempt(cluster, self.rule.limit)?;
         if problem.is_none() {
-            self.findings.remark(EndingRemark::Overloaded);
+            self.findings.excuse(ProblemKind::NoProgress, [ExcuseKind::Overload.of_cluster()]);
             // The workload ran with the long delays, so its failures are not examined either.
             self.survey.was_silent = false;
         }
@@ -194,7 +196,7 @@ impl<'a> Ending<'a> {
     }
 
     /// Returns those of `nodes` that must respond to clients.
-    fn serving(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+    pub(crate) fn serving(&self, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
         nodes.retain(|node| {
             self.prober.run.node(*node).readiness == Some(Readiness::Ready)
                 && !self.rule.ignored.contains(node)
@@ -228,51 +230,47 @@ impl<'a> Ending<'a> {
             (_, extra) => self.attempt(&cluster, self.rule.limit.saturating_add(extra))?,
         };
         match (first, last) {
-            (_, Some(Problem::Loss(_))) if cluster.is_damaged() && !self.rule.lists_durable => {
-                self.findings.remark(EndingRemark::DamagedDisks);
+            (_, Some(Problem::Loss(loss))) => {
+                // The write may be on a node that cannot be brought back.
+                let is_excused = !self.rule.lists_durable
+                    && self.findings.excuse(ProblemKind::MissingWrite, cluster.excuses());
+                self.findings.loss = (!is_excused).then_some(loss);
             }
-            // The write may be on a node that cannot be brought back.
-            (_, Some(Problem::Loss(_))) if cluster.has_outage() && !self.rule.lists_durable => {
-                self.findings.remark(EndingRemark::UnavailableUnderFault);
-            }
-            (_, Some(Problem::Loss(loss))) => self.findings.loss = Some(loss),
             (Problem::Symptom(first), None) if is_repaired => self.blame(first, faulty),
             (_, Some(Problem::Symptom(_)))
                 if self.prober.has_backlog() && self.survey.was_silent =>
             {
-                (self.findings.needs_light_load, self.findings.never_worked) = (true, true);
+                (self.outcome.needs_light_load, self.outcome.never_worked) = (true, true);
             }
             (_, Some(Problem::Symptom(symptom))) => {
-                self.findings.never_worked = true;
+                self.outcome.never_worked = true;
                 // A node may have halted since the repairs.
                 self.blame(symptom, &ClusterState::of(self.prober.run, self.rule));
             }
-            (_, None) => self.findings.needs_light_load = self.survey.was_silent && !is_repaired,
+            (_, None) => self.outcome.needs_light_load = self.survey.was_silent && !is_repaired,
         }
         Ok(())
     }
 
     /// Records a symptom, unless the state that the cluster was in explains it.
-    fn blame(&mut self, symptom: Symptom, cluster: &ClusterState) {
-        match cluster.sufficiency {
-            _ if self.rule.may_be_stuck => {}
-            Sufficiency::Insufficient if cluster.is_damaged() => {
-                self.findings.remark(EndingRemark::DamagedDisks);
-            }
-            Sufficiency::Insufficient if self.prober.run.operation_count() == 0 => {}
-            Sufficiency::Insufficient => {
-                self.findings.remark(EndingRemark::UnavailableUnderFault);
-            }
-            sufficiency => {
-                let among = cluster.has_outage().then(|| cluster.core.clone());
-                let is_declared = sufficiency == Sufficiency::Sufficient;
-                self.findings.stuck = Some(Stuck { symptom, among, is_declared });
-            }
+    pub(crate) fn blame(&mut self, symptom: Symptom, cluster: &ClusterState) {
+        // Without any request, an outage has not made the system unavailable to anyone.
+        let is_unnoticed = cluster.sufficiency == Sufficiency::Insufficient
+            && !cluster.is_damaged()
+            && self.prober.run.operation_count() == 0;
+        if self.rule.may_be_stuck
+            || is_unnoticed
+            || self.findings.excuse(ProblemKind::NoProgress, cluster.excuses())
+        {
+            return;
         }
+        let among = cluster.has_outage().then(|| cluster.core.clone());
+        let is_declared = cluster.sufficiency == Sufficiency::Sufficient;
+        self.findings.stuck = Some(Stuck { symptom, among, is_declared });
     }
 
     /// Tries everything that the run has not shown, and returns the first thing that does not work.
-    fn attempt(
+    pub(crate) fn attempt(
         &mut self,
         cluster: &ClusterState,
         limit: Duration,
@@ -313,7 +311,7 @@ impl<'a> Ending<'a> {
     }
 
     /// The clients of programs keep to one node, so no other node makes up for a kind of request that it ignores.
-    fn try_each_kind_on_each_node(
+    pub(crate) fn try_each_kind_on_each_node(
         &mut self,
         cluster: &ClusterState,
     ) -> Result<Option<Symptom>, Stopped> {
@@ -330,16 +328,16 @@ impl<'a> Ending<'a> {
     }
 
     /// Waits for the working nodes to be ready. Returns `false`, and records the symptom, if one does not become ready.
-    fn require_readiness(&mut self) -> Result<bool, Stopped> {
+    pub(crate) fn require_readiness(&mut self) -> Result<bool, Stopped> {
         let cluster = ClusterState::of(self.prober.run, self.rule);
         let Some(symptom) = self.await_readiness(&cluster.core)? else { return Ok(true) };
         self.blame(symptom, &cluster);
         Ok(false)
     }
 
-    fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
+    pub(crate) fn await_readiness(&mut self, nodes: &[NodeId]) -> Result<Option<Symptom>, Stopped> {
         // A service may take at least twice as long to recover as its first start took.
-        let first_start = sim_probe::work::access(|run| run.first_start).unwrap_or_default();
+        let first_start = self.machines.final_check().map(|it| it.first_start).unwrap_or_default();
         let earliest = self.prober.run.now().saturating_add(first_start + first_start);
         loop {
             let before = self.prober.run.now();
@@ -389,7 +387,7 @@ impl<'a> Ending<'a> {
         Ok(miss.map(|miss| self.failed_request(&miss, probes[miss.probe].route)))
     }
 
-    fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
+    pub(crate) fn try_nodes(&mut self, cluster: &ClusterState) -> Result<Option<Symptom>, Stopped> {
         let (mut nodes, kinds) = (self.unseen(cluster.core.clone()), &self.survey.kinds);
         nodes.retain(|node| !cluster.has_damaged_disk(*node));
         let began = Some(self.prober.run.now());

@@ -9,7 +9,7 @@ use sim_text::words::{grouped, many};
 
 use super::summary::{SweepSummary, is_refuted};
 use super::{VerdictReason, VerdictReasonKind};
-use crate::run::ending::EndingRemark;
+use crate::run::ending::{EndingRemark, EndingReport};
 use crate::run::report::RunReport;
 
 /// The properties that an ending checks, even if the scenario does not list them.
@@ -32,7 +32,7 @@ impl EndingTally {
     pub(crate) fn add(&mut self, report: &RunReport) {
         let count =
             |VerdictReason { kind, text }| (kind, RemarkCount { runs: 1, seed: report.seed, text });
-        self.merge(Self(report.ending.remarks.iter().copied().map(describe).map(count).collect()));
+        self.merge(Self(report.ending.described_remarks().map(count).collect()));
     }
 
     /// Adds the tally of later seeds.
@@ -49,19 +49,28 @@ impl EndingTally {
     }
 }
 
-fn describe(remark: EndingRemark) -> VerdictReason {
+impl EndingReport {
+    fn described_remarks(&self) -> impl Iterator<Item = VerdictReason> {
+        self.remarks.iter().map(|remark| {
+            let node = self.excused_nodes.iter().find(|(it, _)| it == remark);
+            describe(*remark, node.map_or("a node", |(_, name)| name))
+        })
+    }
+}
+
+fn describe(remark: EndingRemark, node: &str) -> VerdictReason {
     match remark {
         EndingRemark::Overloaded => VerdictReasonKind::Overloaded.with_text(
             "the system was overloaded, and only answered under a lighter load or with shorter delays",
         ),
-        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(
-            "the system was unavailable under a lasting fault that it need not tolerate",
-        ),
+        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(format!(
+            "the system was unavailable under a lasting fault that it need not tolerate, which affected {node}"
+        )),
         EndingRemark::PassiveNodes => VerdictReasonKind::PassiveNodes
-            .with_text("some nodes ignore clients, as they also do without faults"),
-        EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(
-            "requests failed or data was missing after faults had destroyed data on disks",
-        ),
+            .with_text(format!("some nodes, such as {node}, ignore clients, as they also do without faults")),
+        EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(format!(
+            "requests failed or data was missing after a fault had destroyed data on the disk of {node}"
+        )),
     }
 }
 
@@ -72,7 +81,7 @@ impl RunReport {
         let warnings =
             self.warnings.iter().filter(|it| !is_refuted(it.kind, &it.topic, is_reached));
         let warnings = warnings.map(|it| VerdictReasonKind::Warning.with_text(&it.text));
-        self.ending.remarks.iter().copied().map(describe).chain(warnings).collect()
+        self.ending.described_remarks().chain(warnings).collect()
     }
 
     /// The properties that were not checked because the system was stuck or lost data, and the reasons.

@@ -112,6 +112,8 @@ pub enum VerdictReasonKind {
     Variations,
     /// An assertion of a program must be reached, but was never both reached and true.
     AssertionUnreached,
+    /// See [`ReasonKind::Hang`].
+    Hang,
 }
 
 impl VerdictReasonKind {
@@ -132,6 +134,7 @@ impl From<ReasonKind> for VerdictReasonKind {
     fn from(kind: ReasonKind) -> Self {
         match kind {
             ReasonKind::Stuck => Self::Stuck,
+            ReasonKind::Hang => Self::Hang,
             ReasonKind::DataLoss => Self::DataLoss,
             ReasonKind::Unsupported => Self::Unsupported,
             ReasonKind::Limit => Self::Limit,

@@ -6,30 +6,28 @@ use sim_core::engine::ProtocolMetadata;
 use sim_core::id::NodeId;
 use sim_core::subject::FaultModel;
 use sim_text::suggest;
-use sim_yaml::Node;
 
 use super::diagnostics::{Diagnostics, MAX_DURATION, given, section};
 use super::expect::listed_properties;
 use super::topology::Topology;
-use crate::ExpectedProperties;
 use crate::de::Spanned;
 use crate::ending::{EndingSettings, NeededNodes, STAYS_UP, is_ending_property, is_not_durable};
 use crate::schema::{EndingSpec, NodeList, ScenarioDocument};
-use crate::splice::has_config_key;
 use crate::suggestion::{remove, write};
 use crate::swarm_all::Preset;
 use crate::vocabulary::ProtocolVocabulary;
+use crate::{ExpectedProperties, NodeKind};
 
 /// Compiles the settings of the ending. `model` is that of the written cluster, which `preset` overrides.
 /// `length` is that of the longest run. `has_requests` says whether clients send anything but operators' actions.
 pub(super) fn ending(
     diagnostics: &mut Diagnostics<'_>,
     (topology, vocabulary): (&Topology, &ProtocolVocabulary),
-    (document, tree): (&ScenarioDocument, &Node),
+    document: &ScenarioDocument,
     (expect, length): (&ExpectedProperties, Duration),
     has_requests: bool,
     (model, preset): (&FaultModel, Option<&Preset>),
-    facts: &ProtocolMetadata,
+    (facts, kind): (&ProtocolMetadata, NodeKind),
 ) -> EndingSettings {
     let (written, absent) = (written(document), EndingSpec::default());
     let spec = written.and_then(|at| at.value.as_ref()).unwrap_or(&absent);
@@ -45,9 +43,7 @@ pub(super) fn ending(
     let limit = diagnostics.positive(&spec.limit, "`limit`", write("10s"));
     // A program may need the whole run to log its `done` or `progress` line. It starts again after a late crash, and some
     // runs of a swarm are short.
-    let awaits_line = facts.runs_programs
-        && !has_requests
-        && ["done", "progress"].iter().any(|key| has_config_key(tree, key));
+    let awaits_line = !has_requests && kind.programs().awaits_line;
     let default_limit = reply
         .unwrap_or(recovery)
         .saturating_add(startup.unwrap_or_default())
@@ -56,7 +52,7 @@ pub(super) fn ending(
 
     let is_strict_by_default =
         preset.is_some_and(|it| !it.lacks_role) || reply.is_some() || expect.judges(STAYS_UP);
-    let has_real_servers = facts.runs_programs && has_config_key(tree, "client");
+    let has_real_servers = kind.programs().has_client;
     EndingSettings {
         is_written: written.is_some(),
         is_listed: listed_properties(document).any(|name| vocabulary.is_ending_property(name)),

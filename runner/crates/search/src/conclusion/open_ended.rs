@@ -7,6 +7,7 @@ use std::ops::ControlFlow;
 
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::SweepSummary;
+use sim_scenario::ScenarioErrors;
 
 use super::{Conclusion, Sweep};
 use crate::budget::TimeBudget;
@@ -33,8 +34,14 @@ pub enum SweepLength {
 impl Sweep<'_> {
     /// Runs the first of the sweep's seeds, and a limited number of further ones while coverage is missing. Unlike with
     /// [`run_and_conclude`](Self::run_and_conclude), a small number of seeds does not excuse missing coverage.
-    #[must_use]
-    pub fn run_until_covered(&self, length: SweepLength, budget: TimeBudget) -> Conclusion {
+    ///
+    /// # Errors
+    /// See [`conclude`](Self::conclude).
+    pub fn run_until_covered(
+        &self,
+        length: SweepLength,
+        budget: TimeBudget,
+    ) -> Result<Conclusion, ScenarioErrors> {
         let (mut phase, mut is_finished) = (Phase::Planned(length), false);
         let mut result = self.run(budget, SummaryDetail::Totals, |summary, event| {
             is_finished = matches!(event, SweepEvent::Counted(_)) && phase.ends_after(summary);
@@ -45,13 +52,13 @@ impl Sweep<'_> {
             summary.seeds.end = summary.seeds.start + summary.ran;
         }
         summary.expectations.enough_seeds = summary.expectations.enough_seeds.min(summary.ran);
-        let mut conclusion = self.conclude(result, |_, _| {});
+        let mut conclusion = self.conclude(result, |_, _| {})?;
         if conclusion.verdict.kind() == VerdictKind::Passed
             && let Some(reason) = conclusion.summary.no_point_reached()
         {
             conclusion.verdict.prevent_pass(reason);
         }
-        conclusion
+        Ok(conclusion)
     }
 }
 

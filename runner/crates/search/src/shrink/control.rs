@@ -73,10 +73,7 @@ impl ReferenceImplementation {
             Self::Overrides(overrides) => {
                 let source = ScenarioSource::new("control.yaml", draft.text())
                     .with_overrides_for(draft.renames, overrides);
-                Some(
-                    CandidateScenario::new(&source.ok()?.text, draft.seed)
-                        .with_identifiers(draft.renames),
-                )
+                Some(draft.reparsed(&source.ok()?.text))
             }
         }
     }

@@ -73,12 +73,13 @@ impl<'a> RegressionSweep<'a> {
         settings: &RegressionSettings,
     ) -> Result<Self, ScenarioErrors> {
         let draft = CandidateScenario::new(&source.text, scenario.seeds().end - 1)
-            .with_identifiers(scenario.renames());
+            .with_identifiers(scenario.renames())
+            .with_kind_of(scenario);
         let variations = Variations::new(&draft, settings, scenario.ending_section().is_some())?;
         let name = format!("{} with regression.unpinned", source.path.display());
         catalogue.prepare(&ScenarioSource::new(name, variations.unpinned.text()))?;
         let numbers = settings.only.map_or(0..settings.variations, |it| it..it.saturating_add(1));
-        let needs_evidence = settings.variations > 0 && !draft.config_paths("workload").is_empty();
+        let needs_evidence = settings.variations > 0 && draft.kind.programs().has_crash_test;
         let assertion = settings.assertion.clone();
         let restores_triggers = variations.unpinned.has_triggers() && !draft.has_triggers();
         let mut required_faults = Vec::new();
@@ -247,8 +248,9 @@ enum Outcome {
     Undecided(String),
 }
 
-/// Returns why a variation without a violation prevents a pass.
-pub(super) fn obstacle(report: &RunReport) -> Option<&Reason> {
+/// Returns why a run without a violation prevents a pass, if other runs provide the evidence.
+#[must_use]
+pub fn obstacle(report: &RunReport) -> Option<&Reason> {
     let (_, reason) = report.undecided()?;
     let lacks_evidence = matches!(reason.kind, ReasonKind::NoProgress | ReasonKind::Precondition);
     (!lacks_evidence).then_some(reason)

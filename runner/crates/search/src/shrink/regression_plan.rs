@@ -70,7 +70,7 @@ pub(super) fn plan(
     found: &Counterexample,
 ) -> Option<RegressionPlan> {
     let draft = &found.draft;
-    if pauses::count(draft) > 0 || servers::are_used_by(draft) {
+    if pauses::count(draft) > 0 || draft.kind.is_linux() {
         // A run of `regression.only` has `variations: 0`. If the new file kept that, no corrected race could pass it.
         let earlier = search.earlier_regression.clone().filter(|it| it.variations > 0);
         let mut settings =
@@ -125,15 +125,15 @@ fn unmeasured_settings(
     original: &CandidateScenario,
     draft: &CandidateScenario,
 ) -> RegressionSettings {
-    let has_config = |key| !draft.config_paths(key).is_empty();
+    let programs = draft.kind.programs();
     let mut settings = RegressionSettings::of_seeds(SERVER_VARIATIONS);
     // A fault at a fixed time misses a program's own work after the smallest edit.
-    let is_timed = (has_config("workload") || servers::has_own_workload(draft))
+    let is_timed = (programs.has_crash_test || servers::has_own_workload(draft))
         && (draft.has("faults") || draft.has("schedule"));
     // Most triggers of a swarm never fire, so restoring them would not move a command's faults.
     let has_triggers =
-        original.has_triggers() && (has_config("workload") || !options.has_drawn_faults);
-    if servers::has_client(draft) && is_tested_by_script(original) {
+        original.has_triggers() && (programs.has_crash_test || !options.has_drawn_faults);
+    if draft.kind.programs().has_client && is_tested_by_script(original) {
         // A correction could otherwise fail the requests or the expectations that were removed. Those only hold for the
         // scenario as the user wrote it.
         settings.vary = vec![Schedule];
@@ -144,15 +144,15 @@ fn unmeasured_settings(
         settings.unpinned = restored(original, draft, &["faults", "disk"]);
     } else if is_timed {
         // Without a line to wait for, the ending would not make up for a shorter run.
-        let may_be_shorter = ["done", "progress", "workload"].into_iter().any(has_config);
+        let may_be_shorter = programs.awaits_line || programs.has_crash_test;
         settings.vary = fair_changes(search, draft);
         settings.vary.retain(|part| *part == LongerGaps || *part == ShorterGaps && may_be_shorter);
     }
-    if pauses::count(draft) > 0 || servers::has_own_workload(draft) && !has_config("workload") {
+    if pauses::count(draft) > 0 || servers::has_own_workload(draft) && !programs.has_crash_test {
         settings.variations = RACE_VARIATIONS;
-    } else if has_config("workload") {
+    } else if programs.has_crash_test {
         settings.variations =
-            if has_config("command") { SERVER_CRASH_VARIATIONS } else { CRASH_VARIATIONS };
+            if programs.has_command { SERVER_CRASH_VARIATIONS } else { CRASH_VARIATIONS };
     }
     // A correction may remove the system call at which the threads switched, and still have the race.
     let removed_pauses = pauses::removed_modes(original, draft);

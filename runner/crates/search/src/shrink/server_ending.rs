@@ -20,7 +20,7 @@ pub(super) fn with_written_mix(
     scenario: Option<&dyn PreparedScenario>,
 ) -> CandidateScenario {
     let uses_default =
-        servers::has_client(&draft) && has_random_workload(&draft) && !has_mix(&draft);
+        draft.kind.programs().has_client && has_random_workload(&draft) && !has_mix(&draft);
     let Some(scenario) = scenario.filter(|_| uses_default) else { return draft };
     let words = scenario.expectations().words;
     let mix =
@@ -33,11 +33,11 @@ pub(super) fn restore(
     search: &Shrinker<'_>,
     draft: &CandidateScenario,
 ) -> Option<CandidateScenario> {
-    if !servers::are_used_by(draft) || search.oracle.preconditions.keeps_ending {
+    if !draft.kind.is_linux() || search.oracle.preconditions.keeps_ending {
         return None;
     }
     let mut section = search.original_ending.clone()?;
-    if servers::has_client(draft) {
+    if draft.kind.programs().has_client {
         // Shrinking may have removed a request that the later ones depend on, so a stuck server need not be at fault.
         section.set("strict", Some(scalar("false")));
     }

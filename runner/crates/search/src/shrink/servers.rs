@@ -31,11 +31,6 @@ const TRANSIENT: [&str; 8] =
 /// The precision with which the end of a run is chosen, in nanoseconds.
 const GRAIN: u64 = 500_000_000;
 
-/// Whether the nodes of a scenario are real servers.
-pub(super) fn are_used_by(draft: &CandidateScenario) -> bool {
-    draft.get("protocol").and_then(Node::text) == Some("linux")
-}
-
 pub(super) fn shrink(search: &mut Shrinker<'_>, has_drawn_faults: bool) {
     let batches = &mut BatchSearch::new(search);
     test_commands::write_out(batches);
@@ -121,11 +116,6 @@ pub(super) fn ending_at_violation(
     if end < draft.duration() { times::ending_at(&draft, end) } else { draft }
 }
 
-/// Whether the nodes are real servers that get their requests through a client program.
-pub(super) fn has_client(draft: &CandidateScenario) -> bool {
-    are_used_by(draft) && !draft.config_paths("client").is_empty()
-}
-
 /// Whether a line of the script is an operator's action.
 pub(super) fn is_action(draft: &CandidateScenario, line: &Node) -> bool {
     let name = coarse::operation(line).unwrap_or_default();
@@ -137,9 +127,9 @@ pub(super) fn is_action(draft: &CandidateScenario, line: &Node) -> bool {
 
 /// Whether a program does work that neither requests nor test commands give it.
 pub(super) fn has_own_workload(draft: &CandidateScenario) -> bool {
-    let has = |key| !draft.config_paths(key).is_empty();
-    let is_driven = has_client(draft) || test_commands::count(draft) > 0;
-    are_used_by(draft) && (has("done") || has("progress") || !is_driven)
+    let programs = draft.kind.programs();
+    let is_driven = programs.has_client || test_commands::count(draft) > 0;
+    draft.kind.is_linux() && (programs.awaits_line || !is_driven)
 }
 
 /// Ends the run as soon as possible, which does not change its earlier events.

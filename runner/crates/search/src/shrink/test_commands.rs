@@ -25,12 +25,7 @@ pub(super) fn count(draft: &CandidateScenario) -> u64 {
 /// Replaces the commands that the seed draws with a list of them, which gives the same run.
 pub(super) fn write_out(batches: &mut BatchSearch<'_, '_>) {
     let search = &*batches.search;
-    let configs = search.best.list("nodes").iter().filter_map(|node| node.get("config"));
-    let may_have_commands =
-        |config: &Node| ["tests", "compose", "root"].iter().any(|key| config.get(key).is_some());
-    if search.keeps_test_commands
-        || !configs.chain(search.best.get("config")).any(may_have_commands)
-    {
+    if search.keeps_test_commands || !search.best.kind.programs().has_scheduled_tests {
         return;
     }
     let Some(scenario) = search.oracle.load(&search.best).filter(|_| !search.is_over()) else {

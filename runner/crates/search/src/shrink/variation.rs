@@ -16,8 +16,8 @@ use sim_yaml::{Node, scalar};
 
 use super::draft::{CandidateScenario, kind, length, node_as_map, path};
 use super::outages::time;
+use super::pauses;
 use super::times::{instants, moved};
-use super::{pauses, servers};
 
 /// A scenario, and the ways in which it may vary.
 pub(super) struct Variations {
@@ -40,6 +40,8 @@ impl Variations {
         // A listed pause names an address in one build, so it would miss the race in any other.
         let mut exact = pauses::unpinned(draft.with("regression", None))
             .with_list("schedule", schedule.clone());
+        // An earlier kernel only serves to repeat the exact case, and lacks the later checks.
+        exact = exact.on_latest_kernel();
         if !has_ending {
             // Leaving out the schedule must not add an ending, for which the scenario was not shrunk.
             exact = exact.with_ending(Some(disabled_section()));
@@ -56,8 +58,7 @@ impl Variations {
         let text = unpinned.text();
         let source = ScenarioSource::new("regression.unpinned", text)
             .with_overrides_for(draft.renames, &settings.unpinned)?;
-        let unpinned =
-            CandidateScenario::new(&source.text, draft.seed).with_identifiers(draft.renames);
+        let unpinned = draft.reparsed(&source.text);
         Ok(Self { exact, unpinned, settings: settings.clone() })
     }
 
@@ -72,7 +73,7 @@ impl Variations {
         let mut draft = self.reseeded(number);
         if draws.varies(VariedPart::Schedule) {
             // Real servers have no pins to move or to keep.
-            draft = match draws.rng.below(if servers::are_used_by(&draft) { 1 } else { 3 }) {
+            draft = match draws.rng.below(if draft.kind.is_linux() { 1 } else { 3 }) {
                 0 => self.unpinned.with_seed(draft.seed),
                 1 => draws.move_pins(&draft),
                 _ => draft,

@@ -9,7 +9,6 @@ use anyhow::Context as _;
 use super::course::Exercise;
 use super::grader::{self, Grader, SolutionFailure};
 use crate::commands::failing::FailingRun;
-use sim_core::report::ReasonKind;
 use sim_record::run::scenario::prepared::PreparedScenario;
 use sim_scenario::ScenarioSource;
 use sim_search::progress::Spinner;
@@ -78,12 +77,10 @@ fn objection(scenario: &dyn PreparedScenario, shrunk_seed: u64) -> Option<(u64, 
         let report = worker.report(seed);
         match (report.violated(), report.undecided()) {
             (Some((_, evidence)), _) => return Some((seed, evidence.text.clone())),
-            (_, Some((_, reason))) => match reason.kind {
-                ReasonKind::NoProgress | ReasonKind::Precondition => {
-                    lack_of_evidence = Some((seed, reason.text.clone()));
-                }
-                _ => return Some((seed, reason.text.clone())),
-            },
+            (_, Some((_, reason))) if shrink::obstacle(&report).is_some() => {
+                return Some((seed, reason.text.clone()));
+            }
+            (_, Some((_, reason))) => lack_of_evidence = Some((seed, reason.text.clone())),
             _ => match scenario.doubts(&report).pop() {
                 None => has_passed = true,
                 Some(doubt) if seed == shrunk_seed => return Some((seed, doubt)),

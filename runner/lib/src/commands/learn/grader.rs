@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 use super::course::Exercise;
 use super::language::PythonRuntime;
 use crate::commands::run::salted;
+use crate::commands::variations;
 use sim_record::run::scenario::catalogue::Catalogue;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::VerdictKind;
 use sim_record::verdict::summary::Failure;
-use sim_scenario::ScenarioSource;
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::budget::TimeBudget;
 use sim_search::conclusion::{Conclusion, Sweep};
 use sim_search::sweep::{SummaryDetail, SweepSettings};
@@ -88,12 +89,14 @@ impl Grader<'_> {
         program: &Path,
         mut should_continue: impl FnMut(u64) -> bool,
     ) -> anyhow::Result<ScenarioVerdict> {
-        let scenario = self.prepare(source, program)?;
+        let source = source.with_overrides(&overrides(program))?;
+        let scenario = variations::prepare(self.catalogue, &source, true)?;
         let seeds = salted(&*scenario, self.salt);
         let mut sample = self.max_seeds;
         let Conclusion { verdict, summary, .. } = loop {
             let end = seeds.end.min(seeds.start.saturating_add(sample));
-            let conclusion = self.conclude(&*scenario, seeds.start..end, &mut should_continue);
+            let conclusion =
+                self.conclude((&source, &*scenario), seeds.start..end, &mut should_continue)?;
             // In a few seeds of a swarm, even a correct solution may have no chance to answer.
             if conclusion.verdict.kind() != VerdictKind::Inconclusive || end == seeds.end {
                 break conclusion;
@@ -124,10 +127,10 @@ impl Grader<'_> {
 
     fn conclude(
         &self,
-        scenario: &dyn PreparedScenario,
+        scenario: (&ScenarioSource, &dyn PreparedScenario),
         seeds: Range<u64>,
         mut should_continue: impl FnMut(u64) -> bool,
-    ) -> Conclusion {
+    ) -> Result<Conclusion, ScenarioErrors> {
         let plan = SweepSettings {
             seeds,
             jobs: self.jobs,
@@ -136,7 +139,7 @@ impl Grader<'_> {
             notes: WorkerOptions::default(),
             stop: &AtomicBool::new(false),
         };
-        let sweep = Sweep::new(scenario, plan);
+        let sweep = Sweep::new(self.catalogue, scenario, plan);
         let result = sweep.run(TimeBudget::new(None), SummaryDetail::Totals, |summary, _| {
             if should_continue(summary.ran) {
                 ControlFlow::Continue(())

@@ -3,16 +3,15 @@
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::AtomicBool;
 
 use sim_record::run::scenario::prepared::PreparedScenario;
-use sim_scenario::regression::RegressionSettings;
 use sim_scenario::{ScenarioSource, files_below};
 use sim_search::budget::TimeBudget;
-use sim_search::shrink::{RegressionResult, RegressionSweep, Variation};
+use sim_search::conclusion::{Sweep, VariationPolicy};
+use sim_search::shrink::Variation;
 use sim_text::outputs;
 
-use super::session::{FailingSeed, TestResult, TestSession, require_pass, title};
+use super::session::{FailingSeed, TestResult, TestSession, require_pass};
 use super::{TestError, TestErrorKind, orphans};
 use crate::commands::variations;
 
@@ -48,44 +47,27 @@ impl TestSession<'_> {
             catalogue.read(path)?.with_overrides(&[format!("protocol={}", self.test.protocol)])?;
         let source = ScenarioSource { overrides: Vec::new(), ..source };
         let scenario = variations::prepare(catalogue, &source, true)?;
-        match self.sweep(&*scenario, scenario.seeds(), TimeBudget::new(None))? {
+        let variations = VariationPolicy::WrittenOrSeeds(SEEDS_OF_OLDER_FILES);
+        let run = |sweep: &Sweep<'_>| sweep.run_and_conclude(TimeBudget::new(None));
+        match self.sweep((&source, &*scenario), scenario.seeds(), variations, run)? {
             TestResult::Violated(failure) => {
                 Err(self.diagnose_regression(&source, &*scenario, failure))
             }
-            TestResult::Finished { verdict, .. } => {
-                self.run_variations(&source, &*scenario)?;
-                require_pass(&source, &verdict)
+            TestResult::VariationViolated(variation, failure) => {
+                Err(self.diagnose_variation(&variation, failure))
             }
+            TestResult::Finished { verdict, .. } => require_pass(&source, &verdict),
         }
     }
 
-    pub(super) fn run_variations(
+    pub(super) fn diagnose_variation(
         &self,
-        source: &ScenarioSource,
-        scenario: &dyn PreparedScenario,
-    ) -> Result<(), TestError> {
-        let default = RegressionSettings::of_seeds(SEEDS_OF_OLDER_FILES);
-        let settings = scenario.regression().unwrap_or(&default);
-        let sweep = RegressionSweep::new(&self.test.catalogue, (source, scenario), settings)?;
-        let result =
-            sweep.run(self.variables.jobs, TimeBudget::new(None), &AtomicBool::new(false))?;
-        let Variation { seed, source, scenario, .. } = match result {
-            RegressionResult::Violated(variation) => variation,
-            RegressionResult::Undecided(why) => {
-                let report = format!("{}\nINCONCLUSIVE: {why}", title(source));
-                return Err(TestError::new(TestErrorKind::Inconclusive, report));
-            }
-            RegressionResult::Held(_) | RegressionResult::Stopped(_) => return Ok(()),
-        };
-        let mut error = match self.sweep(&*scenario, seed..seed + 1, TimeBudget::new(None))? {
-            TestResult::Violated(failure) => self.diagnose_saved(&source, &*scenario, failure),
-            TestResult::Finished { .. } => {
-                let report = format!("INCONCLUSIVE: two runs of seed {seed} differ");
-                TestError::new(TestErrorKind::Nondeterministic, report)
-            }
-        };
+        variation: &Variation,
+        failure: FailingSeed,
+    ) -> TestError {
+        let mut error = self.diagnose_saved(&variation.source, &*variation.scenario, failure);
         error.report += "\n\nThe saved run itself no longer fails. This run is a variation of it.";
-        Err(error)
+        error
     }
 
     /// Reports a regression whose own seed fails. If its shrinking was cut short, `SIM_SHRINK_BUDGET` resumes it.

@@ -6,9 +6,12 @@ use std::sync::atomic::AtomicBool;
 use sim_record::run::scenario::prepared::{PreparedScenario, WorkerOptions};
 use sim_record::verdict::lines::ListLength;
 use sim_record::verdict::{Verdict, VerdictKind};
-use sim_scenario::ScenarioSource;
+use sim_scenario::{ScenarioErrors, ScenarioSource};
 use sim_search::budget::TimeBudget;
-use sim_search::conclusion::{Conclusion, NondeterministicSeed, Sweep, SweepLength};
+use sim_search::conclusion::{
+    Conclusion, NondeterministicSeed, Sweep, SweepLength, VariationPolicy,
+};
+use sim_search::shrink::Variation;
 use sim_search::sweep::SweepSettings;
 use sim_text::paths;
 use sim_text::words::{WIDTH, wrapped};
@@ -33,7 +36,13 @@ pub(super) struct TestSession<'a> {
 /// The result of a sweep that stops at its first failure.
 pub(super) enum TestResult {
     Violated(FailingSeed),
-    Finished { verdict: Verdict, notes: Vec<String>, undecided_seed: Option<u64> },
+    /// The scenario's own seeds do not fail, but this variation does.
+    VariationViolated(Box<Variation>, FailingSeed),
+    Finished {
+        verdict: Verdict,
+        notes: Vec<String>,
+        undecided_seed: Option<u64>,
+    },
 }
 
 #[derive(Clone, Copy)]
@@ -44,7 +53,7 @@ pub(super) struct FailingSeed {
 
 impl TestSession<'_> {
     pub(super) fn run(&self) -> Result<(), TestError> {
-        let scenarios = self.scenarios(self.variables.seed.is_none())?;
+        let scenarios = self.scenarios()?;
         let regressions = self.saved_regressions()?;
         if self.variables.seed.is_none() {
             self.run_regressions(&regressions)?;
@@ -59,10 +68,10 @@ impl TestSession<'_> {
                 TestResult::Violated(failure) => {
                     return Err(self.diagnose_new(source, &**scenario, failure));
                 }
+                TestResult::VariationViolated(variation, failure) => {
+                    return Err(self.diagnose_variation(&variation, failure));
+                }
                 TestResult::Finished { verdict, notes, undecided_seed } => {
-                    if scenario.regression().is_some() && self.variables.seed.is_none() {
-                        self.run_variations(source, &**scenario)?;
-                    }
                     notes::print(&notes);
                     if let Some(seed) = self.variables.seed {
                         notes::print(&self.show_passing(source, &**scenario, seed));
@@ -85,9 +94,11 @@ impl TestSession<'_> {
     /// Returns the property that the first failing seed violates.
     pub(super) fn first_violation(&self) -> Result<Option<&'static str>, TestError> {
         self.alerts.expect_violation();
-        for (source, scenario) in self.scenarios(false)? {
+        for (source, scenario) in self.scenarios()? {
             match self.sweep_own_seeds(&source, &*scenario, TimeBudget::new(None))? {
-                TestResult::Violated(failure) => return Ok(Some(failure.property)),
+                TestResult::Violated(failure) | TestResult::VariationViolated(_, failure) => {
+                    return Ok(Some(failure.property));
+                }
                 TestResult::Finished { verdict, .. } => require_pass(&source, &verdict)?,
             }
         }
@@ -95,10 +106,11 @@ impl TestSession<'_> {
     }
 
     /// Prepares the test's scenario, or each configuration of its `matrix`.
-    fn scenarios(&self, runs_variations: bool) -> Result<Vec<Configuration>, TestError> {
+    fn scenarios(&self) -> Result<Vec<Configuration>, TestError> {
         if self.test.seeds == Some(0) {
             return Err(TestError::new(TestErrorKind::InvalidInput, "`seeds` must be at least 1"));
         }
+        let runs_variations = self.variables.seed.is_none();
         let prepare = |source| {
             let scenario = variations::prepare(&self.test.catalogue, &source, runs_variations)?;
             Ok((source, scenario))
@@ -114,14 +126,20 @@ impl TestSession<'_> {
         budget: TimeBudget,
     ) -> Result<TestResult, TestError> {
         let own = scenario.seeds();
+        let sweep_exactly = |seeds, policy| {
+            self.sweep((source, scenario), seeds, policy, |sweep| sweep.run_and_conclude(budget))
+        };
         let written = source.has(&["run", "seeds"]).then_some(own.end - own.start);
         let (first, count) = match &self.variables {
             TestVariables { seed: Some(seed), .. } => {
-                return self.sweep(scenario, *seed..seed.saturating_add(1), budget);
+                return sweep_exactly(
+                    *seed..seed.saturating_add(1),
+                    VariationPolicy::SkippedBy("SIM_SEED"),
+                );
             }
             // A scenario with one seed, such as a shrunk one, describes a particular run.
             _ if written == Some(1) && self.test.seeds.is_none() => {
-                return self.sweep(scenario, own, budget);
+                return sweep_exactly(own, VariationPolicy::Written);
             }
             TestVariables { seeds: Some(seeds), .. } => {
                 let seeds = seeds.starting_at(own.start);
@@ -134,24 +152,18 @@ impl TestSession<'_> {
         // The threads run ahead of the count, so give them no seeds that the sweep cannot need.
         let end =
             count.map_or(u64::MAX, |count| first.saturating_add(count.max(own.end - own.start)));
-        self.sweep_with(scenario, first..end, |sweep| sweep.run_until_covered(length, budget))
+        self.sweep((source, scenario), first..end, VariationPolicy::Written, |sweep| {
+            sweep.run_until_covered(length, budget)
+        })
     }
 
-    /// Runs exactly these seeds.
+    /// Prepares a sweep of `seeds`, and lets `run` conclude it.
     pub(super) fn sweep(
         &self,
-        scenario: &dyn PreparedScenario,
+        (source, scenario): (&ScenarioSource, &dyn PreparedScenario),
         seeds: Range<u64>,
-        budget: TimeBudget,
-    ) -> Result<TestResult, TestError> {
-        self.sweep_with(scenario, seeds, |sweep| sweep.run_and_conclude(budget))
-    }
-
-    fn sweep_with(
-        &self,
-        scenario: &dyn PreparedScenario,
-        seeds: Range<u64>,
-        run: impl FnOnce(&Sweep<'_>) -> Conclusion,
+        variations: VariationPolicy,
+        run: impl FnOnce(&Sweep<'_>) -> Result<Conclusion, ScenarioErrors>,
     ) -> Result<TestResult, TestError> {
         let settings = SweepSettings {
             seeds,
@@ -161,21 +173,27 @@ impl TestSession<'_> {
             notes: WorkerOptions::default(),
             stop: &AtomicBool::new(false),
         };
-        let mut sweep = Sweep::new(scenario, settings).observed_by(&self.alerts);
+        let mut sweep = Sweep::new(&self.test.catalogue, (source, scenario), settings)
+            .observed_by(&self.alerts);
+        sweep.variations = variations;
         sweep.verified_seeds = Some(REPEATED_SEEDS);
         sweep.may_add_seeds = self.variables.seed.is_some();
-        let conclusion = run(&sweep);
+        let conclusion = run(&sweep)?;
         if let Some(difference) = conclusion.difference() {
             return Err(nondeterminism(difference.clone()));
         }
-        let Conclusion { verdict, summary, unfinished, .. } = conclusion;
+        let Conclusion { verdict, summary, unfinished, variation, .. } = conclusion;
         let counted = summary.failures.keys().filter_map(|&it| Some((summary.shown(it)?.seed, it)));
         let failures = counted.chain(unfinished.uncounted());
         Ok(match failures.filter(|(_, property)| !summary.is_lesson(property)).min() {
             Some((seed, property)) => {
                 notes::print_warnings_of_failure(&summary);
                 let property = summary.renames().property(property);
-                TestResult::Violated(FailingSeed { seed, property })
+                let failure = FailingSeed { seed, property };
+                match variation {
+                    Some(variation) => TestResult::VariationViolated(Box::new(variation), failure),
+                    None => TestResult::Violated(failure),
+                }
             }
             None => TestResult::Finished {
                 notes: notes::of_sweep(&self.location.name, scenario, &summary, &verdict),

@@ -24,9 +24,8 @@ pub(crate) fn complete(tree: &mut Node) {
         let span = swarm.span.clone();
         fill(tree, &["clients"], removed(), &span);
     }
-    let Some(span) =
-        find(tree, "compose").or_else(|| find(tree, "tests")).map(|it| it.span.clone())
-    else {
+    let keys = ["compose", "tests", "test"];
+    let Some(span) = keys.iter().find_map(|key| Some(find(tree, key)?.span.clone())) else {
         return;
     };
     let mut scenario = Scenario { tree, span };
@@ -34,6 +33,8 @@ pub(crate) fn complete(tree: &mut Node) {
         scenario.tree.get("config").filter(|it| it.get("compose").is_some()).cloned()
     {
         scenario.add_services(&config);
+    } else if find(scenario.tree, "test").is_some() {
+        scenario.fill(&["nodes"], list(vec![scalar("n0")]));
     }
     if scenario.tree.get("expect").is_none_or(|it| it.get("violated").is_none()) {
         scenario.fill(&["expect", "always"], list(vec![scalar("assertions"), scalar("stays_up")]));
@@ -98,8 +99,9 @@ impl Scenario<'_> {
         else {
             return self.fill(&["nodes"], list(vec![scalar("n0")]));
         };
-        let places: Vec<Option<&str>> =
-            entries("tests").map(|(_, test)| test.get("on")?.text()).collect();
+        let plain_test = config.get("test").filter(|it| it.value != Value::Null);
+        let tests = entries("tests").map(|(_, test)| test).chain(plain_test);
+        let places: Vec<Option<&str>> = tests.map(|test| test.get("on")?.text()).collect();
         let only_drives = |service: &Service| {
             let is_needed = project
                 .services

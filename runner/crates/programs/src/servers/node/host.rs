@@ -29,6 +29,7 @@ use sim_core::{Duration, RequestId, Time};
 use sim_linux::{Command, Guest, JobId, Termination};
 use sim_os::{BuiltinFsEntry, Device, Disk, Snapshot, SyncTicket};
 use sim_probe::Probe;
+use sim_probe::machine::RunLink;
 
 pub(super) use self::actions::ActionRun;
 use self::actions::RunningActions;
@@ -129,6 +130,7 @@ pub(super) struct Host {
     pub(super) phase: ServerPhase,
     guest: Guest,
     probe: Option<Probe>,
+    pub(super) link: RunLink,
     supervisor: Arc<Mutex<SupervisorState>>,
     server_log: LogExcerpt,
     /// The client program, if it is running. It is only started on the first request, because starting it is expensive.
@@ -166,7 +168,7 @@ impl Host {
     pub(super) fn boot(
         plan: Arc<LaunchPlan>,
         disk: &Disk,
-        supervisor: Arc<Mutex<SupervisorState>>,
+        (supervisor, link): (Arc<Mutex<SupervisorState>>, RunLink),
         random: ChaCha8Rng,
     ) -> Result<Self, ConfigError> {
         let guest = Guest::on_disk(plan.image.clone(), plan.machine.clone(), disk, random);
@@ -198,14 +200,15 @@ impl Host {
             pending_syncs: 0,
             disk_errors: DiskErrors::default(),
             actions: RunningActions::default(),
-            stalls: StallWatch::new(),
+            stalls: StallWatch::new(link.clone()),
             crash_test: CrashTestPhase::Idle,
             reported_points: BTreeSet::new(),
             supervisor,
+            link,
             plan,
         };
         host.supervisor().boots += 1;
-        if host.plan.cluster.is_driven() || host.supervisor().boots > BOOTS_WITH_LOOP_SEARCH {
+        if host.plan.cluster.has_workload() || host.supervisor().boots > BOOTS_WITH_LOOP_SEARCH {
             host.guest.skip_search_for_loops();
         }
         if host.plan.has_sdk {
@@ -384,7 +387,10 @@ impl Host {
                     None => self.start_server()?,
                 }
             }
-            HostInput::Action(run) => self.begin_action(now, run)?,
+            HostInput::Action(run) => {
+                self.note_disturbance();
+                self.begin_action(now, run)?;
+            }
             HostInput::Test(test) => self.start_test(test)?,
             HostInput::Stop => self.stop(),
             HostInput::SyncAll => self.sync_all()?,

@@ -18,8 +18,8 @@ use sim_core::id::ClientId;
 use sim_core::{Cluster, Duration, NodeId, RequestId, Time};
 use sim_linux::Executable;
 use sim_os::{Disk, Snapshot};
-use sim_probe::assertions::{self, RunAssertions};
-use sim_probe::work;
+use sim_probe::assertions::RunAssertions;
+use sim_probe::machine::{MachineReport, RunLink};
 use sim_probe::{Observation, Probe};
 use sim_text::inputs;
 
@@ -113,15 +113,17 @@ impl ClusterInstallation {
         }
     }
 
-    /// Returns the disk contents that `node` has at the start of every run.
-    pub(super) fn disk(&self, node: NodeId) -> Result<Snapshot, ConfigError> {
+    /// Returns the disk contents that `node` has at the start of every run, and adds what the installation has found to its
+    /// `report`.
+    pub(super) fn disk(
+        &self,
+        node: NodeId,
+        report: &mut MachineReport,
+    ) -> Result<Snapshot, ConfigError> {
         let installed = self.installed()?;
         installed.inputs.iter().for_each(|file| inputs::note(file));
-        assertions::update(|run| run.add_installation(&installed.assertions));
-        work::access(|run| {
-            run.ambiguous_line =
-                run.ambiguous_line.take().or_else(|| installed.ambiguous_line.clone())
-        });
+        report.assertions.add_installation(&installed.assertions);
+        report.ambiguous_line.clone_from(&installed.ambiguous_line);
         Ok(installed.disks[node.index()].clone())
     }
 
@@ -138,16 +140,11 @@ impl ClusterInstallation {
     }
 
     fn install(&self) -> Result<InstalledDisks, ConfigError> {
-        let install = || sim_probe::scope(|| ClusterInstaller::boot(&self.plans)?.run());
-        let install = || work::collect(install);
-        let (((disks, work), assertions), inputs) =
-            inputs::collect(|| assertions::collect(install));
-        Ok(InstalledDisks {
-            disks: disks?,
-            inputs,
-            assertions,
-            ambiguous_line: work.ambiguous_line,
-        })
+        let link = RunLink::default();
+        let install = || sim_probe::scope(|| ClusterInstaller::boot(&self.plans, &link)?.run());
+        let (disks, inputs) = inputs::collect(install);
+        let MachineReport { assertions, ambiguous_line, .. } = std::mem::take(&mut *link.report());
+        Ok(InstalledDisks { disks: disks?, inputs, assertions, ambiguous_line })
     }
 }
 
@@ -163,7 +160,8 @@ struct ClusterInstaller {
 }
 
 impl ClusterInstaller {
-    fn boot(plans: &[Arc<LaunchPlan>]) -> Result<Self, ConfigError> {
+    /// All machines write to the same report, because only its findings are kept.
+    fn boot(plans: &[Arc<LaunchPlan>], link: &RunLink) -> Result<Self, ConfigError> {
         let names = plans.iter().map(|plan| plan.host());
         let probes = sim_probe::installation_listener()
             .map_or_else(Vec::new, |listener| Probe::for_machines(&listener, names));
@@ -172,7 +170,8 @@ impl ClusterInstaller {
                 probe.enter(Time::ZERO);
             }
             let disk = Disk::with_files(None, plan.files.clone());
-            Host::boot(plan.clone(), &disk, Arc::default(), ChaCha8Rng::seed_from_u64(node as u64))
+            let outside = (Arc::default(), link.clone());
+            Host::boot(plan.clone(), &disk, outside, ChaCha8Rng::seed_from_u64(node as u64))
         };
         let hosts = (0..).zip(plans).map(boot).collect::<Result<_, _>>()?;
         Ok(Self {

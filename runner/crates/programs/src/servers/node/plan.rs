@@ -20,6 +20,7 @@ use sim_core::subject::Subject as _;
 use sim_core::{Duration, NodeId};
 use sim_linux::{Command, GuestOptions, HostFileSystemView};
 use sim_os::Rule;
+use sim_probe::test_kind::TestKind;
 use sim_text::intern::intern;
 
 use self::actions::Action;
@@ -47,6 +48,9 @@ pub(super) const SDK_CHANNEL: u8 = 0;
 pub(super) const ACTION_LOG: &str = "/dev/sim/actions";
 /// The input of a crash test's check.
 pub(super) const PRINTED_FILE: &str = "/dev/sim/printed";
+
+/// An ordinary test looks for its files in its working directory, but must also be able to write there.
+const LINK_FILES: &str = r#"for file in /app/*; do [ ! -e "$file" ] || [ -e "/data/${file#/app/}" ] || ln -s "$file" /data; done"#;
 
 /// How long a test command may take by default. Only a late final command is a violation, so its limit is generous.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
@@ -136,24 +140,32 @@ impl LaunchPlan {
         if let Some(test) = crash_test.as_mut().filter(|_| server.is_none()) {
             test.done = done.take();
         }
-        let tests = planner.test_commands(inside)?;
+        let mut tests = planner.test_commands(inside)?;
+        if let Some(test) = tests.iter_mut().find(|it| it.kind == TestKind::Plain)
+            && server.is_none()
+        {
+            test.done = done.take();
+        }
         let tools = crash_test.iter().flat_map(|test| [&test.workload, &test.check]);
         let tools: Vec<_> = tools.chain(tests.iter().map(|test| &test.command)).collect();
         let Some(main) = server.iter().chain(&client).chain(tools.first().copied()).next() else {
-            let fix = "give it a `command` or a `client`, or the name of a service";
+            let fix = "give it a `command`, a `client` or a `test`, or the name of a service";
             return Err(planner.error("command", "this node runs nothing", fix));
         };
-        let script = |key, template| {
-            let arguments = vec![planner.render(key, template)?];
-            Ok(Command {
-                executable: main.executable.shell(),
-                arguments,
-                is_server: true,
-                ..main.clone()
-            })
+        let script = |text| Command {
+            executable: main.executable.shell(),
+            arguments: vec![text],
+            is_server: true,
+            ..main.clone()
         };
-        let setup = config.setup.as_deref().map(|it| script("setup", it)).transpose()?;
-        let prepare = config.prepare.as_deref().map(|it| script("prepare", it)).transpose()?;
+        let render = |key, text: &Option<String>| {
+            text.as_ref().map(|it| planner.render(key, it)).transpose()
+        };
+        let mut setup = render("setup", &config.setup)?;
+        if !config.image.is_empty() && tests.iter().any(|it| it.kind == TestKind::Plain) {
+            setup = Some(format!("{}\n{LINK_FILES}", setup.unwrap_or_default()));
+        }
+        let (setup, prepare) = (setup.map(script), render("prepare", &config.prepare)?.map(script));
         let host_shell = inside
             .filter(|_| !config.actions.is_empty())
             .map(|_| planner.server("actions", "/bin/sh", &config.path))

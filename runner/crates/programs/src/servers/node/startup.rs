@@ -12,7 +12,7 @@ use sim_core::check::fail_assertion;
 use sim_core::subject::Readiness;
 use sim_core::{Duration, NodeId, Time};
 use sim_linux::host_cpu_time;
-use sim_probe::work;
+use sim_probe::machine::{FinalCheck, Idleness};
 use sim_text::inputs;
 
 use super::host::{Host, HostInput, HostOutput, SharedHost};
@@ -28,10 +28,9 @@ const TIME_LIMIT: Duration = Duration::from_secs(300);
 /// The time that the final check gets beyond the limits of its commands, in which the machines notice each other's progress.
 const FINAL_CHECK_MARGIN: Duration = Duration::from_secs(10);
 
-thread_local! {
-    /// The machines that have booted so far. The engine starts all nodes of a run one after another, on one thread.
-    static BOOTED: RefCell<Vec<BootedMachine>> = const { RefCell::new(Vec::new()) };
-}
+/// The machines of a run that are waiting for its start-up.
+#[derive(Default)]
+pub(super) struct BootedMachines(RefCell<Vec<BootedMachine>>);
 
 struct BootedMachine {
     node: NodeId,
@@ -42,19 +41,20 @@ struct BootedMachine {
 
 /// Registers a machine that has booted. If it is the last one, this runs the start-up of them all.
 pub(super) fn join(
+    waiting: &BootedMachines,
     host: &Rc<SharedHost>,
     wall: Time,
     plans: &[Arc<LaunchPlan>],
     schedule: impl FnOnce() -> Result<TestSchedule, ConfigError>,
 ) -> Result<(), ConfigError> {
-    let (node, mut booted) = (host.borrow().plan.node(), BOOTED.take());
-    // A run that ended before its start-up may have left its machines here.
+    let (node, mut booted) = (host.borrow().plan.node(), waiting.0.take());
+    // A machine that has crashed at time 0 cannot take part.
     if booted.iter().any(|it| it.node == node || it.host.strong_count() == 0) {
         booted.clear();
     }
     booted.push(BootedMachine { node, host: Rc::downgrade(host), wall });
     if booted.len() < plans.len() {
-        BOOTED.set(booted);
+        waiting.0.replace(booted);
         return Ok(());
     }
     booted.sort_by_key(|it| it.node);
@@ -84,8 +84,9 @@ struct Startup<'a> {
 
 impl Startup<'_> {
     fn run(mut self, schedule: TestSchedule) -> Result<(), ConfigError> {
-        self.announce();
-        let (first, tests) = (schedule.first.clone(), Arc::new(Mutex::new(TestRun::new(schedule))));
+        self.plans[0].cluster.inputs.iter().for_each(|file| inputs::note(file));
+        let (first, tests) =
+            (schedule.first.clone(), Arc::new(Mutex::new(TestRun::new(schedule, self.plans))));
         let shared = || tests.lock().unwrap_or_else(PoisonError::into_inner);
         self.hosts.iter_mut().for_each(|host| host.join_tests(&tests));
         self.start_servers();
@@ -94,7 +95,7 @@ impl Startup<'_> {
                 self.plans[0].failed_startup(&format!("after {TIME_LIMIT}, {}", self.obstacle()))
             );
         }
-        work::access(|run| run.first_start = self.network.now.since(Time::ZERO));
+        self.request_final_check();
         // Entrypoints rarely sync what they install, because a real power cut does not come within seconds of that.
         (0..self.hosts.len()).try_for_each(|node| self.step(node, HostInput::SyncAll))?;
         if let Some(test) = first {
@@ -117,19 +118,18 @@ impl Startup<'_> {
         Ok(())
     }
 
-    /// Tells the run what it depends on, and what its ending has to do.
-    fn announce(&self) {
-        let cluster = &self.plans[0].cluster;
-        cluster.inputs.iter().for_each(|file| inputs::note(file));
+    /// Tells the run what its ending has to do. Call this when the servers have become ready.
+    fn request_final_check(&self) {
         let timeout =
             self.plans.iter().map(|plan| plan.final_test_timeout).max().unwrap_or_default();
-        work::access(|run| {
-            // The drivers get one timeout, and the final command another.
-            run.final_check_limit = Some(timeout + timeout + FINAL_CHECK_MARGIN);
-            if cluster.has_test_commands {
-                run.note_idleness("no test command that checks the system ran to its end");
-            }
-        });
+        // The drivers get one timeout, and the final command another.
+        let limit = timeout + timeout + FINAL_CHECK_MARGIN;
+        for host in &self.hosts {
+            let mut report = host.link.report();
+            report.final_check =
+                Some(FinalCheck { limit, first_start: self.network.now.since(Time::ZERO) });
+            report.idleness = host.plan.cluster.has_test_commands.then_some(Idleness::NoTestEnded);
+        }
     }
 
     /// Starts the servers whose dependencies are met.

@@ -1,16 +1,21 @@
 //! The state of a run's test commands, which all machines share so that commands can exclude each other.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
+use sim_core::report::{Warning, warn};
 use sim_core::{Duration, NodeId};
 use sim_linux::JobId;
 use sim_probe::test_kind::TestKind;
-use sim_probe::work;
 
-use super::test_schedule::TestSchedule;
+use super::LaunchPlan;
+use super::test_schedule::{Test, TestSchedule};
 
 /// How many drivers, and how many `anytime_` commands, can run at once.
 const MAX_CONCURRENT: usize = 4;
+
+const KILLED_TEST: &str = "a run in which `config.test` is killed checks nothing; aim crashes at other nodes, or use `config.command` \
+                           for a program that must start again";
 
 #[derive(Default)]
 pub(super) struct TestRun {
@@ -18,14 +23,27 @@ pub(super) struct TestRun {
     /// How long the start-up took. The clocks of the machines are this far ahead of the engine's.
     pub(super) head_start: Duration,
     pub(super) has_final_check_begun: bool,
+    /// Whether there has been a fault or an action, which may have delayed a plain test.
+    pub(super) is_disturbed: bool,
+    /// The plain tests that have not started yet. One that is killed does not start again.
+    waiting: BTreeMap<NodeId, Test>,
+    /// How many plain tests have not passed yet.
+    unfinished: usize,
     running: BTreeMap<(NodeId, JobId), TestKind>,
     has_driver_started: bool,
     was_driver_killed: bool,
 }
 
 impl TestRun {
-    pub(super) fn new(schedule: TestSchedule) -> Self {
-        Self { schedule, ..Self::default() }
+    pub(super) fn new(schedule: TestSchedule, plans: &[Arc<LaunchPlan>]) -> Self {
+        let tests = plans.iter().flat_map(|plan| &plan.tests);
+        let plain_tests = tests.filter(|test| test.kind == TestKind::Plain);
+        let waiting = BTreeMap::from_iter(plain_tests.map(|test| (test.node, test.clone())));
+        Self { schedule, unfinished: waiting.len(), waiting, ..Self::default() }
+    }
+
+    pub(super) fn take_plain_test(&mut self, node: NodeId) -> Option<Test> {
+        self.waiting.remove(&node)
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -33,7 +51,8 @@ impl TestRun {
     }
 
     pub(super) fn may_start(&self, kind: TestKind) -> bool {
-        let rivals = || self.running.values().filter(|other| other.is_driver() == kind.is_driver());
+        let scheduled = || self.running.values().filter(|other| **other != TestKind::Plain);
+        let rivals = || scheduled().filter(|other| other.is_driver() == kind.is_driver());
         match kind {
             TestKind::Parallel | TestKind::Anytime => {
                 rivals().count() < MAX_CONCURRENT && rivals().all(|it| *it == kind)
@@ -47,20 +66,24 @@ impl TestRun {
         self.has_driver_started |= kind.is_driver();
     }
 
-    pub(super) fn on_pass(&mut self, node: NodeId, job: JobId) {
+    /// Returns whether the command counts as evidence that the system works.
+    pub(super) fn on_pass(&mut self, node: NodeId, job: JobId) -> bool {
         let kind = self.running.remove(&(node, job)).expect("the command was started");
-        // A run with a final command only counts once that has passed.
-        if kind.is_final()
-            || kind.is_timed() && self.schedule.last.is_none() && !self.lacks_driver()
-        {
-            work::access(work::RunWork::note_work);
-        }
+        self.unfinished -= usize::from(kind == TestKind::Plain);
+        // A run only counts once its plain tests and its final command have passed.
+        let is_enough =
+            kind != TestKind::First && self.schedule.last.is_none() && !self.lacks_driver();
+        self.unfinished == 0 && (kind.is_final() || is_enough)
     }
 
     /// Forgets the commands of a node, which have been killed.
     pub(super) fn on_kill(&mut self, node: NodeId) {
         self.running.retain(|(owner, _), kind| {
-            self.was_driver_killed |= *owner == node && kind.is_driver();
+            if *owner == node && *kind == TestKind::Plain {
+                warn(Warning::new("killed test", KILLED_TEST));
+            }
+            self.was_driver_killed |=
+                *owner == node && (kind.is_driver() || *kind == TestKind::Plain);
             *owner != node
         });
     }

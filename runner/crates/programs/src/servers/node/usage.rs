@@ -2,7 +2,8 @@
 
 use regex_lite::Regex;
 use sim_core::NodeId;
-use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics};
+use sim_core::subject::{ConfigDiagnosticKind, ConfigDiagnostics, MachinePrograms};
+use sim_probe::test_kind::TestKind;
 
 use super::LaunchPlan;
 use crate::servers::Config;
@@ -21,10 +22,13 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         .or(server)
         .or(config.client.as_deref())
         .or(config.workload.as_deref())
-        .or_else(|| config.tests.values().next().map(|test| test.run.as_str()))
+        .or_else(|| {
+            config.test.iter().chain(config.tests.values()).next().map(|test| test.run.as_str())
+        })
         .unwrap_or_default()
         .trim();
     for fact in [
+        ConfigDiagnosticKind::Machine(programs_of(config, plan)),
         ConfigDiagnosticKind::UsedVariables { key: "vars", names: plan.used_variables.clone() },
         ConfigDiagnosticKind::LogPatterns {
             roles: names(&plan.roles),
@@ -78,7 +82,7 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
         warn("optional_assertions", what.into(), "set `config.antithesis: true`".into());
     }
     for (key, is_set, applies) in [
-        ("test_interval", config.test_interval.is_some(), plan.cluster.has_test_commands),
+        ("test_interval", config.test_interval.is_some(), plan.cluster.has_scheduled_tests),
         ("test_timeout", config.test_timeout.is_some(), plan.cluster.has_test_commands),
         ("setup_complete", config.setup_complete.is_some(), plan.cluster.has_startup()),
     ] {
@@ -95,6 +99,18 @@ pub(super) fn report(review: &mut ConfigDiagnostics<'_, Config>, node: NodeId, p
             format!("`{word}` is passed to the server literally, because no shell runs `command`");
         warn("command", what, "run the command with `sh -c`, or quote this argument".into());
     }
+}
+
+fn programs_of(config: &Config, plan: &LaunchPlan) -> MachinePrograms {
+    let mut programs = MachinePrograms::default();
+    programs.has_command = plan.server.is_some();
+    programs.has_client = plan.client.is_some();
+    programs.has_crash_test = plan.crash_test.is_some();
+    programs.awaits_line = config.done.is_some() || config.progress.is_some();
+    programs.has_scheduled_tests = plan.cluster.has_scheduled_tests;
+    programs.has_awaited_test =
+        plan.tests.iter().any(|it| it.kind == TestKind::Plain || it.kind.is_final());
+    programs
 }
 
 /// Finds an unquoted argument of the server that a shell would have interpreted.

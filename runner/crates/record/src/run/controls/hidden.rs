@@ -1,17 +1,23 @@
-//! Runs that only serve to decide the verdict of another run.
+//! Starts control runs, and keeps them out of the trace of the run that they examine.
 
-use sim_core::engine::{RunPlan, Simulator};
+use sim_core::Time;
+use sim_core::check::Violation;
+use sim_core::engine::{Continuation, EndingStep, RunPlan, Simulator};
+use sim_core::fault::FaultKind;
 use tracing::dispatcher::{self, Dispatch};
 
+use crate::run::ending::prober::Stopped;
+use crate::run::ending::{Ending, EndingRule, Results};
 use crate::run::process::watch;
+use crate::run::programs::Machines;
 use crate::run::scenario::runnable::RunnableScenario;
 
 impl RunnableScenario {
     /// Begins a run, and lets `work` drive it. It has no deadlines or expected replies, and nothing of it appears in a trace.
-    pub(crate) fn hidden_session<T>(
+    pub(super) fn hidden_session<T>(
         &self,
         mut plan: RunPlan,
-        work: impl FnOnce(&mut dyn Simulator) -> T,
+        work: impl FnOnce(&mut dyn Continuation, &Machines) -> T,
     ) -> T {
         plan.demands.clear();
         plan.reply_within = None;
@@ -19,13 +25,77 @@ impl RunnableScenario {
         let run = || {
             let mut simulation = self.simulator();
             simulation.begin(plan);
-            watch::session(&mut *simulation, work).0
+            let drive = |simulation: &mut dyn Simulator| {
+                let run = simulation.continuation().expect("a scenario's run can continue");
+                let machines = Machines::of(run);
+                work(run, &machines)
+            };
+            watch::session(&mut *simulation, drive).0
         };
         unobserved(run)
     }
 }
 
 /// Calls `run` without the trace and the probes of the current run.
-pub(crate) fn unobserved<T>(run: impl FnOnce() -> T) -> T {
+pub(super) fn unobserved<T>(run: impl FnOnce() -> T) -> T {
     dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
+}
+
+/// Stands in for the results of a control run, which checks no property.
+pub(super) struct NoResults;
+
+impl Results for NoResults {
+    fn check_again(&mut self, _: &mut dyn Continuation, _: Option<String>) -> bool {
+        true
+    }
+
+    fn needs_reads(&self) -> bool {
+        false
+    }
+}
+
+/// Runs programs again up to the scheduled end `end`, and lets `work` drive the ending from there.
+///
+/// # Errors
+/// Returns the violation or limit that stops the run, if there is one. Otherwise the run has only reached the time after which
+/// the command has no use for it.
+pub(super) fn repeat<T>(
+    scenario: &RunnableScenario,
+    rule: &EndingRule,
+    end: Time,
+    work: impl FnOnce(&mut Ending<'_>) -> Result<T, Stopped>,
+) -> Result<T, Option<Violation>> {
+    let mut plan = scenario.plan(rule.seed);
+    plan.decider = scenario.schedule().map(|schedule| schedule as _);
+    plan.world.end = end;
+    scenario.hidden_session(plan, |run, machines| {
+        watch::resume(run);
+        if run.violation().is_none() {
+            let results = &mut NoResults;
+            let ending = &mut Ending::new(scenario, rule, (run, machines), results);
+            if let Ok(result) = end_faults(ending).and_then(|()| work(ending)) {
+                return Ok(result);
+            }
+        }
+        Err(run.violation().cloned())
+    })
+}
+
+/// Returns the last instant that a control run shares with the original run. An earlier one could leave out the fault that has
+/// caused a hang.
+pub(super) const fn just_before(interruption: Time) -> Time {
+    Time::from_nanos(interruption.as_nanos().saturating_sub(1))
+}
+
+/// Begins the part of a control run that has neither faults nor actions.
+fn end_faults(Ending { prober, machines, rule, .. }: &mut Ending<'_>) -> Result<(), Stopped> {
+    machines.order(|orders| (orders.are_protected, orders.are_awaited) = (true, true));
+    // An ending cancels all later faults, but the program may be waiting for a node that joins late.
+    let later = prober.run.world().faults.iter().filter(|it| it.at > prober.run.now());
+    let starts = later.filter(|it| matches!(it.kind, FaultKind::Start { .. }));
+    let starts = starts.map(|it| EndingStep::Inject(it.kind.clone())).collect();
+    prober.begin()?;
+    prober.take_steps(starts)?;
+    prober.end_all_faults(rule)?;
+    rule.fallback_delay.map_or(Ok(()), |delay| prober.set_delays(delay))
 }

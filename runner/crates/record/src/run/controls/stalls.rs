@@ -1,10 +1,9 @@
-//! Withdraws the blame for a lack of progress if a declined system call may have caused it.
+//! Finds a declined system call that may have caused a lack of progress.
 
-use sim_core::history::Outcome;
-use sim_core::report::{FailureKind, PropertyResult, ReasonKind};
 use sim_core::{Duration, NodeId};
-use sim_probe::stalls::{self, RunStalls, excuse};
+use sim_probe::stalls::{RunStalls, excuse};
 
+use crate::run::findings::{Excuse, ExcuseKind};
 use crate::run::process::{panics, watch};
 use crate::run::report::RunReport;
 use crate::run::scenario::runnable::RunnableScenario;
@@ -16,19 +15,22 @@ const LONGEST_RETRY: Duration = Duration::from_secs(600);
 const EXTRA_EVENTS: u64 = 10_000;
 const BATCH: u64 = 100;
 
-/// Makes a run inconclusive if it made no progress while a node kept repeating a declined call.
-pub(crate) fn overrule(report: &mut RunReport, stalls: &RunStalls, runs: &RunnableScenario) {
-    let lacks_progress = |result: &PropertyResult| lacks_progress(result, stalls);
-    if !report.results.iter().any(|(_, result)| lacks_progress(result)) {
-        return;
-    }
+/// Returns an excuse and its description if a run made no progress while a node kept repeating a declined call.
+pub(super) fn find_declined_call(
+    report: &RunReport,
+    stalls: &RunStalls,
+    runs: &RunnableScenario,
+) -> Option<(Excuse, String)> {
+    let kind = ExcuseKind::DeclinedCall;
+    report
+        .results
+        .iter()
+        .find(|(_, it)| kind.excuses_result(it, stalls.missed_deadline.as_ref()))?;
     let later = || stalls.is_undecided().then(|| retry_in_longer_run(report, stalls, runs))?;
-    let Some((node, calls)) = stalls.suspects().next().or_else(later) else { return };
-    let names = runs.names();
-    let text = format!("sim cannot simulate this run: {}", excuse(&names.node(node), &calls));
-    for (_, result) in report.results.iter_mut().filter(|(_, result)| lacks_progress(result)) {
-        *result = PropertyResult::not_checked(ReasonKind::Unsupported, text.clone());
-    }
+    let (node, calls) = stalls.suspects().next().or_else(later)?;
+    let text =
+        format!("sim cannot simulate this run: {}", excuse(&runs.names().node(node), &calls));
+    Some((kind.of(node), text))
 }
 
 /// Repeats a run without its deadlines, and then lets it continue without requests. This tells a slow retry from
@@ -43,31 +45,14 @@ fn retry_in_longer_run(
     plan.world.clients.until = plan.world.clients.until.min(plan.world.end);
     plan.world.end = plan.world.end.saturating_add(LONGEST_RETRY);
     let events = 2 * report.detected.event + EXTRA_EVENTS;
-    let stalls = runs.hidden_session(plan, |simulation| {
-        stalls::collect(|| {
-            stalls::access(|run| run.ignores_deadlines = true);
-            while simulation.counters().events < events
-                && stalls::access(|run| run.retry_after(shorter)).flatten().is_none()
-                && panics::quietly(|| simulation.run_some(BATCH)).0
-            {
-                watch::report_progress(simulation);
-            }
-        })
-    });
-    stalls.retry_after(shorter)
-}
-
-/// Waiting cannot excuse a wrong answer, lost data or a crash.
-fn lacks_progress(result: &PropertyResult, stalls: &RunStalls) -> bool {
-    match result {
-        PropertyResult::Violated(evidence) => match evidence.kind {
-            FailureKind::Liveness { .. } | FailureKind::LateReply | FailureKind::Stuck => true,
-            FailureKind::Script { ref got, .. } => !matches!(got, Some(Outcome::Ok(_))),
-            ref kind => stalls.missed_deadline.as_ref() == Some(kind),
-        },
-        PropertyResult::NotChecked(reason) => {
-            matches!(reason.kind, ReasonKind::Stuck | ReasonKind::NoProgress)
+    runs.hidden_session(plan, |run, machines| {
+        machines.order(|orders| orders.ignores_deadlines = true);
+        while run.counters().events < events
+            && machines.stalls().retry_after(shorter).is_none()
+            && panics::quietly(|| run.run_some(BATCH)).0
+        {
+            watch::report_progress(run);
         }
-        _ => false,
-    }
+        machines.stalls().retry_after(shorter)
+    })
 }

@@ -1,18 +1,19 @@
 //! Determines which nodes are up and connected, whether they should be enough, and how to bring back the others.
 
 use sim_core::chance::Probability;
-use sim_core::check::builtin::FILE_DAMAGED;
 use sim_core::engine::{Continuation, EndingStep, NodeView, Simulator};
 use sim_core::fault::{DiskFault, Fault, FaultKind, FaultTargets};
 use sim_core::subject::Readiness;
 use sim_core::{MachineId, NodeId, ProcessStatus, Time};
+use sim_probe::machine::RunLink;
 
 use super::rule::{EndingRule, Needs};
+use crate::run::findings::{Excuse, ExcuseKind};
 use crate::verdict::summary::over_time::is_ended_by;
 
 /// Whether a group of nodes has to serve requests.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Sufficiency {
+pub(crate) enum Sufficiency {
     Insufficient,
     /// The group is a majority, but nothing says whether that is enough.
     Undeclared,
@@ -20,22 +21,23 @@ pub(super) enum Sufficiency {
 }
 
 /// The nodes and links at one moment.
-pub(super) struct ClusterState {
+pub(crate) struct ClusterState {
     nodes: Vec<NodeView>,
     /// For each node, whether a fault may have destroyed data on its disk.
     damaged: Vec<bool>,
     has_cut_links: bool,
     /// The best group of working nodes that can all reach each other.
-    pub(super) core: Vec<NodeId>,
-    pub(super) sufficiency: Sufficiency,
+    pub(crate) core: Vec<NodeId>,
+    pub(crate) sufficiency: Sufficiency,
 }
 
 impl ClusterState {
-    pub(super) fn of(run: &dyn Continuation, rule: &EndingRule) -> Self {
+    pub(crate) fn of(run: &dyn Continuation, rule: &EndingRule) -> Self {
         let ids = (0..run.world().nodes).map(NodeId);
+        let nodes = Vec::from_iter(ids.clone().map(|node| run.node(node)));
         let mut state = Self {
-            nodes: ids.clone().map(|node| run.node(node)).collect(),
-            damaged: damaged_disks(run),
+            damaged: damaged_disks(run, &nodes),
+            nodes,
             has_cut_links: active_faults(run).any(|(_, fault)| cuts_links(&fault.kind)),
             core: Vec::new(),
             sufficiency: Sufficiency::Insufficient,
@@ -80,12 +82,12 @@ impl ClusterState {
     }
 
     /// Whether a node is not working, or a link is cut.
-    pub(super) fn has_outage(&self) -> bool {
+    pub(crate) fn has_outage(&self) -> bool {
         self.has_cut_links || self.core.len() < self.nodes.len()
     }
 
     /// Returns the working nodes that a fault separates from the core.
-    pub(super) fn cut_off(&self) -> Vec<NodeId> {
+    pub(crate) fn cut_off(&self) -> Vec<NodeId> {
         let working = (0..)
             .map(NodeId)
             .zip(&self.nodes)
@@ -96,27 +98,48 @@ impl ClusterState {
             .collect()
     }
 
-    /// Whether a node may have halted on its damaged disk, which excuses the programs that wait for it.
-    pub(super) fn has_lost_node_to_damage(&self) -> bool {
-        self.is_damaged() && self.has_outage()
+    /// Returns the circumstances that may excuse a problem now. Damage comes before an outage, which it may have caused.
+    pub(crate) fn excuses(&self) -> Vec<Excuse> {
+        let damaged = || (0..).map(NodeId).zip(&self.damaged).filter(|it| *it.1).map(|it| it.0);
+        let halted = damaged().find(|node| self.core.binary_search(node).is_err());
+        let are_too_few = self.sufficiency == Sufficiency::Insufficient;
+        let excuses = [
+            damaged().next().map(|node| ExcuseKind::DamagedDisk.of(node)),
+            halted.map(|node| ExcuseKind::HaltedOnDamage.of(node)),
+            damaged().next().filter(|_| are_too_few).map(|node| ExcuseKind::TooFewIntact.of(node)),
+            self.has_outage()
+                .then(|| Excuse { kind: ExcuseKind::Outage, node: self.first_missing() }),
+            are_too_few.then(|| self.too_few_up()),
+        ];
+        excuses.into_iter().flatten().collect()
     }
 
-    pub(super) fn has_damaged_disk(&self, node: NodeId) -> bool {
+    /// Returns the excuse for requests that have failed during this outage.
+    pub(crate) fn too_few_up(&self) -> Excuse {
+        Excuse { kind: ExcuseKind::TooFewUp, node: self.first_missing() }
+    }
+
+    fn first_missing(&self) -> Option<NodeId> {
+        let mut nodes = (0..).map(NodeId).take(self.nodes.len());
+        nodes.find(|node| self.core.binary_search(node).is_err())
+    }
+
+    pub(crate) fn has_damaged_disk(&self, node: NodeId) -> bool {
         self.damaged[node.index()]
     }
 
-    pub(super) fn is_damaged(&self) -> bool {
+    pub(crate) fn is_damaged(&self) -> bool {
         self.damaged.contains(&true)
     }
 
     /// Whether a node is down in a run that has not restarted any.
-    pub(super) fn needs_first_restart(&self) -> bool {
+    pub(crate) fn needs_first_restart(&self) -> bool {
         self.nodes.iter().all(|node| node.restarts == 0)
             && self.nodes.iter().any(|node| node.status == ProcessStatus::Down)
     }
 
     /// Returns the steps that end the crashes, pauses and outages.
-    pub(super) fn repairs(&self, run: &dyn Continuation, rule: &EndingRule) -> Vec<EndingStep> {
+    pub(crate) fn repairs(&self, run: &dyn Continuation, rule: &EndingRule) -> Vec<EndingStep> {
         let with_status = |status: ProcessStatus| {
             let machines = (0..run.world().nodes).map(MachineId);
             let found: Vec<_> = machines.filter(|machine| run.status(*machine) == status).collect();
@@ -137,12 +160,12 @@ impl ClusterState {
 }
 
 /// Returns a node whose clock is stopped. No repair ends that fault.
-pub(super) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
+pub(crate) fn stopped_clock(run: &dyn Continuation) -> Option<NodeId> {
     (0..run.world().nodes).map(NodeId).find(|node| run.node(*node).is_clock_stopped)
 }
 
 /// Returns the time of the first fault that has happened. The late start of a node is not one.
-pub(super) fn first_fault(run: &dyn Simulator) -> Option<Time> {
+pub(crate) fn first_fault(run: &dyn Simulator) -> Option<Time> {
     let faults = run.world().faults.iter().filter(|it| !matches!(it.kind, FaultKind::Start { .. }));
     faults.map(|fault| fault.at).min().filter(|time| *time <= run.now())
 }
@@ -153,10 +176,12 @@ fn is_working(node: &NodeView) -> bool {
         && node.readiness != Some(Readiness::Halted)
 }
 
-fn damaged_disks(run: &dyn Simulator) -> Vec<bool> {
-    // The engine does not know on which node an operator's action damaged a file.
-    let is_anywhere = run.counters().reached.iter().any(|(point, _)| *point == FILE_DAMAGED);
-    let mut damaged = vec![is_anywhere; run.world().seats() as usize];
+fn damaged_disks(run: &dyn Simulator, nodes: &[NodeView]) -> Vec<bool> {
+    let by_action = |node: &NodeView| {
+        node.supervision.as_ref().is_some_and(|it| RunLink::of(it).report().is_damaged)
+    };
+    let mut damaged = Vec::from_iter(nodes.iter().map(by_action));
+    damaged.resize(run.world().seats() as usize, false);
     for fault in run.world().faults.iter().filter(|fault| fault.at <= run.now()) {
         if let FaultKind::Disk { seats, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =
             &fault.kind
@@ -168,7 +193,7 @@ fn damaged_disks(run: &dyn Simulator) -> Vec<bool> {
 }
 
 /// Returns the faults that have begun and that nothing has ended, with their indexes.
-pub(super) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &Fault)> {
+pub(crate) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &Fault)> {
     let (faults, now) = (&run.world().faults, run.now());
     (0..).zip(faults).filter(move |&(index, fault): &(u32, &Fault)| {
         let ends_it = |(other, later): (u32, &Fault)| {
@@ -184,7 +209,7 @@ pub(super) fn active_faults(run: &dyn Simulator) -> impl Iterator<Item = (u32, &
 }
 
 /// Whether a fault only makes the system slower, or loses some of its messages.
-pub(super) fn is_degradation(kind: &FaultKind) -> bool {
+pub(crate) fn is_degradation(kind: &FaultKind) -> bool {
     match kind {
         FaultKind::Link { link, .. } => link.loss != Probability::ALWAYS,
         FaultKind::Disk { ails: DiskFault::Slow { .. }, .. } | FaultKind::Buggify { .. } => true,

@@ -27,21 +27,21 @@ const TICKS: u64 = 128;
 
 /// The ending waits for queues to empty for at most this many times their length. A system's own heartbeats can be
 /// enough to overload it.
-pub(super) const BACKLOGS: u64 = 32;
+pub(crate) const BACKLOGS: u64 = 32;
 
 /// How much longer than a successful request a rejection may take.
 const REJECTION_MARGIN: Duration = Duration::from_millis(200);
 
 /// The run cannot continue, because a property was violated or the simulator reached a limit.
-pub(super) struct Stopped {
+pub(crate) struct Stopped {
     /// The source location of a panic.
-    pub(super) panic: Option<String>,
+    pub(crate) panic: Option<String>,
 }
 
 /// A request that must succeed once.
-pub(super) struct Probe {
+pub(crate) struct Probe {
     request: Request,
-    pub(super) route: Route,
+    pub(crate) route: Route,
 }
 
 enum Request {
@@ -52,7 +52,7 @@ enum Request {
 
 /// How a probe reaches the system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Route {
+pub(crate) enum Route {
     /// Each attempt comes from a client beside the next node.
     AnyNode,
     /// The client is beside this node, and does not retry elsewhere. Any response of the node is enough.
@@ -68,27 +68,27 @@ pub(super) enum Route {
 }
 
 impl Probe {
-    pub(super) const fn fixed(request: ProbeRequest) -> Self {
+    pub(crate) const fn fixed(request: ProbeRequest) -> Self {
         Self { request: Request::Fixed(request), route: Route::AnyNode }
     }
 
-    pub(super) fn with_route(self, route: Route) -> Self {
+    pub(crate) fn with_route(self, route: Route) -> Self {
         Self { route, ..self }
     }
 
-    pub(super) fn drawn(kinds: &[usize], route: Route) -> Self {
+    pub(crate) fn drawn(kinds: &[usize], route: Route) -> Self {
         Self { request: Request::Drawn(kinds.to_vec()), route }
     }
 }
 
 /// A probe that never succeeded.
-pub(super) struct Miss {
+pub(crate) struct Miss {
     /// The index of the probe.
-    pub(super) probe: usize,
-    pub(super) attempts: usize,
-    pub(super) duration: Duration,
+    pub(crate) probe: usize,
+    pub(crate) attempts: usize,
+    pub(crate) duration: Duration,
     /// The last of its operations that completed.
-    pub(super) operation: Option<usize>,
+    pub(crate) operation: Option<usize>,
 }
 
 /// Decides whether a probe, given by its index, is satisfied by a successful operation.
@@ -117,13 +117,13 @@ struct Attempt {
 }
 
 /// Drives the run during its ending.
-pub(super) struct Prober<'a> {
-    pub(super) run: &'a mut dyn Continuation,
+pub(crate) struct Prober<'a> {
+    pub(crate) run: &'a mut dyn Continuation,
     /// The nodes that probes go through.
-    pub(super) nodes: Vec<NodeId>,
-    pub(super) limit: Duration,
+    pub(crate) nodes: Vec<NodeId>,
+    pub(crate) limit: Duration,
     /// Whether the history has replies that its checkers should see.
-    pub(super) has_unchecked_replies: bool,
+    pub(crate) has_unchecked_replies: bool,
     timeout: Duration,
     cutoff: Time,
     delay: Option<Duration>,
@@ -136,7 +136,7 @@ pub(super) struct Prober<'a> {
 }
 
 impl<'a> Prober<'a> {
-    pub(super) fn new(run: &'a mut dyn Continuation, rule: &EndingRule) -> Self {
+    pub(crate) fn new(run: &'a mut dyn Continuation, rule: &EndingRule) -> Self {
         Self {
             run,
             nodes: Vec::new(),
@@ -152,12 +152,12 @@ impl<'a> Prober<'a> {
         }
     }
 
-    pub(super) const fn has_begun(&self) -> bool {
+    pub(crate) const fn has_begun(&self) -> bool {
         self.phase.is_some()
     }
 
     /// Stops the load, and lets the clients finish what they are doing.
-    pub(super) fn begin(&mut self) -> Result<(), Stopped> {
+    pub(crate) fn begin(&mut self) -> Result<(), Stopped> {
         if self.has_begun() {
             return Ok(());
         }
@@ -188,12 +188,12 @@ impl<'a> Prober<'a> {
     }
 
     /// Whether queues at links or nodes of limited capacity would delay a request noticeably.
-    pub(super) fn has_backlog(&self) -> bool {
+    pub(crate) fn has_backlog(&self) -> bool {
         self.backlog().as_nanos() > self.timeout.as_nanos() / 8
     }
 
     /// Returns the latency of the slowest request that the ending has sent successfully.
-    pub(super) fn slowest_success(&self) -> Duration {
+    pub(crate) fn slowest_success(&self) -> Duration {
         let completed =
             self.run.activity().completed.iter().map(|index| self.run.operation(*index));
         let latencies = completed
@@ -202,7 +202,7 @@ impl<'a> Prober<'a> {
         latencies.max().unwrap_or(Duration::ZERO)
     }
 
-    pub(super) fn announce(&mut self, phase: EndingPhase) -> Result<(), Stopped> {
+    pub(crate) fn announce(&mut self, phase: EndingPhase) -> Result<(), Stopped> {
         self.begin()?;
         if self.phase.replace(phase) != Some(phase) {
             self.run.queue_step(EndingStep::Phase(phase));
@@ -210,18 +210,18 @@ impl<'a> Prober<'a> {
         Ok(())
     }
 
-    pub(super) fn set_delays(&mut self, delay: Duration) -> Result<(), Stopped> {
+    pub(crate) fn set_delays(&mut self, delay: Duration) -> Result<(), Stopped> {
         self.begin()?;
         self.take_steps(vec![EndingStep::SetDelays(delay)])
     }
 
-    pub(super) fn take_steps(&mut self, steps: Vec<EndingStep>) -> Result<(), Stopped> {
+    pub(crate) fn take_steps(&mut self, steps: Vec<EndingStep>) -> Result<(), Stopped> {
         steps.into_iter().for_each(|step| self.run.queue_step(step));
         self.advance(self.run.now())
     }
 
     /// Ends the crashes, pauses and outages that remain.
-    pub(super) fn end_all_faults(&mut self, rule: &EndingRule) -> Result<(), Stopped> {
+    pub(crate) fn end_all_faults(&mut self, rule: &EndingRule) -> Result<(), Stopped> {
         let repairs = ClusterState::of(self.run, rule).repairs(self.run, rule);
         if repairs.is_empty() {
             return Ok(());
@@ -263,7 +263,7 @@ impl<'a> Prober<'a> {
         });
     }
 
-    pub(super) fn pause(&mut self, length: Duration) -> Result<(), Stopped> {
+    pub(crate) fn pause(&mut self, length: Duration) -> Result<(), Stopped> {
         self.begin()?;
         let end = self.run.now().saturating_add(length);
         while self.run.now() < end {
@@ -273,7 +273,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Like `pause`, but stops after the first event that makes `condition` false.
-    pub(super) fn run_while(
+    pub(crate) fn run_while(
         &mut self,
         length: Duration,
         condition: impl Fn(&dyn Continuation) -> bool,
@@ -288,12 +288,12 @@ impl<'a> Prober<'a> {
     }
 
     /// Returns how long the ending waits for something to happen by itself.
-    pub(super) const fn patience(&self) -> Duration {
+    pub(crate) const fn patience(&self) -> Duration {
         self.limit.saturating_add(self.timeout)
     }
 
     /// Continues the run until a condition holds, or the limit and a timeout have passed.
-    pub(super) fn wait_until(
+    pub(crate) fn wait_until(
         &mut self,
         mut condition: impl FnMut(&dyn Continuation) -> bool,
     ) -> Result<(), Stopped> {
@@ -309,7 +309,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Like [`send`](Self::send), for probes that any success satisfies.
-    pub(super) fn send_all(&mut self, probes: &[Probe]) -> Result<Vec<Miss>, Stopped> {
+    pub(crate) fn send_all(&mut self, probes: &[Probe]) -> Result<Vec<Miss>, Stopped> {
         let mut has_replies = false;
         let misses = self.send(EndingPhase::Probes, probes, &mut |_, _, _| {
             has_replies = true;
@@ -320,7 +320,7 @@ impl<'a> Prober<'a> {
     }
 
     /// Sends each probe until it is satisfied. Returns the first that never is or, of pinned probes, all of those.
-    pub(super) fn send(
+    pub(crate) fn send(
         &mut self,
         phase: EndingPhase,
         probes: &[Probe],

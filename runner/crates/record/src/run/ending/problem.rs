@@ -1,11 +1,8 @@
-//! Describes what an ending found, and turns it into the results of `still_works` and `durable`.
+//! Describes what did not work in an ending.
 
-use sim_core::check::builtin;
 use sim_core::client::ErrorReply;
-use sim_core::engine::Continuation;
-use sim_core::fault::Fault;
 use sim_core::history::{Outcome, Value};
-use sim_core::report::{Evidence, FailureKind, PropertyResult, ReasonKind};
+use sim_core::report::{Evidence, FailureKind};
 use sim_core::subject::DataEffect;
 use sim_core::{Duration, NodeId, RequestId, Time};
 use sim_text::durations::length;
@@ -13,11 +10,8 @@ use sim_text::names::NodeNames;
 use sim_text::paths::visible;
 use sim_text::words::{clipped, listed, many};
 
+use super::Ending;
 use super::prober::{Miss, Route};
-use super::survey::Survey;
-use super::{Ending, EndingRemark, EndingRule, control};
-use crate::run::report::RunReport;
-use crate::run::scenario::runnable::RunnableScenario;
 
 /// The number of characters of a request or a reply that a message quotes.
 const QUOTED: usize = 120;
@@ -26,14 +20,14 @@ const NAMED: usize = 7;
 
 /// The first thing that did not work in one attempt.
 #[derive(Clone)]
-pub(super) enum Problem {
+pub(crate) enum Problem {
     Symptom(Symptom),
     Loss(Evidence),
 }
 
 /// A way in which a system does not work.
 #[derive(Clone)]
-pub(super) enum Symptom {
+pub(crate) enum Symptom {
     NoNodeIsUp,
     NotReady {
         node: NodeId,
@@ -58,181 +52,16 @@ impl From<Symptom> for Problem {
 }
 
 /// A symptom that no fault explains.
-pub(super) struct Stuck {
-    pub(super) symptom: Symptom,
+pub(crate) struct Stuck {
+    pub(crate) symptom: Symptom,
     /// The nodes that were up and connected, if there was an outage.
-    pub(super) among: Option<Vec<NodeId>>,
+    pub(crate) among: Option<Vec<NodeId>>,
     /// Whether these nodes are known to be enough.
-    pub(super) is_declared: bool,
-}
-
-/// What an ending found.
-#[derive(Default)]
-pub(crate) struct Findings {
-    pub(super) has_continued: bool,
-    pub(crate) was_stopped: bool,
-    pub(super) stuck: Option<Stuck>,
-    pub(super) loss: Option<Evidence>,
-    /// Why the system may have hung, although nothing proves that.
-    pub(super) doubt: Option<String>,
-    /// Whether the workload's requests had stopped succeeding, while those of the ending succeeded.
-    pub(super) needs_light_load: bool,
-    pub(super) has_unreadable_writes: bool,
-    pub(super) has_unread_writes: bool,
-    /// Whether a read after a crash missed an acknowledged write.
-    pub(super) has_missed_write: bool,
-    /// Whether even the last attempt failed.
-    pub(super) never_worked: bool,
-    remarks: Vec<EndingRemark>,
-    has_writes: bool,
-    has_requests: bool,
-    /// If the workload was silent, the faults that a control run keeps.
-    lasting_faults: Option<Vec<Fault>>,
-}
-
-impl Findings {
-    pub(super) fn new(run: &dyn Continuation, survey: &Survey) -> Self {
-        Self {
-            has_writes: survey.has_writes,
-            has_requests: !survey.kinds.is_empty(),
-            lasting_faults: survey.was_silent.then(|| control::lasting_faults(run)).flatten(),
-            ..Self::default()
-        }
-    }
-
-    /// Adds a remark, unless it has already been made.
-    pub(super) fn remark(&mut self, remark: EndingRemark) {
-        if !self.remarks.contains(&remark) {
-            self.remarks.push(remark);
-        }
-    }
-
-    /// Adds the findings to a report. This may run the seed again, so it must not be called during a run.
-    pub(crate) fn report(
-        mut self,
-        scenario: &RunnableScenario,
-        rule: &EndingRule,
-        report: &mut RunReport,
-    ) {
-        report.ending.began = self.has_continued.then_some(rule.end);
-        if self.was_stopped {
-            report.ending.has_failed = !report.has_passed();
-            let last = report.results.last_mut();
-            if let (Some(loss), Some((_, PropertyResult::Violated(anomaly)))) = (self.loss, last) {
-                *anomaly = loss;
-            }
-            return;
-        }
-        let doubt = self.doubt.take().filter(|_| self.stuck.is_none());
-        let doubt = doubt.map(|text| PropertyResult::not_checked(ReasonKind::Undecided, text));
-        let has_doubt = doubt.is_some();
-        let results = [
-            (builtin::DURABLE, self.durable(rule)),
-            (builtin::STILL_WORKS, doubt.or_else(|| self.still_works(scenario, rule))),
-        ];
-        for (property, result) in results {
-            let Some(result) = result else { continue };
-            report.set(property, result);
-        }
-        report.ending.has_failed = self.loss.is_some() || self.stuck.is_some() || has_doubt;
-        report.ending.remarks = self.remarks;
-    }
-
-    fn durable(&self, rule: &EndingRule) -> Option<PropertyResult> {
-        let unchecked = PropertyResult::not_checked;
-        Some(match self.loss.clone() {
-            Some(loss) if rule.lists_durable || rule.is_strict => loss.into(),
-            Some(loss) => PropertyResult::not_checked(
-                ReasonKind::DataLoss,
-                format!(
-                    "{loss}; list `durable` under `expect.always` to make this a failure, or `not durable` if it is intended"
-                ),
-            ),
-            None if !rule.lists_durable => return None,
-            None if self.has_unreadable_writes => unchecked(
-                ReasonKind::Precondition,
-                "the workload has no request that reads back its writes; add one to `clients.mix`",
-            ),
-            None if !self.has_writes => unchecked(
-                ReasonKind::NothingToCheck,
-                "no write was acknowledged, or the protocol does not say what its requests write",
-            ),
-            None if self.has_unread_writes => {
-                unchecked(ReasonKind::EndedEarly, "the final reads failed")
-            }
-            None if self.has_missed_write => unchecked(
-                ReasonKind::NothingToCheck,
-                "a read after a crash missed a write, which only another node may have kept",
-            ),
-            None => PropertyResult::Held,
-        })
-    }
-
-    fn still_works(
-        &mut self,
-        scenario: &RunnableScenario,
-        rule: &EndingRule,
-    ) -> Option<PropertyResult> {
-        let mut advice = (!rule.lists_still_works && !rule.is_strict).then(|| {
-            "list `still_works` under `expect.always` to make this a failure, or raise `run.ending.limit`".to_owned()
-        });
-        if self.needs_light_load {
-            // If the run's own delays can exceed the protocol's timeouts, a control only serves the load by luck.
-            match self.lasting_faults.take().filter(|_| rule.delay.is_none()) {
-                Some(faults) if control::serves_workload(scenario, rule, &faults) => {
-                    self.stuck = Some(Stuck {
-                        symptom: Symptom::Metastable,
-                        among: None,
-                        is_declared: true,
-                    });
-                }
-                _ => self.remark(EndingRemark::Overloaded),
-            }
-        }
-        if let Some(Stuck { symptom: Symptom::SilentNodes { nodes, talk_to_peers: true }, .. }) =
-            &self.stuck
-            && !rule.runs_programs
-            && nodes.len() <= control::passive_nodes(scenario, rule)
-        {
-            self.remark(EndingRemark::PassiveNodes);
-            self.stuck = None;
-        }
-        let Some(stuck) = &self.stuck else {
-            return rule.lists_still_works.then(|| match self.loss {
-                Some(_) => {
-                    PropertyResult::not_checked(ReasonKind::EndedEarly, "the run ended earlier")
-                }
-                None if self.never_worked => PropertyResult::not_checked(
-                    ReasonKind::NothingToCheck,
-                    "the system could not be brought into a state in which it has to work",
-                ),
-                None if self.has_requests || rule.runs_programs => PropertyResult::Held,
-                None => PropertyResult::not_checked(
-                    ReasonKind::NothingToCheck,
-                    "the scenario has no `clients`",
-                ),
-            });
-        };
-        if !stuck.is_declared {
-            advice = Some("add `ending: { needs: majority }` to `run` if these nodes should be enough, or else `ending: { needs: all }`".into());
-        }
-        let evidence = stuck.evidence(scenario.names());
-        Some(match advice {
-            Some(advice) => {
-                // Evidence with several lines ends with a quoted log.
-                let separator = if evidence.text.contains('\n') { "\n" } else { "; " };
-                PropertyResult::not_checked(
-                    ReasonKind::Stuck,
-                    format!("{evidence}{separator}{advice}"),
-                )
-            }
-            None => evidence.into(),
-        })
-    }
+    pub(crate) is_declared: bool,
 }
 
 impl Stuck {
-    pub(super) fn evidence(&self, names: &NodeNames) -> Evidence {
+    pub(crate) fn evidence(&self, names: &NodeNames) -> Evidence {
         let mut request = None;
         let mut text = match &self.symptom {
             Symptom::NoNodeIsUp => "no node is up".to_owned(),
@@ -284,12 +113,12 @@ impl Ending<'_> {
         format!("{} `{}` {outcome}", operation.id, self.quote(operation.asked))
     }
 
-    pub(super) fn failed_request(&self, miss: &Miss, route: Route) -> Symptom {
+    pub(crate) fn failed_request(&self, miss: &Miss, route: Route) -> Symptom {
         let id = miss.operation.map(|it| self.prober.run.operation(it).id);
         Symptom::Request { id, description: self.describe_miss(miss, route) }
     }
 
-    pub(super) fn describe_miss(&self, miss: &Miss, route: Route) -> String {
+    pub(crate) fn describe_miss(&self, miss: &Miss, route: Route) -> String {
         let request = match route {
             Route::LosingReply => "a request whose first reply was lost",
             Route::WorkloadClient => "a request from the workload's own clients",
@@ -307,7 +136,7 @@ impl Ending<'_> {
         )
     }
 
-    pub(super) fn lost_write(&self, write: usize, read: usize, is_sum: bool) -> Evidence {
+    pub(crate) fn lost_write(&self, write: usize, read: usize, is_sum: bool) -> Evidence {
         let symptom = if is_sum {
             "no node's sum includes it and all earlier ones"
         } else {

@@ -107,7 +107,7 @@ impl Ending<'_> {
                 || sampled.get_or_insert_with(|| sample_reads(run, kinds)).get(object).cloned();
             let read =
                 declared.filter(|it| run.preview(it).is_some()).or_else(repeated).or_else(drawn);
-            self.findings.has_unreadable_writes |= read.is_none();
+            self.outcome.has_unreadable_writes |= read.is_none();
             read.map(|read| probes.push(Probe::fixed(read))).is_some()
         });
         probes

@@ -15,9 +15,19 @@ pub struct EndingReport {
     pub has_failed: bool,
     /// What the ending excused.
     pub remarks: Vec<EndingRemark>,
+    /// The name of the node that a remark is about, unless it concerns the whole cluster.
+    pub(crate) excused_nodes: Vec<(EndingRemark, String)>,
 }
 
 impl EndingReport {
+    /// Adds a remark, unless it has already been made.
+    pub(crate) fn add_remark(&mut self, remark: EndingRemark, node: Option<String>) {
+        if !self.remarks.contains(&remark) {
+            self.remarks.push(remark);
+            self.excused_nodes.extend(node.map(|node| (remark, node)));
+        }
+    }
+
     /// Returns how many operations belong in an exported history. Other checkers expect nothing to be written after the
     /// final reads, so the probes are left out unless the ending failed.
     pub(crate) fn exported_operations(&self, run: &dyn Continuation) -> usize {

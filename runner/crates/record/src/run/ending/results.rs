@@ -5,7 +5,9 @@ use sim_core::engine::Continuation;
 use sim_core::report::{Evidence, PropertyResult, ReasonKind};
 
 use super::stored::name_lost_write;
-use super::{EndingRule, Findings, Results};
+use super::{EndingOutcome, EndingRule, Results};
+use crate::run::findings::Findings;
+use crate::run::programs::Machines;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::run::seed::checks::{CheckedRun, PropertyChecks};
 
@@ -21,15 +23,22 @@ impl RunResults<'_> {
         mut self,
         scenario: &RunnableScenario,
         rule: Option<&EndingRule>,
-        run: &mut dyn Continuation,
-    ) -> Option<Findings> {
+        (run, machines): (&mut dyn Continuation, &Machines),
+    ) -> Option<(EndingOutcome, Findings)> {
         let is_complete = run.violation().is_none() && self.violation().is_none();
         let rule = rule.filter(|rule| is_complete && run.now() == rule.end);
-        let findings = rule.map(|rule| super::run(scenario, rule, run, &mut self));
+        let mut ending = rule.map(|rule| super::run(scenario, rule, (run, machines), &mut self));
         if let Some(evidence) = self.violation() {
             name_lost_write(run, evidence);
         }
-        findings
+        // Whatever has stopped the ending decides the run, but a write that it has found missing explains a violation best.
+        if let Some((_, findings)) = ending.as_mut().filter(|(outcome, _)| outcome.was_stopped)
+            && let Some(loss) = std::mem::take(findings).loss
+            && let Some((_, PropertyResult::Violated(evidence))) = self.checked.results.last_mut()
+        {
+            *evidence = loss;
+        }
+        ending
     }
 
     fn violation(&mut self) -> Option<&mut Evidence> {

@@ -16,43 +16,43 @@ const FALLBACK_DELAY: Duration = Duration::from_millis(1);
 
 /// The settings of one run's ending.
 pub(crate) struct EndingRule {
-    pub(super) seed: u64,
+    pub(crate) seed: u64,
     /// The scheduled end. A run that `run.until` stops earlier is short by design.
-    pub(super) end: Time,
+    pub(crate) end: Time,
     /// The time after which a command is no longer interested in the run.
-    pub(super) cutoff: Time,
+    pub(crate) cutoff: Time,
     /// How long a request that fails is sent again.
-    pub(super) limit: Duration,
+    pub(crate) limit: Duration,
     /// What the last attempt gets in addition, if the protocol's timers are too slow for the limit.
-    pub(super) extra_time: Duration,
+    pub(crate) extra_time: Duration,
     /// The delay of messages and syncs, if the run's own are too slow for the protocol's timeouts.
-    pub(super) delay: Option<Duration>,
+    pub(crate) delay: Option<Duration>,
     /// The delay of messages and syncs once an attempt has failed, if the run's own may be too slow for its programs.
-    pub(super) fallback_delay: Option<Duration>,
+    pub(crate) fallback_delay: Option<Duration>,
     /// The timeout of the ending's clients.
-    pub(super) timeout: Duration,
+    pub(crate) timeout: Duration,
     /// The kinds of requests that must succeed, as indexes into the protocol's operations.
-    pub(super) kinds: Vec<usize>,
-    pub(super) ignored: Vec<NodeId>,
-    pub(super) needs: Needs,
+    pub(crate) kinds: Vec<usize>,
+    pub(crate) ignored: Vec<NodeId>,
+    pub(crate) needs: Needs,
     /// With fewer nodes than this, no request has to succeed.
-    pub(super) quorum: usize,
-    pub(super) tolerates_restarts: bool,
-    pub(super) runs_programs: bool,
-    pub(super) checks_history: bool,
-    pub(super) reads_back: bool,
+    pub(crate) quorum: usize,
+    pub(crate) tolerates_restarts: bool,
+    pub(crate) runs_programs: bool,
+    pub(crate) checks_history: bool,
+    pub(crate) reads_back: bool,
     /// Whether a write can never replace one that began after it was acknowledged. Under "last writer wins", it can.
-    pub(super) orders_by_real_time: bool,
-    pub(super) lists_durable: bool,
-    pub(super) lists_still_works: bool,
-    /// Whether the run only has an ending because `durable` is listed.
-    pub(super) may_be_stuck: bool,
+    pub(crate) orders_by_real_time: bool,
+    pub(crate) lists_durable: bool,
+    pub(crate) lists_still_works: bool,
+    /// Whether the run only has an ending because `durable` is listed, or in order to wait for a test.
+    pub(crate) may_be_stuck: bool,
     /// Whether a failure is a violation even if the scenario does not list its property.
-    pub(super) is_strict: bool,
+    pub(crate) is_strict: bool,
 }
 
 /// The nodes that are declared to be enough for every request.
-pub(super) enum Needs {
+pub(crate) enum Needs {
     Undeclared,
     /// At least `count` nodes, including all of `named`.
     Nodes {
@@ -82,9 +82,11 @@ impl EndingRule {
         let is_optional = scenario.scenario.is_evidence_optional
             || sim_scenario::may_stop_serving(plan.admin.as_ref(), facts)
             || plan.world.safety_only && !facts.runs_programs;
+        let is_wanted = !is_optional || settings.is_listed;
+        let has_awaited_test = scenario.scenario.kind().programs().has_awaited_test;
         if !scenario.scenario.has_ending()
             || cutoff <= plan.world.end
-            || is_optional && !settings.is_listed
+            || !(is_wanted || has_awaited_test)
         {
             return None;
         }
@@ -118,7 +120,7 @@ impl EndingRule {
             tolerates_restarts: model.tolerates(FaultClass::Restarts),
             runs_programs: facts.runs_programs,
             checks_history,
-            reads_back: lists_durable || checks_history && generates && !may_lose_data,
+            reads_back: lists_durable || is_wanted && checks_history && generates && !may_lose_data,
             orders_by_real_time: lists_durable || plan.world.nodes == 1,
             lists_durable,
             lists_still_works,

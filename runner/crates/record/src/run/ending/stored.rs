@@ -43,7 +43,7 @@ struct Write {
 }
 
 /// An object that has to be read back.
-pub(super) struct Unread {
+pub(crate) struct Unread {
     pub(super) object: Value,
     pub(super) reader: Option<usize>,
     pub(super) contents: Contents,

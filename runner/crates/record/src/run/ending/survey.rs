@@ -29,29 +29,29 @@ const FAILURES_BEYOND_CHANCE: usize = 10;
 const MIN_SCANNED: usize = 32;
 
 /// What the ending has to try.
-pub(super) struct Survey {
+pub(crate) struct Survey {
     /// The time from which a response shows that a node is still alive.
-    pub(super) recent: Time,
+    pub(crate) recent: Time,
     /// The kinds of requests that must succeed.
-    pub(super) kinds: Vec<usize>,
+    pub(crate) kinds: Vec<usize>,
     /// Those of them whose last request failed, or was not recent.
-    pub(super) unproven_kinds: Vec<usize>,
+    pub(crate) unproven_kinds: Vec<usize>,
     /// The operations that failed, or that wrote before the last crash, and that no later one has made up for.
-    pub(super) repeats: Vec<usize>,
-    pub(super) unread: Vec<Unread>,
+    pub(crate) repeats: Vec<usize>,
+    pub(crate) unread: Vec<Unread>,
     /// Whether the start of the history was skipped, so that a register may allow more values than `unread` lists.
-    pub(super) is_partial: bool,
+    pub(crate) is_partial: bool,
     /// Whether a write was acknowledged whose loss would be noticed.
-    pub(super) has_writes: bool,
+    pub(crate) has_writes: bool,
     has_unknown_effects: bool,
-    pub(super) was_silent: bool,
+    pub(crate) was_silent: bool,
     /// Whether a client that retries may have timed out because a reply was lost.
-    pub(super) has_lost_reply: bool,
+    pub(crate) has_lost_reply: bool,
 }
 
 impl Survey {
     /// With `reads_all`, objects are read back even if the run has read them already.
-    pub(super) fn of(run: &dyn Continuation, rule: &EndingRule, reads_all: bool) -> Self {
+    pub(crate) fn of(run: &dyn Continuation, rule: &EndingRule, reads_all: bool) -> Self {
         let (end, clients) = (run.now().as_nanos(), &run.world().clients);
         let recent = Time::from_nanos(end - end / PARTS).max(run.last_fault());
         let mut survey = Self {
@@ -81,7 +81,7 @@ impl Survey {
     }
 
     /// Makes the objects that were written from the operation `first` on the unread ones.
-    pub(super) fn add_writes_from(
+    pub(crate) fn add_writes_from(
         &mut self,
         first: usize,
         run: &dyn Continuation,
@@ -146,7 +146,7 @@ fn has_timeout_under_loss(run: &dyn Continuation) -> bool {
             .any(|(_, it)| it.ended.is_some() && matches!(it.outcome, Outcome::Unknown))
 }
 
-pub(super) fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
+pub(crate) fn is_required(operation: &OperationView<'_>, rule: &EndingRule) -> bool {
     operation.kind.is_some_and(|kind| rule.kinds.contains(&kind))
 }
 
@@ -185,14 +185,14 @@ fn failed_final_reads(run: &dyn Continuation, rule: &EndingRule) -> Vec<usize> {
 }
 
 /// Whether a request that the workload sent after `time` has succeeded.
-pub(super) fn served_after(time: Time, run: &dyn Continuation) -> bool {
+pub(crate) fn served_after(time: Time, run: &dyn Continuation) -> bool {
     let mut later = newest_first(run).take_while(|(_, it)| it.invoked.time > time);
     later.any(|(_, it)| it.kind.is_some() && it.is_success())
 }
 
 /// Estimates how long the system may need for the requests that an open-loop workload has given up on. They can wait in
 /// queues of its own, which the engine does not see. The estimate has it serve them one by one, at its median latency.
-pub(super) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Duration {
+pub(crate) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Duration {
     if !matches!(run.world().clients.pace, RequestPacing::Open { .. }) || rule.runs_programs {
         return Duration::ZERO;
     }
@@ -205,7 +205,7 @@ pub(super) fn abandoned_work(run: &dyn Continuation, rule: &EndingRule) -> Durat
 }
 
 /// Returns the median latency of the workload's successful requests.
-pub(super) fn median_latency(run: &dyn Simulator, rule: &EndingRule) -> Option<Duration> {
+pub(crate) fn median_latency(run: &dyn Simulator, rule: &EndingRule) -> Option<Duration> {
     let mut latencies = Vec::new();
     run.operations(&mut |operation| {
         if is_required(operation, rule) && operation.is_success() {
@@ -217,7 +217,7 @@ pub(super) fn median_latency(run: &dyn Simulator, rule: &EndingRule) -> Option<D
 }
 
 /// Whether the workload, after the last fault, ended with nothing but failures for longer than a recovery may take.
-pub(super) fn was_silent(run: &dyn Continuation, rule: &EndingRule) -> bool {
+pub(crate) fn was_silent(run: &dyn Continuation, rule: &EndingRule) -> bool {
     let (mut failures, mut first, mut last) = (0, Time::MAX, Time::ZERO);
     for (_, operation) in newest_first(run).filter(|(_, it)| is_required(it, rule)) {
         if operation.is_success() || operation.invoked.time < run.last_fault() {

@@ -167,7 +167,7 @@ pub(crate) fn resume(simulation: &mut dyn Simulator) -> Option<String> {
 pub(crate) fn resume_until(
     simulation: &mut dyn Simulator,
     is_enough: &dyn Fn() -> bool,
-    after_event: Option<fn(Time)>,
+    after_event: Option<&dyn Fn(Time)>,
 ) -> Option<String> {
     loop {
         let timed = PACE.get().map(|pace| (pace, Stopwatch::start()));

@@ -8,7 +8,7 @@ use sim_core::engine::{self, Engine, PropertyKind, ProtocolMetadata, RunnableSub
 use sim_core::subject::{CoveragePoint, Flaw, NameKind, Renames};
 use sim_histories::{Model, Specification};
 
-use crate::run::controls::kernel_control::KernelControl;
+use crate::run::controls::kernel::KernelControl;
 use crate::run::scenario::prepared::PreparedScenario;
 use crate::run::scenario::runnable::RunnableScenario;
 use sim_scenario::{BuiltInScenarios, ParsedScenario, ScenarioErrors, ScenarioSource};

@@ -24,7 +24,7 @@ use sim_core::world::RequestPacing;
 use tracing::Level;
 
 use crate::measures::measure::{MeasuredQuantity, QuantityKind};
-use crate::run::controls::kernel_control::KernelControl;
+use crate::run::controls::kernel::KernelControl;
 use crate::run::files::recording::{DecisionLog, EventLogRecorder};
 use crate::run::process::{panics, watch};
 use crate::run::report::RunReport;
@@ -44,7 +44,7 @@ pub(crate) struct RunnableScenario {
     /// Whether the command will also run variations of this scenario.
     pub(crate) relies_on_variations: bool,
     /// Set if programs run on an earlier revision of the kernel.
-    pub(crate) kernel_control: Option<Box<KernelControl>>,
+    pub(super) kernel_control: Option<Box<KernelControl>>,
     /// The scripted operations of each client.
     listed: Vec<Vec<TaskId>>,
 }
@@ -71,6 +71,11 @@ impl RunnableScenario {
 
     pub(crate) const fn outline(&self) -> &ScenarioSettings {
         &self.scenario.outline
+    }
+
+    /// Returns the control run on the latest kernel, if a pass needs one. Variations run on that kernel anyway.
+    pub(crate) fn kernel_control(&self) -> Option<&KernelControl> {
+        self.kernel_control.as_deref().filter(|_| !self.relies_on_variations)
     }
 
     /// The names of the nodes.

@@ -8,15 +8,18 @@ use sim_core::decide::SharedDecider;
 use sim_core::engine::{RunPlan, Simulator};
 use sim_core::events::Observer;
 use sim_core::id::MachineId;
+use sim_core::report::ReasonKind;
 use sim_core::report::{Warning, WarningKind};
 use sim_core::schedule::DecisionSchedule;
-use sim_probe::work::Stage;
+use sim_probe::machine::Stage;
 
 use crate::measures::coverage::CoverageRecorder;
-use crate::run::ending::{EndingRule, RunResults, interruptions};
+use crate::run::controls::FinishedRun;
+use crate::run::ending::{EndingRule, RunResults};
 use crate::run::files::recording::{DecisionLog, Recording};
-use crate::run::findings::caveats;
+use crate::run::findings::weigh;
 use crate::run::process::{panics, watch};
+use crate::run::programs::{Machines, reports};
 use crate::run::report::{DetectionPoint, RunReport};
 use crate::run::scenario::prepared::{SimulationWorker, WorkerOptions};
 use crate::run::scenario::runnable::RunnableScenario;
@@ -215,11 +218,14 @@ impl<'a> SeedRunner<'a> {
         seed: u64,
         is_enough: &dyn Fn() -> bool,
     ) -> Option<RunReport> {
+        let runs = self.runs;
+        let run = self.simulation.continuation().filter(|_| runs.facts.runs_programs);
+        let machines = run.map(|run| Machines::of(run)).unwrap_or_default();
         // The results are large, so they are not passed back through each layer of the session.
         let mut finished = None;
-        let mut run_and_check = |simulation: &mut dyn Simulator| {
-            let after_event =
-                self.runs.facts.runs_programs.then_some(interruptions::record_time as _);
+        let ((), mut warnings) = watch::session(&mut *self.simulation, |simulation| {
+            let finish_event = |now| machines.finish_event(now);
+            let after_event = runs.scenario.kind().is_linux().then_some(&finish_event as _);
             let place = watch::resume_until(simulation, is_enough, after_event);
             if is_enough() {
                 return;
@@ -228,28 +234,13 @@ impl<'a> SeedRunner<'a> {
             let has_reply = !report.operations.latencies.is_empty();
             let mut checked = self.checks.check(simulation, place, has_reply);
             let results = RunResults { checks: &self.checks, checked: &mut checked };
-            sim_probe::work::access(|run| run.stage = Stage::Ending);
+            machines.order(|orders| orders.stage = Stage::Ending);
             let run = simulation.continuation();
-            let findings =
-                run.and_then(|run| results.conclude(self.runs, self.ending.as_deref(), run));
-            finished = Some((report, checked, findings));
-        };
-        // Only programs report these, and collecting them would slow down every short run.
-        let mut of_programs = None;
-        let ((), mut warnings) = watch::session(&mut *self.simulation, |simulation| {
-            if self.runs.facts.runs_programs {
-                let run = || {
-                    interruptions::prepare(self.ending.as_deref());
-                    run_and_check(simulation);
-                };
-                let with_stalls = || sim_probe::stalls::collect(run);
-                let with_assertions = || sim_probe::assertions::collect(with_stalls);
-                of_programs = Some(sim_probe::work::collect(with_assertions));
-            } else {
-                run_and_check(simulation);
-            }
+            let ending = run
+                .and_then(|run| results.conclude(runs, self.ending.as_deref(), (run, &machines)));
+            finished = Some((report, checked, ending));
         });
-        let (mut report, CheckedRun { results, origin, verified }, findings) = finished?;
+        let (mut report, CheckedRun { results, origin, verified }, ending) = finished?;
         (self.place, self.ended) = (origin.panic, report.ended);
         report.results = results;
         report.evidence.set_verified(verified);
@@ -258,35 +249,34 @@ impl<'a> SeedRunner<'a> {
         if let Some(schedule) = &self.schedule {
             report.taken = schedule.borrow().taken().to_vec();
         }
-        let is_ending_complete = findings.as_ref().is_some_and(|it| !it.was_stopped);
-        if let Some((findings, rule)) = findings.zip(self.ending.as_deref()) {
-            findings.report(self.runs, rule, &mut report);
-        }
-        let simulation = &*self.simulation;
+        let (simulation, rule) = (&*self.simulation, self.ending.as_deref());
         report.detected = DetectionPoint {
             time: simulation.now(),
             event: simulation.counters().events,
             machine: origin.machine,
         };
-        if let Some(((stalls, assertions), work)) = of_programs {
-            crate::run::findings::work::overrule(&mut report, &work, self.runs);
-            crate::run::findings::assertions::add(&mut report, assertions, &work, self.runs);
-            caveats::overrule(&mut report);
-            crate::run::controls::stalls::overrule(&mut report, &stalls, self.runs);
-            crate::run::findings::work::overrule_ambiguous_line(&mut report, &work, self.runs);
-            if let Some(rule) = self.ending.as_deref()
-                && is_ending_complete
-                && self.has_control_runs
-            {
-                interruptions::overrule(&mut report, simulation, &work, self.runs, rule);
+
+        let (outcome, findings) = ending.unzip();
+        let mut findings = findings.unwrap_or_default();
+        if let Some((outcome, rule)) = outcome.as_ref().zip(rule) {
+            outcome.record(runs, rule, &mut report, &mut findings);
+        }
+        findings.add_escapes(&report.warnings);
+        if runs.facts.runs_programs {
+            reports::read(&machines, runs, &mut report, &mut findings);
+            let has_ended = outcome.is_some_and(|it| !it.was_stopped);
+            let run =
+                FinishedRun { scenario: runs, simulation, machines: &machines, rule, has_ended };
+            run.examine_stalls(&report, &mut findings);
+            if self.has_control_runs {
+                run.challenge_pass(&mut report, &mut findings);
             }
-            if let Some(control) = &self.runs.kernel_control
-                && self.has_control_runs
-            {
-                control.overrule(&mut report, self.runs);
-            }
-        } else {
-            caveats::overrule(&mut report);
+        }
+        weigh(&mut report, &findings, runs, rule);
+
+        // The reason already describes the call.
+        if report.undecided().is_some_and(|(_, reason)| reason.kind == ReasonKind::Escape) {
+            report.warnings.clear();
         }
         if report.violated().is_none() {
             report.warnings.retain(|warning| warning.kind != WarningKind::ViolationContext);
@@ -327,7 +317,6 @@ pub(super) mod tests {
     use sim_core::check::{HistoryChecker, HistoryVerdict};
     use sim_core::engine::{self, RunnableSubject};
     use sim_core::history::History;
-    use sim_core::report::ReasonKind;
     use sim_core::subject::{OperationsOf, Property, Subject};
     use sim_protocols::raft::RaftSubject;
     use sim_scenario::{ParsedScenario, ScenarioSource};

@@ -11,7 +11,6 @@ use sim_core::{Duration, RequestId, Time};
 use sim_linux::{JobId, Termination};
 
 use super::assertions::warn_unless_reached;
-use super::interruptions::are_programs_protected;
 use super::{ConfigError, Host, HostOutput, ServerPhase, cannot_run, damage};
 use crate::log::LogExcerpt;
 use crate::node::Request;
@@ -92,7 +91,8 @@ impl Host {
         let config = &action.config;
         match (self.phase.job(), config.pause) {
             (_, None) if config.restart.is_none() => return self.work(now, run),
-            (_, None) if are_programs_protected() => {
+            // An action that has waited for a paused node can still arrive in a control run.
+            (_, None) if self.link.orders().are_protected => {
                 self.answer(&run, Err((UNAVAILABLE, "a control run has no restarts".into())));
             }
             // As after a crash, a program that has finished starts again.
@@ -218,6 +218,7 @@ impl Host {
                 let result = match damage::flip_bit(self.guest.machine(), pattern, &mut run.draw) {
                     Ok(Some(description)) => {
                         self.notes(|notes| notes.is_damaged = true);
+                        self.link.report().is_damaged = true;
                         self.events.push(HostOutput::Reached(FILE_DAMAGED));
                         self.on_action_log(description);
                         Ok(())

@@ -3,7 +3,7 @@
 use sim_core::report::{Evidence, Warning, WarningKind, warn};
 use sim_os::{BuiltinFsEntry, Device, Rule};
 use sim_probe::Observation;
-use sim_probe::assertions::{self, AssertionKind, AssertionOutcome};
+use sim_probe::assertions::{AssertionKind, AssertionOutcome};
 use sim_text::intern::intern;
 
 use super::{ConfigError, Host, HostOutput};
@@ -17,7 +17,7 @@ const MAX_POINTS: usize = 10_000;
 impl Host {
     /// Installs the file for SDKs that cannot load a library, and makes the run expect assertions.
     pub(super) fn listen_to_sdks(&mut self) -> Result<(), ConfigError> {
-        assertions::update(|run| run.are_expected |= self.plan.needs_sdk);
+        self.link.report().assertions.are_expected |= self.plan.needs_sdk;
         self.install(SDK_OUTPUT, BuiltinFsEntry::Device(Device::Channel(SDK_CHANNEL)))
     }
 
@@ -25,7 +25,7 @@ impl Host {
         if line.is_empty() {
             return Ok(());
         }
-        assertions::update(|run| run.has_output = true);
+        self.link.report().assertions.has_output = true;
         self.is_setup_complete |= self.is_starting_up && is_setup_complete(line);
         let assertion = SdkAssertion::parse(line)
             .map_err(|error| format!("wrote an invalid assertion ({error}): {}", clipped(line)));
@@ -67,7 +67,7 @@ impl Host {
                 .optional_assertions
                 .iter()
                 .any(|it| it.as_str() == key.0 || it.is_match(&key.0));
-        assertions::update(|run| run.add(key, outcome, is_optional));
+        self.link.report().assertions.add(key, outcome, is_optional);
     }
 
     /// An error completes a sentence such as "the client on n0 ...".

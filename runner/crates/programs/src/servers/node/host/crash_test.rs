@@ -8,7 +8,6 @@ use sim_core::Time;
 use sim_core::report::FailureKind;
 use sim_linux::{JobId, Leftover, Termination};
 use sim_os::{BuiltinFsEntry, Rule};
-use sim_probe::work;
 use sim_text::intern::intern;
 
 use super::assertions::warn_unless_reached;
@@ -60,7 +59,7 @@ impl Host {
     pub(super) fn advance_crash_test(&mut self, now: Time) -> Result<(), ConfigError> {
         if let CrashTestPhase::Checking { deadline, .. } = &mut self.crash_test
             && deadline.take_if(|at| *at <= now).is_some()
-            && sim_probe::stalls::enforce_deadline(FailureKind::Anomaly(STUCK_CHECK.into()))
+            && self.link.enforce_deadline(FailureKind::Anomaly(STUCK_CHECK.into()))
         {
             if let Some(excuse) = self.stalls.excuse(&format!("the check on {}", self.plan.host()))
             {
@@ -77,7 +76,6 @@ impl Host {
             (Some(test), None) => {
                 self.notes(|notes| notes.printed = Some(String::new()));
                 self.progress = Progress::default();
-                work::access(|run| run.has_crash_test = true);
                 if let Some(point) = self.own_check_point() {
                     let text = format!(
                         "the `check` on {} never ran to its end; add a crash of that node",
@@ -127,15 +125,13 @@ impl Host {
     /// A check may wait for another node for as long as a fault lasts, so only the ending can tell whether it is stuck.
     pub(super) fn excuse_network_of_check(&mut self) {
         if let Some(deadline) = self.crash_test.deadline() {
-            work::access(|run| {
-                run.check_deadlines.insert(self.plan.node(), deadline - self.head_start)
-            });
+            self.link.report().check_deadline = Some(deadline - self.head_start);
             self.move_deadline_of_check(None);
         }
     }
 
     pub(super) fn forget_deadline_of_check(&self) {
-        work::access(|run| run.check_deadlines.remove(&self.plan.node()));
+        self.link.report().check_deadline = None;
     }
 
     fn move_deadline_of_check(&mut self, to: Option<Time>) {
@@ -243,7 +239,7 @@ impl Host {
             return;
         }
         if self.plan.machine.revision.has(Rule::Completion) {
-            work::access(|run| run.has_check_without_input = true);
+            self.link.report().has_check_without_input = true;
         } else {
             let text = "the workload printed no line before a crash; if it should have, make it flush its standard output";
             warn_unless_reached(CHECK_HAD_INPUT, text.into());

@@ -4,7 +4,6 @@ use sim_core::NodeId;
 use sim_os::Rule;
 use sim_os::net::Packet;
 use sim_probe::programs::Suspicion;
-use sim_probe::work;
 
 use super::Host;
 use crate::servers::config::ControlRuns;
@@ -19,11 +18,8 @@ impl Host {
     }
 
     /// Call this while the programs are still running.
-    pub(super) fn note_interruption(&mut self) {
-        // There is no current run if the host is dropped after its own.
-        let has_control_runs = work::access(|run| run.programs.has_control_runs) == Some(true)
-            && self.plan.allows_control_runs();
-        if self.is_installing || self.is_killed || !has_control_runs {
+    pub(super) fn note_interruption(&self) {
+        if self.is_installing || self.is_killed || !self.plan.allows_control_runs() {
             return;
         }
         let jobs = [self.phase.job(), self.actions.stopping_server(), self.crash_test.job()];
@@ -35,7 +31,7 @@ impl Host {
         } else {
             Suspicion::None
         };
-        work::access(|run| run.programs.interrupt(self.plan.node(), suspicion));
+        self.link.report().interrupt(self.plan.node(), suspicion);
     }
 
     fn looks_hung(&self) -> bool {
@@ -47,9 +43,7 @@ impl Host {
     /// A program may give up after an error of its disk, so the first error can hide a failure just as a crash can.
     pub(super) fn note_first_disk_error(&self) {
         if self.suspects_every_interruption() && !self.is_installing {
-            work::access(|run| {
-                run.programs.interrupt(self.plan.node(), Suspicion::UnreportedFailure)
-            });
+            self.link.report().interrupt(self.plan.node(), Suspicion::UnreportedFailure);
         }
     }
 
@@ -73,9 +67,4 @@ impl Drop for Host {
             self.forget_deadline_of_check();
         }
     }
-}
-
-/// Whether an action must not stop a program. One that has waited for a paused node can still arrive in a control run.
-pub(super) fn are_programs_protected() -> bool {
-    work::access(|run| run.programs.are_protected) == Some(true)
 }

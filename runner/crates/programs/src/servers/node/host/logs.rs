@@ -5,7 +5,6 @@ use std::borrow::Cow;
 use regex_lite::Regex;
 use sim_linux::{JobExit, Termination};
 use sim_os::Rule;
-use sim_probe::work;
 
 use super::{Host, HostOutput, ServerPhase};
 use crate::log::{clipped, without_colours};
@@ -77,7 +76,7 @@ impl Host {
                 pattern.inner,
                 clipped(&line.plain)
             );
-            work::access(|run| run.ambiguous_line.get_or_insert(text).clone());
+            self.link.report().ambiguous_line.get_or_insert(text);
         }
     }
 
@@ -102,7 +101,7 @@ impl Host {
     /// Call this when the programs are stopped.
     pub(super) fn report_cut_off_line(&mut self) {
         if let Some(text) = self.find_cut_off_line() {
-            work::access(|run| run.ambiguous_line.get_or_insert(text).clone());
+            self.link.report().ambiguous_line.get_or_insert(text);
         }
     }
 
@@ -198,7 +197,7 @@ impl<'a> LogLine<'a> {
     }
 
     /// Whether `pattern` matches either form.
-    fn matches(&self, pattern: &Regex) -> bool {
+    pub(super) fn matches(&self, pattern: &Regex) -> bool {
         pattern.is_match(&self.plain)
             || self.plain != self.written && pattern.is_match(self.written)
     }

@@ -2,8 +2,8 @@
 
 use sim_linux::{JobExit, JobId, Termination};
 use sim_os::Rule;
+use sim_probe::machine::{Idleness, Stage};
 use sim_probe::programs::{LONGEST_SLEEP, Program, Role, State};
-use sim_probe::work::{self, Stage};
 
 use super::{CrashTestPhase, Host};
 
@@ -49,7 +49,7 @@ impl Host {
         if exit.end.is_crash()
             || self.plan.service.is_some()
             || !matches!(self.role(), Some(Role::Driver | Role::Server))
-            || !is_awaited()
+            || !self.link.orders().are_awaited
         {
             return false;
         }
@@ -130,17 +130,17 @@ impl Host {
         let Some(role) = self.role() else { return };
         let (state, has_timer) = (self.state(role), self.deadline().is_some());
         let has_progressed = has_progressed && self.counts_progress(role, &state);
-        work::access(|run| {
-            let program = run.programs.step(self.plan.node(), role, state, has_progressed);
-            (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
-            program.is_starting = !self.progress.has_progressed;
-            program.may_have_served =
-                program.may_have_served || role == Role::Server && self.guest.may_have_served();
-            if role == Role::LogsProgress {
-                program.log = self.server_log.to_string();
-            }
-            self.record_silence(program, has_progressed);
-        });
+        let link = self.link.clone();
+        let mut report = link.report();
+        let program = report.step(role, state, has_progressed);
+        (program.has_timer, program.has_sent) = (has_timer, self.supervisor().has_sent);
+        program.is_starting = !self.progress.has_progressed;
+        program.may_have_served =
+            program.may_have_served || role == Role::Server && self.guest.may_have_served();
+        if role == Role::LogsProgress {
+            program.log = self.server_log.to_string();
+        }
+        self.record_silence(program, has_progressed);
     }
 
     fn counts_progress(&self, role: Role, state: &State) -> bool {
@@ -245,27 +245,16 @@ impl Host {
         let needs_evidence = plan.machine.revision.has(Rule::DeadlocksWithoutRequests);
         let has_line = plan.awaits_line();
         let only_forbids = !plan.has_sdk && plan.crash_test.is_none() && !has_line;
-        let why_idle = if !self.is_ready() {
-            Some("no server was ready before the end of `run.for`; make the run longer")
+        let mut report = self.link.report();
+        if !self.is_ready() {
+            report.idleness = Some(Idleness::NotReady);
         } else if needs_evidence && only_forbids && !self.progress.has_logged {
-            Some(
-                "the program logged no line that `forbid` could have matched; let it log its results",
-            )
+            report.idleness = Some(Idleness::EmptyLog);
         } else if needs_evidence && plan.crash_test.is_some() && !self.progress.has_progressed {
-            Some("the workload did not write, print or assert anything before the crash")
+            report.idleness = Some(Idleness::IdleWorkload);
         } else {
-            None
-        };
-        work::access(|run| match why_idle {
-            Some(why) => run.note_idleness(why),
             // The ending has no faults, so its work only counts if the scenario has asked for a line.
-            None if run.stage == Stage::Scheduled || has_line => run.note_work(),
-            None => {}
-        });
+            report.has_worked |= self.link.orders().stage == Stage::Scheduled || has_line;
+        }
     }
-}
-
-/// Whether the ending is waiting for the programs to finish.
-fn is_awaited() -> bool {
-    work::access(|run| run.programs.are_awaited) == Some(true)
 }

@@ -4,7 +4,7 @@ use sim_compose::RestartPolicy;
 use sim_core::report::{ReasonKind, Warning, warn};
 use sim_core::{Duration, Time};
 use sim_linux::{JobExit, JobId, Termination};
-use sim_probe::work::{self, Stage};
+use sim_probe::machine::Stage;
 
 use super::{ConfigError, HEALTH_CHANNEL, Host, HostOutput, RESTART_DELAY, ServerPhase};
 use crate::log::LogExcerpt;
@@ -106,7 +106,7 @@ impl Host {
             );
             return Err(plan.error("compose", what, "").with_kind(ReasonKind::Precondition));
         }
-        let is_recovery_new = work::stage() >= Stage::Recovery
+        let is_recovery_new = self.link.orders().stage >= Stage::Recovery
             && !std::mem::replace(&mut self.service.has_seen_recovery, true);
         match &service.health_check {
             Some(_) if is_due && self.service.check.is_some() => {
@@ -212,7 +212,8 @@ impl Host {
         let plan = self.plan.clone();
         let Some(service) = &plan.service else { return false };
         self.cancel_health_check();
-        let may_be_declined = exit.end != exit.status && work::stage() > Stage::Scheduled;
+        let may_be_declined =
+            exit.end != exit.status && self.link.orders().stage > Stage::Scheduled;
         self.service.doubtful_exits += u32::from(may_be_declined);
         let mut supervisor = self.supervisor();
         let (history, has_succeeded) =

@@ -12,7 +12,7 @@ impl Host {
         let mut calls = self.guest.take_declined_calls();
         calls.retain(|(job, _)| {
             self.client != Some(*job)
-                && self.channel_of(*job).is_none()
+                && (self.channel_of(*job).is_none() || self.tests.job_of_plain_test() == Some(*job))
                 && (!self.actions.has_script(*job) || self.is_stopped_by_action())
         });
         self.stalls.on_step(now, calls, self.guest.deadline());
@@ -30,7 +30,9 @@ impl Host {
             None if self.plan.cluster.has_client => SignOfHealth::AnyReplies,
             None => SignOfHealth::Readiness,
         };
-        let is_ready = !matches!(self.readiness(), Readiness::Waiting(_));
+        // A test has only shown that a call is harmless once it has exited.
+        let is_ready = !matches!(self.readiness(), Readiness::Waiting(_))
+            && self.tests.job_of_plain_test().is_none();
         self.stalls.publish(node, is_ready, sign);
     }
 

@@ -1,5 +1,7 @@
 //! Runs a machine's test commands. Each is an assertion that it exits with 0.
 
+mod plain;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -8,8 +10,8 @@ use sim_core::{Duration, Time};
 use sim_linux::{JobId, Termination};
 use sim_probe::Observation;
 use sim_probe::assertions::{AssertionKind, AssertionOutcome};
+use sim_probe::machine::{Idleness, POLL_INTERVAL, Stage};
 use sim_probe::test_kind::TestKind;
-use sim_probe::work::{self, POLL_INTERVAL, Stage};
 
 use super::{ConfigError, Host, HostOutput, LogLine, QUOTED_LINES, TEST_CHANNELS, cannot_run};
 use crate::log::LogExcerpt;
@@ -33,7 +35,8 @@ struct RunningTest {
     test: Test,
     log: LogExcerpt,
     last_line: String,
-    /// Set once the faults are over.
+    has_logged_done: bool,
+    /// Set while no fault can explain a delay.
     deadline: Option<Time>,
 }
 
@@ -47,7 +50,8 @@ impl MachineTests {
     }
 
     pub(super) fn deadline(&self) -> Option<Time> {
-        self.next.iter().map(|(at, _)| *at).chain(self.next_poll).min()
+        let limit = self.plain_test().and_then(|it| it.deadline);
+        self.next.iter().map(|(at, _)| *at).chain(self.next_poll).chain(limit).min()
     }
 }
 
@@ -94,7 +98,8 @@ impl Host {
         if *poll <= now {
             *poll = now + POLL_INTERVAL;
         }
-        if work::stage() > Stage::Scheduled {
+        self.advance_plain_test(now)?;
+        if self.link.orders().stage > Stage::Scheduled {
             self.tests.next = None;
         }
         while let Some((at, test)) = self.tests.next.take_if(|(at, _)| *at <= now) {
@@ -105,7 +110,7 @@ impl Host {
             }
             self.plan_next_test(at + Duration::from_nanos(1));
         }
-        if work::stage() == Stage::FinalCheck {
+        if self.link.orders().stage == Stage::FinalCheck {
             self.end_overdue_tests(now)?;
             self.advance_final_check()?;
         }
@@ -116,15 +121,15 @@ impl Host {
         let mut shared = self.tests.shared();
         match shared.schedule.last.clone().filter(|_| !shared.has_final_check_begun) {
             _ if !shared.is_idle() => {}
-            None => drop(work::access(|run| run.has_finished = true)),
+            None => self.link.report().is_final_check_over = true,
             Some(test) if test.node == self.plan.node() => {
                 shared.has_final_check_begun = true;
-                let obstacle =
-                    shared.lacks_driver().then_some("no driver was started; make the run longer");
+                let lacks_driver = shared.lacks_driver();
                 drop(shared);
-                match obstacle {
-                    Some(why) => drop(work::access(|run| run.note_idleness(why))),
-                    None => self.start_test(test)?,
+                if lacks_driver {
+                    self.link.report().idleness = Some(Idleness::NoDriver);
+                } else {
+                    self.start_test(test)?;
                 }
             }
             Some(_) => {}
@@ -132,17 +137,20 @@ impl Host {
         Ok(())
     }
 
-    /// A final command that hangs has found that the system does not recover. Any other command may just be long.
+    /// A final command that hangs has found that the system does not recover. Any other scheduled command may just be
+    /// long, unless it is deadlocked.
     fn end_overdue_tests(&mut self, now: Time) -> Result<(), ConfigError> {
         let is_final = self.tests.shared().has_final_check_begun;
         let limit = if is_final { self.plan.final_test_timeout } else { self.plan.test_timeout };
-        let mut running = self.tests.running.values_mut();
+        let mut running =
+            self.tests.running.values_mut().filter(|it| it.test.kind != TestKind::Plain);
         let overdue =
             running.find_map(|it| (*it.deadline.get_or_insert(now + limit) <= now).then_some(it));
-        let Some(RunningTest { test, log, .. }) = overdue else { return Ok(()) };
+        let Some(RunningTest { test, log, job, .. }) = overdue else { return Ok(()) };
         let what = format!(
-            "{} did not end within {limit} (`config.test_timeout`) without faults{log}",
-            test.name
+            "{} did not end within {limit} (`config.test_timeout`) without faults{log}{}",
+            test.name,
+            self.guest.stacks(*job)
         );
         let test = test.clone();
         let kills_drivers = self
@@ -159,16 +167,20 @@ impl Host {
         {
             // Unlike a request without a timeout, no fault explains this.
             let what = format!("{} deadlocked{log}{}", test.name, self.guest.stacks(*job));
-            return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Stuck));
+            self.fail_test(&test.clone(), format!("stuck {}", test.name), what)?;
+        } else if let Some(stacks) = self.guest.find_lock_cycle() {
+            let host = self.plan.host();
+            let what = format!("{host} has a deadlock: these threads wait for each other{stacks}");
+            self.fail_test(&test, format!("stuck {}", test.name), what)?;
         } else if kills_drivers {
             // The run cannot pass, but the final command may still prove a failure.
-            work::access(|run| run.overdue_test = Some(what));
+            self.link.report().overdue_test = Some(what);
             std::mem::take(&mut self.tests.running)
                 .into_values()
                 .for_each(|it| self.guest.kill_job(it.job));
             self.tests.shared().on_kill(self.plan.node());
         } else {
-            return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Stuck));
+            return Err(self.plan.error("tests", what, "").with_kind(ReasonKind::Hang));
         }
         Ok(())
     }
@@ -186,17 +198,26 @@ impl Host {
         let log = LogExcerpt::quoting(QUOTED_LINES);
         self.tests.running.insert(
             channel,
-            RunningTest { job, test, log, last_line: String::new(), deadline: None },
+            RunningTest {
+                job,
+                test,
+                log,
+                last_line: String::new(),
+                has_logged_done: false,
+                deadline: None,
+            },
         );
         Ok(())
     }
 
     pub(super) fn on_test_output(&mut self, channel: u8, line: String) {
+        let parsed = LogLine::new(&line);
         if let Some(running) = self.tests.running.get_mut(&channel).filter(|_| !line.is_empty()) {
             running.log.add(&line);
             running.last_line.clone_from(&line);
+            running.has_logged_done |=
+                running.test.done.as_ref().is_some_and(|it| parsed.matches(it));
         }
-        let parsed = LogLine::new(&line);
         self.fail_if_forbidden("test command", &parsed);
         self.events.extend(parsed.matching(&self.plan.points).map(HostOutput::Reached));
         self.log_test(line);
@@ -208,22 +229,33 @@ impl Host {
         end: &Termination,
         stack: &str,
     ) -> Result<(), ConfigError> {
-        let RunningTest { job, test, log, last_line, .. } =
+        let RunningTest { job, test, log, last_line, has_logged_done, .. } =
             self.tests.running.remove(&channel).expect("the command is running");
         self.log_test(format!("{} ends: {end}", test.name));
         if *end == Termination::Exited(0) {
+            if test.done.is_some() && !has_logged_done {
+                let what = format!(
+                    "{} exited with 0, but logged no line that matches `done`{log}",
+                    test.name
+                );
+                return self.fail_test(&test, format!("unfinished {}", test.name), what);
+            }
             self.tally_test(&test, AssertionOutcome::Held);
-            self.tests.shared().on_pass(test.node, job);
+            let is_evidence = self.tests.shared().on_pass(test.node, job);
+            self.link.report().has_worked |= is_evidence;
             return Ok(());
         }
-        let failure = format!("{} failed: {end}{log}", test.name);
-        if cannot_run(end) {
+        // A plain test fails with any exit code, even if a shell uses that for a missing command.
+        let has_failed = test.kind == TestKind::Plain && matches!(end, Termination::Exited(_));
+        if cannot_run(end) && !has_failed {
+            let failure = format!("{} could not run: {end}{log}", test.name);
             return Err(self
                 .plan
-                .error("tests", failure, "correct the command")
+                .error(test.key(), failure, "correct the command")
                 .with_kind(ReasonKind::Undecided));
         }
-        self.fail_test(&test, failure_name(&test.name, &last_line), failure + stack)
+        let failure = format!("{} failed: {end}{log}{stack}", test.name);
+        self.fail_test(&test, failure_name(&test.name, &last_line), failure)
     }
 
     fn fail_test(&mut self, test: &Test, name: String, text: String) -> Result<(), ConfigError> {

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use sim_compose::{Project, Service};
 use sim_core::NodeId;
 use sim_linux::GuestOptions;
+use sim_probe::test_kind::TestKind;
 
 use super::{ConfigError, LaunchPlan};
 use crate::servers::Config;
@@ -16,6 +17,8 @@ use crate::servers::Config;
 pub(crate) struct ClusterFacts {
     pub(crate) has_client: bool,
     pub(crate) has_test_commands: bool,
+    /// Whether any of those commands is not a plain test.
+    pub(crate) has_scheduled_tests: bool,
     /// Whether any node has `forbid`, `done` or `progress`.
     pub(crate) checks_logs: bool,
     /// Whether the nodes come from a compose file.
@@ -30,6 +33,11 @@ impl ClusterFacts {
     /// Whether each run begins with a [start-up](crate::servers::node::startup) without faults.
     pub(crate) const fn has_startup(&self) -> bool {
         self.is_project || self.has_test_commands
+    }
+
+    /// Whether the programs are servers under load, and not tests.
+    pub(crate) const fn has_workload(&self) -> bool {
+        self.has_client || self.is_project || self.has_scheduled_tests
     }
 
     /// Whether something outside the servers shows that they work.
@@ -179,20 +187,22 @@ impl LaunchPlan {
             programs.iter().any(|it| it.is_some())
                 || it.has_sdk()
                 || it.checks_log()
-                || !it.tests.is_empty()
+                || it.has_tests()
         };
         if layout.project.is_none() && !configs.iter().any(may_check) {
-            let fix = "set `config.client` to the program that passes requests on to the servers, list scripts \
-                       under `config.tests`, or let them check themselves with `config.forbid` or `config.antithesis`";
+            let fix = "if the program is a test, name it under `config.test` instead of `config.command`; for servers, set \
+                       `config.client` to the program that passes requests on to them, list scripts under \
+                       `config.tests`, or let them check themselves with `config.forbid` or `config.antithesis`";
             return Err(ConfigError::new(NodeId(0), "client", "no node has a client", fix));
         }
         let mut plans: Vec<Self> =
             layout.nodes().map(|(node, _)| Self::new(node, &layout)).collect::<Result<_, _>>()?;
-        let has_template =
-            plans.iter().flat_map(|plan| &plan.tests).any(|test| test.template.is_some());
+        let tests = || plans.iter().flat_map(|plan| &plan.tests);
+        let has_template = tests().any(|test| test.template.is_some());
         let facts = ClusterFacts {
             has_client: configs.iter().any(|it| it.client.is_some()),
-            has_test_commands: plans.iter().any(|plan| !plan.tests.is_empty()),
+            has_test_commands: tests().next().is_some(),
+            has_scheduled_tests: tests().any(|test| test.kind != TestKind::Plain),
             checks_logs: configs.iter().any(Config::checks_log),
             is_project: layout.project.is_some(),
             awaits_setup_complete: configs

@@ -80,7 +80,7 @@ impl LaunchPlanBuilder<'_> {
             return Err(self.error(
                 key,
                 what,
-                "write `sh -c '...'` or a script, or quote the argument",
+                "write `bash -e -o pipefail -c '...'` or a script, or quote the argument",
             ));
         }
         Ok((name, arguments))
@@ -182,6 +182,8 @@ impl LaunchPlanBuilder<'_> {
                 "no shell runs the command, so set variables under `config.env`".into()
             } else if name.starts_with("/data/") {
                 format!("if `setup` creates it, use `sh -c 'exec {name}'`")
+            } else if name.contains('/') && Path::new(name).is_relative() {
+                "the path starts in the folder in which you run `sim`".into()
             } else {
                 format!("install {package}, or list its directory under `config.path`")
             };

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use regex_lite::Regex;
 use sim_core::{Duration, NodeId};
 use sim_linux::Command;
 use sim_os::LayerKind;
@@ -9,9 +10,11 @@ use sim_probe::test_kind::TestKind;
 
 use super::container::Container;
 use super::{ConfigError, LaunchPlanBuilder};
+use crate::servers::Config;
 use crate::servers::config::TestConfig;
 
 const KEY: &str = "tests";
+const PLAIN_KEY: &str = "test";
 
 /// By Antithesis's convention, each directory in this one is a *template*: a set of commands that can run together.
 pub(crate) const TEMPLATES: &str = "/opt/antithesis/test/v1";
@@ -31,6 +34,15 @@ pub(crate) struct TestCommand {
     pub(crate) kind: TestKind,
     pub(crate) node: NodeId,
     pub(crate) command: Command,
+    /// The config's `done`, if this is a plain test and nothing else on its node could log that line.
+    pub(crate) done: Option<Regex>,
+}
+
+impl TestCommand {
+    /// The key of the config to which an error about this command points.
+    pub(crate) fn key(&self) -> &'static str {
+        if self.kind == TestKind::Plain { PLAIN_KEY } else { KEY }
+    }
 }
 
 impl LaunchPlanBuilder<'_> {
@@ -64,10 +76,16 @@ impl LaunchPlanBuilder<'_> {
         container: Option<&Container>,
     ) -> Result<Vec<TestCommand>, ConfigError> {
         let mut tests = Vec::new();
+        if let Some(test) = &self.config.test
+            && self.node_of((PLAIN_KEY, PLAIN_KEY), test, |it| it.test.as_ref())? == self.node
+        {
+            let command = self.listed_command(PLAIN_KEY, &test.run, container)?;
+            tests.push(self.test_command(None, PLAIN_KEY, TestKind::Plain, command));
+        }
         for (name, test) in &self.config.tests {
             let kind = self.kind_of(KEY, name)?;
-            if self.node_of(name, test)? == self.node {
-                let command = self.listed_command(&test.run, container).map_err(|error| {
+            if self.node_of((KEY, name), test, |it| it.tests.get(name))? == self.node {
+                let command = self.listed_command(KEY, &test.run, container).map_err(|error| {
                     ConfigError { what: format!("in `{name}`, {}", error.what), ..error }
                 })?;
                 tests.push(self.test_command(None, name, kind, command));
@@ -124,7 +142,8 @@ impl LaunchPlanBuilder<'_> {
     ) -> TestCommand {
         let prefix = template.map(|it| format!("{it}/")).unwrap_or_default();
         let name = format!("{prefix}{name} on {}", self.layout.network.hosts[self.node.index()]);
-        TestCommand { name, template: template.map(String::from), kind, node: self.node, command }
+        let template = template.map(String::from);
+        TestCommand { name, template, kind, node: self.node, command, done: None }
     }
 
     fn kind_of(&self, key: &'static str, name: &str) -> Result<TestKind, ConfigError> {
@@ -142,9 +161,13 @@ impl LaunchPlanBuilder<'_> {
     }
 
     /// All nodes inherit the top-level config, but only one runs each of its commands.
-    fn node_of(&self, name: &str, test: &TestConfig) -> Result<NodeId, ConfigError> {
-        let has_test =
-            |node: &NodeId| self.layout.configs[node.index()].tests.get(name) == Some(test);
+    fn node_of(
+        &self,
+        (key, name): (&'static str, &str),
+        test: &TestConfig,
+        find: impl Fn(&Config) -> Option<&TestConfig>,
+    ) -> Result<NodeId, ConfigError> {
+        let has_test = |node: &NodeId| find(&self.layout.configs[node.index()]) == Some(test);
         let Some(on) = &test.on else {
             let mut nodes =
                 self.layout.node_called(TESTER).into_iter().chain((0..self.node.0).map(NodeId));
@@ -155,22 +178,23 @@ impl LaunchPlanBuilder<'_> {
                 "write one of {} in the top-level `config`",
                 self.layout.network.hosts.join(", ")
             );
-            self.error(KEY, format!("`{name}` cannot run on `{on}`"), fix)
+            self.error(key, format!("`{name}` cannot run on `{on}`"), fix)
         })
     }
 
     /// Even on a container's node, a relative path to a file of the host means that file.
     fn listed_command(
         &self,
+        key: &'static str,
         line: &str,
         container: Option<&Container>,
     ) -> Result<Command, ConfigError> {
-        let (program, arguments) = self.words_without_shell(KEY, line)?;
+        let (program, arguments) = self.words_without_shell(key, line)?;
         if let Some(syntax) = shell_syntax(line, &arguments) {
             let what =
                 format!("no shell runs this command, so {syntax} would be passed on as it is");
             return Err(self.error(
-                KEY,
+                key,
                 what,
                 "write `sh -ec '...'` or a script, or use single quotes",
             ));
@@ -179,7 +203,7 @@ impl LaunchPlanBuilder<'_> {
         let inside = container
             .filter(|_| !is_own)
             .and_then(|it| it.command([program].into_iter().chain(arguments)));
-        inside.map_or_else(|| self.tool(KEY, line), Ok)
+        inside.map_or_else(|| self.tool(key, line), Ok)
     }
 
     /// A command that is misspelt or not executable would silently check nothing, so both are errors.

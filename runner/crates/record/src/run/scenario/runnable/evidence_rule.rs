@@ -2,7 +2,6 @@
 
 use sim_core::check::builtin;
 use sim_core::engine::PropertyKind;
-use sim_probe::work::RunWork;
 
 use super::RunnableScenario;
 use crate::verdict::evidence::{EvidenceRule, MessageRule};
@@ -22,16 +21,17 @@ impl RunnableScenario {
     ///
     /// A correction can delay a crash test's first result beyond the fixed crash of its regression. The variations then
     /// have to provide the evidence.
-    pub(crate) const fn excuses_idleness(&self, work: &RunWork) -> bool {
-        self.scenario.is_evidence_optional || work.has_crash_test && self.relies_on_variations
+    pub(crate) fn excuses_idleness(&self) -> bool {
+        self.scenario.is_evidence_optional
+            || self.scenario.kind().programs().has_crash_test && self.relies_on_variations
     }
 
     /// Whether a run must reach an assertion of an SDK. A shrunk case may end before the first one, unless its ending
     /// waits for the programs.
-    pub(crate) fn needs_true_assertion(&self, work: &RunWork) -> bool {
+    pub(crate) fn needs_true_assertion(&self) -> bool {
         let awaits_programs =
             self.scenario.ending.has_programs_without_requests && self.scenario.has_ending();
-        !self.excuses_idleness(work) && (awaits_programs || !self.is_exempt_from_evidence())
+        !self.excuses_idleness() && (awaits_programs || !self.is_exempt_from_evidence())
     }
 
     /// Returns the evidence that the scenario's properties of histories need, or `None` if it is exempt.

@@ -3,14 +3,15 @@
 //! A failure here only makes the run inconclusive. The system has already worked in the state in which the scenario left it, and
 //! the ending may since have restarted a node that the scenario never would.
 
-use super::Ending;
-use super::cluster::{ClusterState, Sufficiency};
-use super::prober::Stopped;
-use super::problem::{Stuck, Symptom};
+use crate::run::ending::Ending;
+use crate::run::ending::cluster::{ClusterState, Sufficiency};
+use crate::run::ending::prober::Stopped;
+use crate::run::ending::problem::{Stuck, Symptom};
+use crate::run::findings::DoubtKind;
 
 impl Ending<'_> {
     /// Waits for each working node with an intact disk to be ready.
-    pub(super) fn recheck_readiness(&mut self) -> Result<(), Stopped> {
+    pub(crate) fn recheck_readiness(&mut self) -> Result<(), Stopped> {
         self.recheck(|ending, cluster| {
             let mut nodes = cluster.core.clone();
             nodes.retain(|node| !cluster.has_damaged_disk(*node));
@@ -19,7 +20,7 @@ impl Ending<'_> {
     }
 
     /// Sends each kind of request to each node that is ready.
-    pub(super) fn recheck_requests(&mut self) -> Result<(), Stopped> {
+    pub(crate) fn recheck_requests(&mut self) -> Result<(), Stopped> {
         self.recheck(Self::try_each_kind_on_each_node)?;
         // That check cannot tell a refused connection from a rejected request.
         self.recheck(Self::try_nodes)
@@ -44,7 +45,7 @@ impl Ending<'_> {
         } else {
             let stuck = Stuck { symptom, among: None, is_declared: true };
             let evidence = stuck.evidence(self.scenario.names());
-            self.findings.doubt.get_or_insert(evidence.text);
+            self.findings.doubt(DoubtKind::Hang, evidence.text);
         }
         Ok(())
     }

@@ -7,76 +7,78 @@ use std::collections::BTreeSet;
 use sim_core::client::ErrorReply;
 use sim_core::engine::{Continuation, OperationView};
 use sim_core::{NodeId, Time};
-use sim_probe::programs::{Programs, home_node};
-use sim_probe::work;
+use sim_probe::programs::home_node;
 
-use super::Ending;
-use super::cluster::{ClusterState, Sufficiency};
-use super::completion::{machine, with_programs};
-use super::prober::Stopped;
-use super::survey::{is_required, median_latency};
+use super::Machines;
+use crate::run::ending::Ending;
+use crate::run::ending::cluster::{ClusterState, Sufficiency};
+use crate::run::ending::prober::Stopped;
+use crate::run::ending::survey::{is_required, median_latency};
+use crate::run::findings::DoubtKind;
 
 /// A request that got no response.
 #[derive(Clone, Copy)]
-pub(super) struct OpenRequest {
+pub(crate) struct OpenRequest {
     /// The index of its operation.
-    pub(super) index: usize,
-    pub(super) node: NodeId,
-    pub(super) sent: Time,
+    pub(crate) index: usize,
+    pub(crate) node: NodeId,
+    pub(crate) sent: Time,
 }
 
 impl OpenRequest {
     /// `first` is the node to which the client sends its first request. One without a client program redirects it.
-    pub(super) fn new(
+    pub(crate) fn new(
         index: usize,
         operation: &OperationView<'_>,
         first: NodeId,
-        programs: &Programs,
+        machines: &Machines,
     ) -> Self {
-        let node = programs.receivers.get(&operation.id.client).copied().unwrap_or(first);
+        let node = machines.receiver_of(operation.id.client).unwrap_or(first);
         Self { index, node, sent: operation.invoked.time }
     }
 
-    fn is_pending(&self, run: &dyn Continuation) -> bool {
-        machine(self.node).is_some_and(|it| it.is_pending(run.operation(self.index).id))
+    fn is_pending(&self, run: &dyn Continuation, machines: &Machines) -> bool {
+        machines.running(self.node).is_some_and(|it| it.is_pending(run.operation(self.index).id))
     }
 }
 
-pub(super) const fn has_response(operation: &OperationView<'_>) -> bool {
+pub(crate) const fn has_response(operation: &OperationView<'_>) -> bool {
     operation.is_answered() || matches!(operation.error, Some(ErrorReply::Failed(_)))
 }
 
-fn has_abandoned_request(node: NodeId) -> bool {
-    machine(node).is_some_and(|it| it.has_abandoned_request())
-}
-
-/// Counts the current connections as unanswered, because a handler may have hung in the middle of its reply.
-///
-/// Send further requests after this, because some servers only close a connection when they accept the next one.
-pub(super) fn forget_replies(requests: &[OpenRequest], nodes: &[NodeId]) {
-    for peer in BTreeSet::from_iter(requests.iter().map(|it| it.node)) {
-        nodes.iter().filter_map(|node| machine(*node)).for_each(|it| it.forget_replies_to(peer));
-    }
+fn has_abandoned_request(machines: &Machines, node: NodeId) -> bool {
+    machines.running(node).is_some_and(|it| it.has_abandoned_request())
 }
 
 impl Ending<'_> {
+    /// Counts the current connections as unanswered, because a handler may have hung in the middle of its reply.
+    ///
+    /// Send further requests after this, because some servers only close a connection when they accept the next one.
+    pub(crate) fn forget_replies(&self, requests: &[OpenRequest], nodes: &[NodeId]) {
+        for peer in BTreeSet::from_iter(requests.iter().map(|it| it.node)) {
+            let machines = nodes.iter().filter_map(|node| self.machines.running(*node));
+            machines.for_each(|it| it.forget_replies_to(peer));
+        }
+    }
+
     /// Examines the requests of the workload, of test commands and of other programs. The run only continues if one is open.
-    pub(super) fn check_handlers(&mut self) -> Result<(), Stopped> {
+    pub(crate) fn check_handlers(&mut self) -> Result<(), Stopped> {
         if !self.needs_evidence()
-            || self.findings.doubt.is_some()
-            || !with_programs(|it| it.has_machines())
+            || !self.findings.doubts.is_empty()
+            || !self.machines.have_booted()
         {
             return Ok(());
         }
         let mut requests = self.timed_out_requests();
         let all = Vec::from_iter((0..self.prober.run.world().nodes).map(NodeId));
-        forget_replies(&requests, &all);
+        self.forget_replies(&requests, &all);
         // If the history has every request and none has timed out, an open connection has merely been leaked.
         let has_hidden_requests = !self.scenario.scenario.ending.has_real_servers
-            || work::access(|run| run.has_final_check()) == Some(true);
+            || self.machines.final_check().is_some();
         let may_have_timeout = has_hidden_requests || !requests.is_empty();
-        let is_open = requests.iter().any(|it| it.is_pending(self.prober.run))
-            || may_have_timeout && all.into_iter().any(has_abandoned_request);
+        let is_open = requests.iter().any(|it| it.is_pending(self.prober.run, self.machines))
+            || may_have_timeout
+                && all.into_iter().any(|node| has_abandoned_request(self.machines, node));
         if !is_open {
             return Ok(());
         }
@@ -88,7 +90,7 @@ impl Ending<'_> {
             let doubt = format!(
                 "a server may have hung on one request: {text}; if it is only slow, raise `run.ending.limit`"
             );
-            self.findings.doubt.get_or_insert(doubt);
+            self.findings.doubt(DoubtKind::Hang, doubt);
         }
         self.record_failed_program();
         Ok(())
@@ -103,14 +105,12 @@ impl Ending<'_> {
         };
         let all = (0..run.operation_count()).map(|index| (index, run.operation(index)));
         let found = all.filter(|(_, it)| is_required(it, rule) && !has_response(it) && is_slow(it));
-        with_programs(|programs| {
-            let home = |it: &OperationView<'_>| home_node(it.id.client, run.world().nodes);
-            found.map(|(index, it)| OpenRequest::new(index, &it, home(&it), programs)).collect()
-        })
+        let home = |it: &OperationView<'_>| home_node(it.id.client, run.world().nodes);
+        found.map(|(index, it)| OpenRequest::new(index, &it, home(&it), self.machines)).collect()
     }
 
     /// Lets the nodes start, and returns those that have to finish their requests.
-    pub(super) fn await_responsible_nodes(&mut self) -> Result<Vec<NodeId>, Stopped> {
+    pub(crate) fn await_responsible_nodes(&mut self) -> Result<Vec<NodeId>, Stopped> {
         self.recheck_readiness()?;
         let cluster = ClusterState::of(self.prober.run, self.rule);
         if cluster.sufficiency == Sufficiency::Insufficient {
@@ -123,16 +123,21 @@ impl Ending<'_> {
 
     /// Waits until the servers on `nodes` have finished or cancelled the `requests`, and all others whose clients have
     /// left. Describes one that remains open.
-    pub(super) fn await_handlers(
+    pub(crate) fn await_handlers(
         &mut self,
         requests: &[OpenRequest],
         nodes: &[NodeId],
     ) -> Result<Option<String>, Stopped> {
         // After a crash of its peer, a correct program can wait for hours on a connection.
-        nodes.iter().filter_map(|node| machine(*node)).for_each(|it| it.detect_dead_connections());
+        let machines = self.machines;
+        nodes
+            .iter()
+            .filter_map(|node| machines.running(*node))
+            .for_each(|it| it.detect_dead_connections());
         // These requests wake up the machines, so that they send their keepalive probes.
         self.recheck_requests()?;
-        let find_pending = |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run));
+        let find_pending =
+            |run: &dyn Continuation| requests.iter().find(|it| it.is_pending(run, machines));
         self.prober.wait_until(|run| find_pending(run).is_none())?;
         if let Some(OpenRequest { node, sent, .. }) = find_pending(self.prober.run) {
             let state = format!("was still waiting for the result of the request at {sent}");
@@ -142,7 +147,7 @@ impl Ending<'_> {
         self.prober.pause(self.rule.timeout)?;
         let mut suspects = nodes.to_vec();
         self.prober.wait_until(|_| {
-            suspects.retain(|node| has_abandoned_request(*node));
+            suspects.retain(|node| has_abandoned_request(machines, *node));
             suspects.is_empty()
         })?;
         let state = "had still not closed a connection whose client had given up";

@@ -1,33 +1,29 @@
 //! Adds the assertions that programs reported to the report of a run.
 
-use sim_core::check::builtin::ASSERTIONS;
-use sim_core::report::{PropertyResult, ReasonKind};
 use sim_probe::assertions::RunAssertions;
-use sim_probe::work::RunWork;
 
+use super::Machines;
+use crate::run::findings::Findings;
 use crate::run::report::RunReport;
 use crate::run::scenario::runnable::RunnableScenario;
 use crate::verdict::assertions::AssertionTallies;
 use crate::verdict::unchecked::has_fault;
 
-/// Stores the tallies, and withdraws the claim that a property held if the programs checked nothing.
-pub(crate) fn add(
-    report: &mut RunReport,
-    assertions: RunAssertions,
-    work: &RunWork,
+/// Stores the tallies, and finds out whether the programs have asserted too little.
+pub(super) fn read(
+    machines: &Machines,
     runs: &RunnableScenario,
+    report: &mut RunReport,
+    findings: &mut Findings,
 ) {
+    let mut assertions = RunAssertions::default();
+    machines.reports().for_each(|(_, it)| assertions.merge(&it.assertions));
     if !assertions.are_expected && assertions.states.is_empty() {
         return;
     }
-    let why = why_unchecked(&assertions, work, runs);
+    let why = why_unchecked(&assertions, runs);
     report.evidence.assertions = AssertionTallies::of_run(assertions, has_fault(report));
-    if let Some(why) = why.or_else(|| why_regression_is_unchecked(report, runs))
-        && let Some((_, result @ PropertyResult::Held)) =
-            report.results.iter_mut().find(|(property, _)| *property == ASSERTIONS)
-    {
-        *result = PropertyResult::not_checked(ReasonKind::NothingToCheck, why);
-    }
+    findings.missing_assertion = why.or_else(|| why_regression_is_unchecked(report, runs));
 }
 
 /// Without variations, only the exact case can reach the assertion that had failed.
@@ -40,11 +36,7 @@ fn why_regression_is_unchecked(
         .then_some("the run did not reach the assertion under `regression.assertion`")
 }
 
-fn why_unchecked(
-    assertions: &RunAssertions,
-    work: &RunWork,
-    runs: &RunnableScenario,
-) -> Option<&'static str> {
+fn why_unchecked(assertions: &RunAssertions, runs: &RunnableScenario) -> Option<&'static str> {
     if !assertions.are_expected
         || runs.scenario.is_evidence_optional
         || assertions.has_checked_any()
@@ -56,5 +48,5 @@ fn why_unchecked(
             "no SDK reported anything; check that the program was built with one, or remove `config.antithesis`",
         );
     }
-    runs.needs_true_assertion(work).then_some("no assertion of an SDK was reached and true")
+    runs.needs_true_assertion().then_some("no assertion of an SDK was reached and true")
 }

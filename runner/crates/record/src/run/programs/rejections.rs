@@ -9,11 +9,11 @@ use sim_core::engine::{Continuation, ProbeRequest};
 use sim_core::{NodeId, Time};
 use sim_probe::programs::home_node;
 
-use super::cluster::{ClusterState, first_fault};
-use super::completion::with_programs;
-use super::prober::{Probe, Route, Stopped};
-use super::survey::is_required;
-use super::{Ending, EndingRule};
+use crate::run::ending::cluster::{ClusterState, first_fault};
+use crate::run::ending::prober::{Probe, Route, Stopped};
+use crate::run::ending::survey::is_required;
+use crate::run::ending::{Ending, EndingRule};
+use crate::run::findings::DoubtKind;
 
 /// A node is examined if one of this many of its latest requests of a kind has failed. As many earlier ones are then repeated,
 /// because the failures may depend on the key.
@@ -65,8 +65,8 @@ fn services(
 }
 
 impl Ending<'_> {
-    pub(super) fn check_rejections(&mut self) -> Result<(), Stopped> {
-        if !self.needs_evidence() || !with_programs(|programs| programs.has_machines()) {
+    pub(crate) fn check_rejections(&mut self) -> Result<(), Stopped> {
+        if !self.needs_evidence() || !self.machines.have_booted() {
             return Ok(());
         }
         let cluster = ClusterState::of(self.prober.run, self.rule);
@@ -83,8 +83,12 @@ impl Ending<'_> {
                     services.iter().filter(|(peer, it)| *peer != node && it.overlaps(service));
                 let peers = Vec::from_iter(peers.map(|(peer, _)| *peer));
                 let has_failed = service.since_failure.is_some_and(|count| count < WINDOW);
-                if has_failed && !peers.is_empty() && self.findings.doubt.is_none() {
-                    self.findings.doubt = self.find_rejection(*node, service, &peers)?;
+                if has_failed
+                    && !peers.is_empty()
+                    && self.findings.doubts.is_empty()
+                    && let Some(text) = self.find_rejection(*node, service, &peers)?
+                {
+                    self.findings.doubt(DoubtKind::Failure, text);
                 }
             }
         }

@@ -9,11 +9,11 @@ use sim_core::engine::Simulator;
 use sim_core::id::ClientId;
 use sim_core::{Duration, Time};
 use sim_probe::programs::{Interruption, Suspicion};
-use sim_probe::work::RunWork;
 
-use super::EndingRule;
-use super::control::just_before;
-use super::survey::{is_required, median_latency};
+use super::hidden::just_before;
+use crate::run::ending::EndingRule;
+use crate::run::ending::survey::{is_required, median_latency};
+use crate::run::programs::Machines;
 
 /// How many interruptions are examined without a suspicion. This finds a bug that the scenario's faults hide in every seed.
 #[derive(Clone, Copy)]
@@ -41,18 +41,16 @@ impl Sampling {
 /// Returns the interruptions for each control run, in order. Those of one instant share a run.
 pub(super) fn choose(
     run: &dyn Simulator,
-    work: &RunWork,
+    machines: &Machines,
     rule: &EndingRule,
     is_swarm: bool,
 ) -> Vec<Vec<Interruption>> {
-    let programs = &work.programs;
-    let instants = Vec::from_iter(
-        programs.interruptions().chunk_by(|first, second| first.time == second.time),
-    );
+    let all = machines.interruptions();
+    let instants = Vec::from_iter(all.chunk_by(|first, second| first.time == second.time));
     let requests = Requests::of(run, rule);
     let sampling = if is_swarm {
         Sampling::SWARM
-    } else if work.has_final_check() && rule.kinds.is_empty() {
+    } else if machines.final_check().is_some() && rule.kinds.is_empty() {
         Sampling::HIDDEN_REQUESTS
     } else {
         Sampling::DEFAULT
@@ -72,7 +70,9 @@ pub(super) fn choose(
             if is_sampled {
                 it.suspicion = Suspicion::UnreportedFailure;
             }
-            it.suspicion != Suspicion::None || were_failing || programs.looked_stuck(it)
+            it.suspicion != Suspicion::None
+                || were_failing
+                || machines.report(it.node).is_some_and(|report| report.looked_stuck(it))
         });
         chosen
     });

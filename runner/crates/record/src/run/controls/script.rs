@@ -9,16 +9,18 @@ use std::ops::Bound::{Excluded, Unbounded};
 use sim_core::client::ScriptPosition;
 use sim_core::engine::{ProbeRequest, Simulator, TaskId};
 use sim_core::id::ClientId;
+use sim_core::report::ReasonKind;
 use sim_core::{NodeId, RequestId, Time};
-use sim_probe::programs::{Programs, home_node};
-use sim_probe::work;
+use sim_probe::programs::home_node;
 use sim_scenario::CompiledScenario;
 
-use super::control::{self, NoResults, end_faults, just_before};
-use super::handlers::{OpenRequest, forget_replies, has_response};
-use super::prober::{Probe, Route, Stopped};
-use super::{Ending, EndingRule};
-use crate::run::process::watch;
+use super::FinishedRun;
+use super::hidden::{self, just_before};
+use crate::run::ending::prober::{Probe, Route, Stopped};
+use crate::run::ending::{Ending, EndingRule};
+use crate::run::findings::{Doubt, DoubtKind};
+use crate::run::programs::Machines;
+use crate::run::programs::handlers::{OpenRequest, has_response};
 use crate::run::scenario::runnable::RunnableScenario;
 
 /// A request as the script describes it.
@@ -38,20 +40,17 @@ struct Unanswered {
 /// The time of a request that the server seems to ignore, and what the control run has observed.
 type Ignored = (Time, String);
 
-/// Describes a request that was never sent, or that gets no response even without faults. This must not be called during a run.
-pub(super) fn find_ignored_request(
-    run: &dyn Simulator,
-    programs: &Programs,
-    scenario: &RunnableScenario,
-    rule: &EndingRule,
-) -> Option<String> {
+/// Describes a request that was never sent, or that gets no response even without faults.
+pub(super) fn examine(run: &FinishedRun<'_>, rule: &EndingRule) -> Option<Doubt> {
+    let FinishedRun { scenario, simulation, machines, .. } = *run;
     let CompiledScenario { ending, script, asks, .. } = &scenario.scenario;
     if !ending.has_real_servers || script.is_empty() && asks.is_empty() {
         return None;
     }
-    let (unanswered, first_unsent) = open_requests(run, programs, scenario, rule);
-    let mut cures = BTreeSet::from_iter(programs.action_times.iter().copied());
-    cures.extend(programs.interruptions().iter().filter_map(|it| it.time));
+    let (unanswered, first_unsent) = open_requests(simulation, machines, scenario, rule);
+    let mut cures =
+        BTreeSet::from_iter(machines.reports().flat_map(|(_, it)| it.action_times.clone()));
+    cures.extend(machines.interruptions().iter().filter_map(|it| it.time));
     let mut by_end = BTreeMap::<Time, Vec<Unanswered>>::new();
     for line in unanswered {
         let cure = cures.range((Excluded(line.request.sent), Unbounded)).next();
@@ -60,38 +59,36 @@ pub(super) fn find_ignored_request(
     }
     let problem = by_end.iter().find_map(|(end, requests)| {
         let first_sent = requests[0].request.sent;
-        control::repeat(scenario, rule, *end, |run| {
-            let (result, _) = work::collect(|| {
-                watch::resume(run);
-                let results = &mut NoResults;
-                let mut ending = Ending::new(scenario, rule, run, results);
-                let ignored = ending.examine_requests(requests);
-                let doubt = ending.findings.doubt.map(|text| (first_sent, text));
-                ignored.map(|it| it.or(doubt))
-            });
-            result.unwrap_or_else(|_| Some((first_sent, run.violation()?.message.clone())))
-        })
+        let ignored = hidden::repeat(scenario, rule, *end, |ending| {
+            let ignored = ending.examine_requests(requests)?;
+            Ok(ignored.or_else(|| {
+                Some((first_sent, ending.findings.ranked_doubts().first()?.text.clone()))
+            }))
+        });
+        ignored.unwrap_or_else(|stop| Some((first_sent, stop?.message)))
     });
     let ignored = problem.map(|(sent, text)| {
-        format!(
+        let text = format!(
             "the server may have hung: the script's request at {sent} got no response, and in a control run \
              without faults or later actions, {text}\nif the server is only slow, raise `run.ending.limit` and the client \
              program's own timeout; if the request is meant to fail, give it `expect: not_ok`"
-        )
+        );
+        Doubt::new(DoubtKind::Hang, text)
     });
     ignored.or_else(|| {
-        Some(format!(
+        let text = format!(
             "the script's request at {} was never sent, because an earlier one was still pending at the end; make `run.for` \
              longer",
             first_unsent?
-        ))
+        );
+        Some(Doubt::new(DoubtKind::Untested(ReasonKind::Undecided), text))
     })
 }
 
 /// Returns the requests without a response, and the time of the first that was not sent.
 fn open_requests(
     run: &dyn Simulator,
-    programs: &Programs,
+    machines: &Machines,
     scenario: &RunnableScenario,
     rule: &EndingRule,
 ) -> (Vec<Unanswered>, Option<Time>) {
@@ -105,7 +102,7 @@ fn open_requests(
             && !(operation.has_expectation || has_response(operation))
         {
             found.push(Unanswered {
-                request: OpenRequest::new(index, operation, node, programs),
+                request: OpenRequest::new(index, operation, node, machines),
                 task,
             });
         }
@@ -146,7 +143,6 @@ fn written_requests(
 
 impl Ending<'_> {
     fn examine_requests(&mut self, lines: &[Unanswered]) -> Result<Option<Ignored>, Stopped> {
-        end_faults(&mut self.prober, self.rule)?;
         let nodes = self.await_responsible_nodes()?;
         let lines = Vec::from_iter(lines.iter().filter(|Unanswered { request, .. }| {
             nodes.contains(&request.node)
@@ -154,7 +150,7 @@ impl Ending<'_> {
         }));
         let requests = Vec::from_iter(lines.iter().map(|it| it.request));
         let Some(first) = requests.first() else { return Ok(None) };
-        forget_replies(&requests, &nodes);
+        self.forget_replies(&requests, &nodes);
         for line in lines {
             if let Some(text) = self.repeat_request(line)? {
                 return Ok(Some((line.request.sent, text)));

@@ -9,7 +9,8 @@ use sim_core::check::builtin::{ASSERTIONS, NO_PANIC};
 use sim_core::report::{PropertyResult, ReasonKind};
 use sim_scenario::{ParsedScenario, ScenarioErrors, ScenarioSource};
 
-use crate::run::controls::hidden::unobserved;
+use super::hidden::unobserved;
+use crate::run::findings::{Doubt, DoubtKind};
 use crate::run::report::RunReport;
 use crate::run::scenario::catalogue::RegisteredProtocol;
 use crate::run::scenario::prepared::SimulationWorker as _;
@@ -31,65 +32,68 @@ impl KernelControl {
         Self { protocol, source, compiled: OnceLock::new() }
     }
 
-    /// Repeats a passing run of `original` on the latest revision, and withdraws each result that this does not confirm.
-    pub(crate) fn overrule(&self, report: &mut RunReport, original: &RunnableScenario) {
-        if !report.has_passed() {
-            return;
-        }
+    /// Repeats a passing run of `original` on the latest revision, and returns a doubt for each result that this does not
+    /// confirm. `report` gets the assertions of the control run.
+    pub(super) fn examine(
+        &self,
+        report: &mut RunReport,
+        original: &RunnableScenario,
+    ) -> Vec<Doubt> {
         let control = match unobserved(|| self.run(report.seed, original)) {
             Ok(control) => control,
             Err(errors) => {
                 let text = format!("the scenario is invalid:\n{errors}");
-                return report.set(NO_PANIC, unconfirmed(ReasonKind::Undecided, &text));
+                return vec![unconfirmed(
+                    NO_PANIC,
+                    DoubtKind::Untested(ReasonKind::Undecided),
+                    &text,
+                )];
             }
         };
         if let Some((property, evidence)) = control.violated() {
-            // The result is only inconclusive, because the trace and the replay of the original run would show no violation.
-            if !original.outline().expect.violated.contains(&property) {
-                report.set(property, unconfirmed(ReasonKind::Undecided, &evidence.text));
-            }
-            return;
+            // This is only a doubt, because the trace and the replay of the original run would show no violation.
+            let is_expected = original.outline().expect.violated.contains(&property);
+            let doubt =
+                (!is_expected).then(|| unconfirmed(property, DoubtKind::Failure, &evidence.text));
+            return Vec::from_iter(doubt);
         }
-        for (property, result) in control.results {
-            if let PropertyResult::NotChecked(reason) = result {
-                report.set(property, unconfirmed(reason.kind, &reason.text));
-            }
-        }
+        let unchecked =
+            control.results.iter().rev().filter_map(|(property, result)| match result {
+                PropertyResult::NotChecked(why) => {
+                    Some(unconfirmed(property, DoubtKind::Untested(why.kind), &why.text))
+                }
+                _ => None,
+            });
+        let mut doubts = Vec::from_iter(unchecked);
         report.evidence.assertions = control.evidence.assertions;
         if self.source.is_earlier_regression() {
-            require_each_always(report);
+            doubts.extend(require_each_always(report));
         }
+        doubts
     }
 
     fn run(&self, seed: u64, original: &RunnableScenario) -> Result<RunReport, &ScenarioErrors> {
         let compiled = self.compiled.get_or_init(|| {
-            let mut scenario =
-                self.protocol.compile(&ParsedScenario::new(&self.source)?.on_latest_kernel())?;
-            scenario.relies_on_variations = original.relies_on_variations;
-            Ok(scenario)
+            self.protocol.compile(
+                &ParsedScenario::new(&self.source)?.on_latest_kernel(original.scenario.kind()),
+            )
         });
         Ok(SeedRunner::new(compiled.as_ref()?).report(seed))
     }
 }
 
 /// A regression of an earlier release does not record which `always` had failed, so its run must reach all of them.
-fn require_each_always(report: &mut RunReport) {
+fn require_each_always(report: &mut RunReport) -> Option<Doubt> {
     report.evidence.assertions.require_only_always();
     let has_missed = report
         .assertions()
         .any(|it| !it.is_optional && it.status(has_fault(report)) == AssertionStatus::Unreached);
     // A sweep also examines the tallies, but a replay only looks at the results.
-    if has_missed && report.has_passed() {
-        report.set(
-            ASSERTIONS,
-            unconfirmed(ReasonKind::NothingToCheck, "a declared `always` was not reached"),
-        );
-    }
+    let kind = DoubtKind::Untested(ReasonKind::NothingToCheck);
+    has_missed.then(|| unconfirmed(ASSERTIONS, kind, "a declared `always` was not reached"))
 }
 
-fn unconfirmed(kind: ReasonKind, why: &str) -> PropertyResult {
-    PropertyResult::not_checked(
-        kind,
-        format!("in a control run on the latest kernel (`config.kernel: 2`), {why}"),
-    )
+fn unconfirmed(property: &'static str, kind: DoubtKind, why: &str) -> Doubt {
+    let text = format!("in a control run on the latest kernel (`config.kernel: 2`), {why}");
+    Doubt { kind, property, text }
 }

@@ -1,20 +1,17 @@
 //! Reports threads that wait for each other's locks, which the work of a program's other threads would otherwise hide.
 
-use sim_core::NodeId;
-
-use super::Ending;
-use super::completion::machine;
-use super::problem::{Stuck, Symptom};
+use crate::run::ending::Ending;
+use crate::run::ending::problem::{Stuck, Symptom};
 
 impl Ending<'_> {
-    pub(super) fn check_lock_cycles(&mut self) {
+    pub(crate) fn check_lock_cycles(&mut self) {
         if !self.needs_evidence() {
             return;
         }
-        let nodes = (0..self.prober.run.world().nodes).map(NodeId);
-        let mut nodes = nodes.filter(|node| !self.rule.ignored.contains(node));
+        let mut machines =
+            self.machines.all_running().filter(|(node, _)| !self.rule.ignored.contains(node));
         if let Some((node, stacks)) =
-            nodes.find_map(|it| Some((it, machine(it)?.find_lock_cycle()?)))
+            machines.find_map(|(node, it)| Some((node, it.find_lock_cycle()?)))
         {
             let state = format!("has a deadlock: these threads wait for each other{stacks}");
             let symptom = Symptom::NotReady { node, state };

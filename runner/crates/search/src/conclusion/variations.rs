@@ -1,0 +1,119 @@
+//! Adds the variations of a regression to its verdict.
+
+use std::ops::ControlFlow;
+use std::sync::atomic::Ordering;
+
+use sim_record::verdict::VerdictReasonKind::{Budget, Interrupted, Nondeterministic, Variations};
+use sim_record::verdict::summary::SweepSummary;
+use sim_record::verdict::{Verdict, VerdictKind};
+use sim_scenario::ScenarioErrors;
+use sim_scenario::regression::RegressionSettings;
+use sim_text::words::many;
+
+use super::{Conclusion, Sweep};
+use crate::budget::TimeBudget;
+use crate::shrink::{RegressionResult, RegressionSweep, Variation};
+use crate::sweep::{SummaryDetail, SweepEvent, SweepSettings};
+
+/// Which variations follow a scenario's own seeds.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug)]
+pub enum VariationPolicy {
+    /// Those of its `regression` section.
+    Written,
+    /// The same or, without that section, this many further seeds.
+    WrittenOrSeeds(u32),
+    /// None, because the user has asked for one seed with this option.
+    SkippedBy(&'static str),
+}
+
+impl Sweep<'_> {
+    /// Runs the variations, unless the scenario's own seeds have failed. One that fails replaces the `conclusion`.
+    pub(super) fn with_variations(
+        &self,
+        mut conclusion: Conclusion,
+        (budget, detail): (TimeBudget, SummaryDetail),
+        on_wait: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
+    ) -> Result<Conclusion, ScenarioErrors> {
+        let counted = |count: u32| many(count.into(), "variation");
+        let (written, verdict) = (self.scenario.regression().cloned(), &mut conclusion.verdict);
+        let settings = match self.variations {
+            VariationPolicy::Written => written,
+            VariationPolicy::WrittenOrSeeds(count) => {
+                written.or_else(|| Some(RegressionSettings::of_seeds(count)))
+            }
+            VariationPolicy::SkippedBy(option) => {
+                verdict.add_remarks(written.filter(|it| it.variations > 0).map(|it| {
+                    Variations.with_text(format!(
+                        "{option} skips {} of this regression",
+                        counted(it.variations)
+                    ))
+                }));
+                None
+            }
+        };
+        // An edit that keeps the bug can make the exact case inconclusive, for example by removing a pinned message.
+        let is_open = matches!(verdict.kind(), VerdictKind::Passed | VerdictKind::Inconclusive);
+        let Some(settings) = settings.filter(|_| is_open) else { return Ok(conclusion) };
+        let sweep = RegressionSweep::new(self.catalogue, (self.source, self.scenario), &settings)?;
+        match sweep.run(self.settings.jobs, budget, self.settings.stop)? {
+            RegressionResult::Violated(variation) => {
+                return Ok(self.conclude_variation(variation, detail, on_wait));
+            }
+            RegressionResult::Undecided(why) => verdict.prevent_pass(Variations.with_text(why)),
+            RegressionResult::Held(0) => {}
+            RegressionResult::Held(count) => {
+                let text = format!("no violation in {} of this regression", counted(count));
+                verdict.add_remarks([Variations.with_text(text)]);
+            }
+            RegressionResult::Stopped(count) if self.settings.stop.load(Ordering::Relaxed) => {
+                *verdict = Verdict::interrupted(vec![
+                    Interrupted.with_text(format!("after {}", counted(count))),
+                ]);
+            }
+            RegressionResult::Stopped(count) => {
+                let text = format!(
+                    "stopped by --budget after {count} of {}",
+                    counted(settings.variations)
+                );
+                verdict.prevent_pass(Budget.with_text(text));
+            }
+        }
+        Ok(conclusion)
+    }
+
+    /// Sweeps the seed of a failing variation, so that it can be reported and saved like any other failure.
+    fn conclude_variation(
+        &self,
+        mut variation: Variation,
+        detail: SummaryDetail,
+        on_wait: &mut dyn FnMut(&SweepSummary, SweepEvent<'_>),
+    ) -> Conclusion {
+        let number = variation.number;
+        variation
+            .source
+            .overrides
+            .extend(self.scenario.regression().map(|_| format!("regression.only={number}")));
+        let sweep = Sweep {
+            source: &variation.source,
+            scenario: &*variation.scenario,
+            settings: SweepSettings { seeds: variation.scenario.seeds(), ..self.settings },
+            ..*self
+        };
+        let mut on_event = |summary: &SweepSummary, event: SweepEvent<'_>| {
+            if !matches!(event, SweepEvent::Counted(_)) {
+                on_wait(summary, event);
+            }
+        };
+        let result = sweep.run(TimeBudget::new(None), detail, |summary, event| {
+            on_event(summary, event);
+            ControlFlow::Continue(())
+        });
+        let mut conclusion = sweep.conclude_seeds(result, &mut on_event);
+        if conclusion.verdict.kind() == VerdictKind::Passed {
+            let text = format!("two runs of variation {number} differ");
+            conclusion.verdict.prevent_pass(Nondeterministic.with_text(text));
+        }
+        Conclusion { variation: Some(variation), ..conclusion }
+    }
+}
