@@ -1,6 +1,6 @@
 //! What a machine that runs programs and the runner tell each other.
 //!
-//! Both get a [`RunLink`] from the engine: the machine from its `Context`, and the runner from the machine's `NodeView`. The
+//! Both get a [`RunLink`] from the engine: the machine from its `Context`, and the runner from the run's `Continuation`. The
 //! machine writes its [`MachineReport`], and the runner gives [`Orders`]. Neither is an event, so neither changes a
 //! fingerprint.
 

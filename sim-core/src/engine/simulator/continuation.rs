@@ -50,6 +50,11 @@ pub trait Continuation: Simulator {
 
     /// Returns the state of a node.
     fn node(&self, node: NodeId) -> NodeView;
+    /// Returns where a node reports on its programs, if it runs any. This exists even while the node is down. It cannot be
+    /// a field of [`NodeView`], which is `Send`.
+    fn supervision(&self, _node: NodeId) -> Option<Supervision> {
+        None
+    }
     /// Whether a message from one node can reach another now.
     fn delivers(&self, from: NodeId, to: NodeId) -> bool;
     /// Returns the time at which links and nodes of limited capacity will have worked off their current queues.
@@ -103,8 +108,6 @@ pub struct NodeView {
     pub is_clock_stopped: bool,
     /// How often the process has restarted.
     pub restarts: u32,
-    /// Where the node reports on its programs, if it runs any. This exists even while the node is down.
-    pub supervision: Option<Supervision>,
 }
 
 impl<S: Subject> TypedSimulator<'_, S> {
@@ -204,8 +207,11 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
         self.simulation().activity()
     }
 
+    fn supervision(&self, node: NodeId) -> Option<Supervision> {
+        S::RUNS_PROGRAMS.then(|| self.simulation().supervision(node))
+    }
+
     fn node(&self, node: NodeId) -> NodeView {
-        let supervision = S::RUNS_PROGRAMS.then(|| self.simulation().supervision(node));
         let node = self.simulation().node(node);
         NodeView {
             status: node.status,
@@ -214,7 +220,6 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
             is_disk_failing: node.disk.may_refuse(),
             is_clock_stopped: node.clock.is_stopped(self.now()),
             restarts: node.incarnation,
-            supervision,
         }
     }
 

@@ -36,7 +36,7 @@ impl ClusterState {
         let ids = (0..run.world().nodes).map(NodeId);
         let nodes = Vec::from_iter(ids.clone().map(|node| run.node(node)));
         let mut state = Self {
-            damaged: damaged_disks(run, &nodes),
+            damaged: damaged_disks(run),
             nodes,
             has_cut_links: active_faults(run).any(|(_, fault)| cuts_links(&fault.kind)),
             core: Vec::new(),
@@ -176,11 +176,10 @@ fn is_working(node: &NodeView) -> bool {
         && node.readiness != Some(Readiness::Halted)
 }
 
-fn damaged_disks(run: &dyn Simulator, nodes: &[NodeView]) -> Vec<bool> {
-    let by_action = |node: &NodeView| {
-        node.supervision.as_ref().is_some_and(|it| RunLink::of(it).report().is_damaged)
-    };
-    let mut damaged = Vec::from_iter(nodes.iter().map(by_action));
+fn damaged_disks(run: &dyn Continuation) -> Vec<bool> {
+    let by_action =
+        |node| run.supervision(node).is_some_and(|it| RunLink::of(&it).report().is_damaged);
+    let mut damaged = Vec::from_iter((0..run.world().nodes).map(NodeId).map(by_action));
     damaged.resize(run.world().seats() as usize, false);
     for fault in run.world().faults.iter().filter(|fault| fault.at <= run.now()) {
         if let FaultKind::Disk { seats, ails: DiskFault::Rots { .. } | DiskFault::Forgets } =

@@ -18,8 +18,8 @@ pub(crate) struct Machines(Vec<RunLink>);
 
 impl Machines {
     pub(crate) fn of(run: &dyn Continuation) -> Self {
-        let views = (0..run.world().nodes).map(|node| run.node(NodeId(node)));
-        Self(views.map_while(|view| Some(RunLink::of(&view.supervision?))).collect())
+        let supervisions = (0..run.world().nodes).map_while(|node| run.supervision(NodeId(node)));
+        Self(supervisions.map(|it| RunLink::of(&it)).collect())
     }
 
     /// Changes the orders, which all machines share.
