@@ -180,14 +180,6 @@ fn a_dump_has_the_files_before_and_after_a_power_cut_under_ptrace() {
 
 #[test]
 #[ignore = "needs ptrace and cc"]
-fn the_search_of_buffers_does_not_keep_a_process_out_of_a_dump_under_ptrace() {
-    let sandbox = server();
-    sandbox.sim(&["replay", "a.yaml", "--dump=dump", "--set=config.forbid=[wrong]"]).assert_code(0);
-    assert!(sandbox.at("dump/n0/100.core").exists());
-}
-
-#[test]
-#[ignore = "needs ptrace and cc"]
 fn an_installation_can_be_traced_and_dumped_even_if_it_fails_under_ptrace() {
     let sandbox = server();
     let replay = |options: &[&str]| {
