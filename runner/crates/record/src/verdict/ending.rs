@@ -63,9 +63,9 @@ fn describe(remark: EndingRemark, node: &str) -> VerdictReason {
         EndingRemark::Overloaded => VerdictReasonKind::Overloaded.with_text(
             "the system was overloaded, and only answered under a lighter load or with shorter delays",
         ),
-        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(format!(
-            "the system was unavailable under a lasting fault that it need not tolerate, which affected {node}"
-        )),
+        EndingRemark::UnavailableUnderFault => VerdictReasonKind::UnavailableUnderFault.with_text(
+            "the system was unavailable under a lasting fault that it need not tolerate",
+        ),
         EndingRemark::PassiveNodes => VerdictReasonKind::PassiveNodes
             .with_text(format!("some nodes, such as {node}, ignore clients, as they also do without faults")),
         EndingRemark::DamagedDisks => VerdictReasonKind::DamagedDisks.with_text(format!(
