@@ -41,7 +41,7 @@ pub(super) fn unobserved<T>(run: impl FnOnce() -> T) -> T {
     dispatcher::with_default(&Dispatch::none(), || sim_probe::scope(run))
 }
 
-/// Stands in for the results of a control run, which checks no property.
+/// The results of a control run, which checks no property.
 pub(super) struct NoResults;
 
 impl Results for NoResults {

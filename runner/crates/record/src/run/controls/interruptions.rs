@@ -1,6 +1,6 @@
 //! Finds out what a program would have shown if a crash, a kill or an action had not ended it.
 //!
-//! It may have hung, or may have known of a failure that it was going to report later. A restart can hide both. A control
+//! It may have hung, or may have found a failure that it was going to report later. A restart can hide both. A control
 //! run therefore repeats the run until just before the interruption, and has no further faults.
 
 use sim_core::check::builtin::{ASSERTIONS, STILL_WORKS};
