@@ -229,7 +229,7 @@ impl<M: StateMachine> Pbft<M> {
     /// Resends this replica's votes in the current view after a restart.
     pub(super) fn resend_votes(&mut self, cx: &mut Context<Self>) {
         let proposals: Vec<Vote> = self.proposals().map(|proposal| *proposal.vote).collect();
-        for about in proposals {
+        for &about in &proposals {
             if !self.is_primary() {
                 self.vote(cx, Phase::Prepare, about);
             }
@@ -237,6 +237,10 @@ impl<M: StateMachine> Pbft<M> {
             if prepared.and_then(|known| known.about()).is_some_and(|vote| vote.view == self.view) {
                 self.vote(cx, Phase::Commit, about);
             }
+        }
+        // Votes are counted when one arrives, and a replica without peers receives none.
+        if self.nodes == 1 {
+            proposals.iter().for_each(|about| self.advance(cx, about.sequence));
         }
         self.update_timer(cx);
     }
