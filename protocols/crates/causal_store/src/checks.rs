@@ -5,6 +5,7 @@ use sim_core::check::Subscription;
 use sim_core::history::Outcome;
 use sim_core::report::{Evidence, PropertyResult};
 use sim_protocol_parts::client::ReadWriteRequest;
+use sim_protocol_parts::kv::Command;
 use sim_protocol_parts::prelude::*;
 
 use super::{
@@ -216,7 +217,8 @@ impl Invariant<CausalStore> for WriteDurability {
 }
 
 /// `shows_what_was_seen`: a read reflects every write to the key that the client has previously made or read at any
-/// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994).
+/// node. This combines *monotonic reads* and *read your writes* (Terry et al. 1994). In particular, no reply contains a
+/// value that its client has replaced.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct SessionGuarantees;
 
@@ -241,6 +243,70 @@ impl HistoryChecker<Request, OperationResult> for SessionGuarantees {
                 .into();
             }
         }
-        PropertyResult::Held
+        replaced_value(history).map_or(PropertyResult::Held, PropertyResult::from)
+    }
+}
+
+/// Finds a reply with a value that its client had received, and has since replaced. This trusts no version vector.
+fn replaced_value(history: &History<Request, OperationResult>) -> Option<Evidence> {
+    // A script may write a value twice, which can bring it back.
+    let mut writes: BTreeMap<(Key, u64), u32> = BTreeMap::new();
+    for operation in history.operations() {
+        if let Command::Put { key, value } = operation.asked.command {
+            *writes.entry((key, value)).or_default() += 1;
+        }
+    }
+    let mut received: BTreeMap<(ClientId, Key), Vec<u64>> = BTreeMap::new();
+    let mut replaced: BTreeMap<(ClientId, Key, u64), RequestId> = BTreeMap::new();
+    for operation in history.operations() {
+        let Outcome::Ok(result) = &operation.outcome else { continue };
+        let (id, command) = (operation.id, operation.asked.command);
+        let (client, key) = (id.client, command.key());
+        let received = received.entry((client, key)).or_default();
+        if !command.is_read() {
+            let unique = received.drain(..).filter(|value| writes.get(&(key, *value)) == Some(&1));
+            replaced.extend(unique.map(|value| ((client, key, value), id)));
+        }
+        for &value in &result.values {
+            if let Some(write) = replaced.get(&(client, key, value)) {
+                let text = format!(
+                    "request {id} (`{command:?}`) returned the value {value}, which the client had \
+                     replaced with request {write}"
+                );
+                return Some(Evidence::wrong_reply(id, text));
+            }
+            if !received.contains(&value) {
+                received.push(value);
+            }
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Checks the requests of one client. Each comes with the values of its reply.
+    fn holds(requests: &[(Command, &[u64])]) -> bool {
+        let (mut history, seen) = (History::default(), VersionVector::default());
+        for (number, (command, values)) in (1..).zip(requests) {
+            let id = RequestId { client: ClientId(0), number };
+            history.invoke(id, Request { command: *command, seen: seen.clone() }, Time::ZERO);
+            let result = OperationResult { values: values.to_vec(), seen: seen.clone() };
+            history.complete(id.client, Outcome::Ok(result), Time::ZERO);
+        }
+        matches!(SessionGuarantees.evaluate(&history), PropertyResult::Held)
+    }
+
+    #[test]
+    fn a_replaced_value_does_not_return() {
+        let key = Key(0);
+        let (put, delete) = (Command::Put { key, value: 1 }, Command::Delete { key });
+        let get = Command::Get { key };
+        assert!(holds(&[(put, &[1]), (delete, &[]), (get, &[])]));
+        assert!(!holds(&[(put, &[1]), (delete, &[]), (get, &[1])]));
+        assert!(!holds(&[(put, &[1]), (delete, &[1])]));
+        assert!(holds(&[(put, &[1]), (delete, &[]), (put, &[1])]));
     }
 }

@@ -180,3 +180,112 @@ impl LivenessChecker<KraftNode> for AllReplicasInSync {
         })
     }
 }
+
+/// `removed_brokers_stop`: no running broker outside the committed replicas leads or has a log.
+///
+/// Unlike `removed_replicas_delete_log`, this does not depend on the broker's own view of the replicas.
+#[derive(Clone, Default, Hash, Debug, Described)]
+pub(super) struct RemovedBrokersStop {
+    /// The latest committed metadata.
+    partition: PartitionState,
+    /// The running brokers that lead or have a log.
+    active: NodeSet,
+    /// The last time at which one of them was not a replica.
+    cleared: Time,
+}
+
+impl RemovedBrokersStop {
+    fn offender(&self) -> Option<NodeId> {
+        self.active.iter().find(|broker| !self.partition.replicas.contains(*broker))
+    }
+
+    /// Must be called before each change.
+    fn advance(&mut self, time: Time) {
+        if self.offender().is_some() {
+            self.cleared = time;
+        }
+    }
+
+    fn set_active(&mut self, time: Time, broker: NodeId, is_active: bool) {
+        if self.active.contains(broker) != is_active {
+            self.advance(time);
+            if is_active {
+                self.active.insert(broker);
+            } else {
+                self.active.remove(broker);
+            }
+        }
+    }
+
+    fn commit(&mut self, time: Time, partition: &PartitionState) {
+        if partition.state.version > self.partition.state.version {
+            self.advance(time);
+            self.partition.clone_from(partition);
+        }
+    }
+}
+
+impl LivenessChecker<KraftNode> for RemovedBrokersStop {
+    fn observe(&mut self, step: &Step<'_, KraftNode>) {
+        match step.state {
+            Some(KraftNode::Controller(controller)) => {
+                self.commit(step.time, &controller.metadata().partition);
+            }
+            Some(KraftNode::Broker(broker)) => {
+                let is_active = broker.is_leader() || broker.log.held().last > 0;
+                self.set_active(step.time, step.node, is_active);
+            }
+            None => {}
+        }
+    }
+
+    fn crashed(&mut self, time: Time, node: NodeId) {
+        self.set_active(time, node, false);
+    }
+
+    fn met_since(&self) -> Option<Time> {
+        self.offender().is_none().then_some(self.cleared)
+    }
+
+    fn must_last(&self) -> bool {
+        true
+    }
+
+    fn waiting_for(&self) -> String {
+        match self.offender() {
+            Some(broker) => format!(
+                "{broker} still leads or has a log, although the replicas are {:?}",
+                self.partition.replicas
+            ),
+            None => format!("a former replica led or had a log until {}", self.cleared),
+        }
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        Some("former replica")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_removed_broker_must_stop() {
+        let at = |seconds| Time::ZERO + Duration::from_secs(seconds);
+        let replicas = |version, broker| {
+            let mut partition = PartitionState::default();
+            partition.state.version = version;
+            partition.replicas.insert(NodeId(broker));
+            partition
+        };
+        let mut check = RemovedBrokersStop::default();
+        check.commit(at(1), &replicas(1, 3));
+        check.set_active(at(2), NodeId(3), true);
+        assert_eq!(check.met_since(), Some(Time::ZERO));
+        check.commit(at(3), &replicas(2, 4));
+        assert_eq!(check.met_since(), None);
+        check.set_active(at(4), NodeId(3), false);
+        assert_eq!(check.met_since(), Some(at(4)));
+    }
+}

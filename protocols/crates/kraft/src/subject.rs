@@ -10,7 +10,7 @@ use sim_replicated_log::{
     NoLostConsumedRecords, OneLeaderPerEpoch, ReplicatedLogSubject,
 };
 
-use super::checks::NoLogsOnFormerReplicas;
+use super::checks::{NoLogsOnFormerReplicas, RemovedBrokersStop};
 use super::wire::{Message, Reply, Request, Timer};
 use super::{AllReplicasInSync, BrokerInvariant, Config, Flaw, KraftNode};
 
@@ -164,6 +164,7 @@ const PROPERTIES: &[Property<KraftSubject>] = sim_raft::with_raft_invariants![
         "all running replicas have the same log and the same high watermark",
     ),
     Property::goal::<AllReplicasInSync>(),
+    Property::goal::<RemovedBrokersStop>(),
     Property::invariant::<DurabilityChecker<KraftNode>>(),
     Property::invariant::<NoStaleQuorumReplies<KraftNode>>(),
     Property::invariant::<NoMissingTimers<KraftNode>>(),

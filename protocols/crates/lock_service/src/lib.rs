@@ -6,7 +6,7 @@
 //! A lock has at most one holder, and is granted to waiting clients in request order. Locks survive manager failures as
 //! long as a majority of the managers are up. A client may acquire a lock that it already holds, and must then release
 //! it as many times as it acquired it. A request for a lock can have a timeout, and requests that would deadlock are
-//! refused. A client loses its locks if it is inactive for the duration of its *lease*.
+//! refused. A client loses its locks if it is inactive for the duration of its *lease*, and no sooner.
 //!
 //! A client that has not noticed the expiry of its lease may still try to write the protected data. If a later holder
 //! of the lock has already written, the store rejects that write because its *fencing token* is stale.
@@ -44,6 +44,7 @@ mod early;
 mod flaw;
 mod highlight;
 mod host;
+mod lease_check;
 mod manager;
 mod released;
 mod renames;

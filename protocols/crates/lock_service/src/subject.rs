@@ -8,6 +8,7 @@ use sim_raft::RaftSubject;
 
 use super::client::{LockClient, OPERATIONS};
 use super::flaw::Flaw;
+use super::lease_check::LeasesLast;
 use super::wire::TIMERS;
 use super::{
     Config, EventualLockRelease, FirstComeFirstServed, GrantsOnlyToWaiters, HoldCountChecker,
@@ -105,6 +106,7 @@ const PROPERTIES: &[Property<LockServiceSubject>] = sim_raft::with_raft_invarian
     Property::invariant::<GrantsOnlyToWaiters>(),
     Property::invariant::<FirstComeFirstServed>(),
     Property::invariant::<LockSpecConformance>(),
+    Property::invariant::<LeasesLast>(),
     Property::always::<ReplyConsistency<Request>>(
         "reply_fits",
         "every reply matches the lock table or the state of the store",
