@@ -138,17 +138,19 @@ impl Server {
     }
 
     /// Acknowledges a log update. The reply includes the highest epoch that this replica has promised, so that a stale
-    /// leaseholder finds out about the newer epoch.
+    /// leaseholder finds out about the newer epoch. Unless it `renews` the lease, it does not echo the update's time.
     pub(super) fn answer_update(
         &mut self,
         cx: &mut Cx,
         to: NodeId,
         shard: ShardId,
         update: &LogUpdate,
+        renews: bool,
     ) {
         let (clock, replica) = (cx.now(), self.replica(shard));
         let length = replica.common(update.part.epoch);
-        let answer = UpdateAck { epoch: replica.promised, length, sent: update.sent, clock };
+        let sent = if renews { update.sent } else { Time::ZERO };
+        let answer = UpdateAck { epoch: replica.promised, length, sent, clock };
         cx.send(to, Message::Updated(shard, answer));
     }
 
@@ -179,8 +181,13 @@ impl Server {
         };
         let (last_ack, clock) = (peer.last_ack.max(promised), peer.clock.max(answer.clock));
         *peer = PeerProgress { length: answer.length.min(length), last_ack, clock, ..*peer };
+        let applied = replica.rows.version.length;
         self.advance_commit(cx, shard);
-        self.serve_waiting(cx, shard);
+        if self.has_lease(shard, cx.now()) {
+            self.serve_waiting(cx, shard);
+        } else {
+            self.serve_committed(cx, shard, applied);
+        }
     }
 
     /// Returns whether this node holds a valid lease, meaning that a majority is still bound by a promise not to accept

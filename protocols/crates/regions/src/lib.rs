@@ -21,7 +21,8 @@
 //! The leaseholder renews its *lease* by sending heartbeats. When a replica acknowledges a heartbeat, it promises not
 //! to accept another leaseholder for one second, so the leaseholder can serve reads locally. Each acknowledgement
 //! includes a timestamp from the replica's clock, and the next heartbeat echoes that timestamp. This tells the replica
-//! when it was last up to date, without the need for synchronised clocks.
+//! when it was last up to date, without the need for synchronised clocks. Replicas stop renewing the lease of a
+//! leaseholder that makes no progress for three seconds, because it may be unable to hear them.
 //!
 //! When the lease expires, the other nodes take turns claiming the shard, each in a new and unique *epoch*. If two
 //! claims compete, the later epoch wins. The new leaseholder needs promises from a majority and adopts the most recent

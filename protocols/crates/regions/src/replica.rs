@@ -33,8 +33,22 @@ pub struct Replica {
     pub(super) fresh: Time,
     /// If this node is trying to acquire the lease, its claim and the promises that replicas have sent in response.
     pub(super) claim: Option<(LeaseClaim, SortedMap<NodeId, Rc<LogSuffix>>)>,
+    /// The current series of updates in which the leaseholder has shown no progress, if any.
+    stall: Option<Stall>,
     /// The additional state that only a leaseholder needs, or `None` if this node is not the shard's leaseholder.
     pub(super) leaseholder_state: Option<LeaseholderState>,
+}
+
+/// A replica stops renewing a lease after this many lease periods in which the leaseholder has shown no progress.
+const STALLED_PERIODS: u64 = 3;
+
+/// An unbroken series of updates from a leaseholder that has no valid lease and commits nothing.
+#[derive(Clone, Copy, Debug)]
+struct Stall {
+    epoch: Epoch,
+    committed: u64,
+    since: Time,
+    latest: Time,
 }
 
 impl Replica {
@@ -51,6 +65,7 @@ impl Replica {
             next_claim_at: Time::ZERO,
             fresh: Time::ZERO,
             claim: None,
+            stall: None,
             leaseholder_state: None,
         }
     }
@@ -75,6 +90,20 @@ impl Replica {
     /// Committed entries always match. Uncommitted entries are only known to match if they came from that leaseholder.
     pub(super) fn common(&self, epoch: Epoch) -> u64 {
         if self.accepted == epoch { self.length() } else { self.rows.version.length }
+    }
+
+    /// Records an update, and returns whether its sender has stalled for too long. A leaseholder that can send but not
+    /// receive would otherwise stay in office forever.
+    fn has_stalled(&mut self, update: &LogUpdate, now: Time, lease: Duration) -> bool {
+        let (epoch, committed) = (update.part.epoch, update.committed);
+        let continued = self.stall.filter(|stall| {
+            (stall.epoch, stall.committed) == (epoch, committed) && now.since(stall.latest) < lease
+        });
+        let since = continued.map_or(now, |stall| stall.since);
+        // Only a leaseholder with a valid lease echoes the replica's clock.
+        let has_lease = update.fresh != Time::ZERO;
+        self.stall = (!has_lease).then_some(Stall { epoch, committed, since, latest: now });
+        !has_lease && now.since(since).as_nanos() / STALLED_PERIODS >= lease.as_nanos()
     }
 
     /// Merges `part` into the log, replacing any conflicting entries. A log only grows within an epoch, so a delayed
@@ -108,6 +137,7 @@ impl Server {
         if matches!(&replica.claim, Some((claim, _)) if claim.given_up == Some(part.epoch)) {
             return; // That leaseholder has since given up the lease.
         }
+        let mut renews = true;
         if rules::accepts_epoch(part.epoch, replica.promised, self.flaw) {
             if replica.leaseholder != Some(from) {
                 (replica.leaseholder, replica.leaseholder_state) = (Some(from), None);
@@ -116,7 +146,11 @@ impl Server {
                 // Persist the epoch, so that the replica still respects this lease after a restart.
                 cx.persist(Record::Promised(shard, part.epoch));
             }
-            (replica.promised, replica.lease, replica.claim) = (part.epoch, until, None);
+            replica.promised = part.epoch;
+            renews = !replica.has_stalled(update, cx.now(), self.config.lease);
+            if renews {
+                (replica.lease, replica.claim) = (until, None);
+            }
             if part.from <= replica.common(part.epoch) {
                 if part.epoch > replica.accepted || part.version().length > replica.length() {
                     replica.merge_log(part);
@@ -125,9 +159,11 @@ impl Server {
                 self.commit(cx, shard, update.committed);
                 self.replica(shard).fresh = self.replica(shard).fresh.max(update.fresh);
             }
-            self.wait_for_turn(cx, shard);
+            if renews {
+                self.wait_for_turn(cx, shard);
+            }
         }
-        self.answer_update(cx, from, shard, update);
+        self.answer_update(cx, from, shard, update, renews);
     }
 }
 

@@ -139,6 +139,23 @@ impl Server {
         }
     }
 
+    /// Without a lease, only a request whose client has just had a write applied can stop waiting. Serves those, for the entries
+    /// after `applied`. An overloaded leaseholder has no lease and thousands of requests, which it cannot visit for every entry.
+    pub(super) fn serve_committed(&mut self, cx: &mut Cx, shard: ShardId, applied: u64) {
+        let replica = self.replica(shard);
+        let entries = &replica.log[index(applied)..index(replica.rows.version.length)];
+        let clients = entries.iter().map(|entry| Some(entry.write.request()?.client));
+        let Some(clients) = clients.collect::<Option<BTreeSet<_>>>() else {
+            return self.serve_waiting(cx, shard);
+        };
+        for client in clients {
+            let leaseholder = self.replica(shard).leaseholder_state.as_mut();
+            if let Some(asked) = leaseholder.and_then(|it| it.waiting.remove(&client)) {
+                self.serve(cx, asked);
+            }
+        }
+    }
+
     /// Sends a reply to the client by way of the node that originally received the request.
     fn answer(
         &mut self,
