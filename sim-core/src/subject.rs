@@ -282,8 +282,11 @@ pub trait Subject: 'static {
     const RENAMES: Renames = Renames::NONE;
 
     /// The kinds of requests whose replies are deliberately left unchecked, each with an explanation. `sim zoo` reports
-    /// a kind of request if no property checks its replies and it is not listed here.
+    /// a kind of request if no property checks its replies and it is not listed here. Reports and `sim list` name them.
     const UNJUDGED: &'static [CoveragePoint] = &[];
+    /// Whether [`UNJUDGED`](Self::UNJUDGED) only lists replies that the client discards if they are wrong. The properties
+    /// check what it accepts, so reports do not call them unchecked.
+    const CLIENT_DISCARDS_WRONG_REPLIES: bool = false;
 
     /// Enables exhaustive search. Set this to [`Exploration::of`] if the protocol is
     /// [`Explorable`](crate::explore::Explorable) and its client can also be cloned and hashed.
@@ -344,6 +347,15 @@ pub trait Subject: 'static {
     /// one among the requests that the workload can generate.
     #[must_use]
     fn read_request(object: &Value) -> Option<TaskOf<Self>> {
+        let _ = object;
+        None
+    }
+
+    /// Returns a read of an object that the checkers take as final, so that a stale result is a violation. The ending sends
+    /// it once the nodes have had time to converge.
+    #[doc(hidden)]
+    #[must_use]
+    fn final_read_request(object: &Value) -> Option<TaskOf<Self>> {
         let _ = object;
         None
     }

@@ -66,6 +66,8 @@ pub struct ProtocolMetadata {
     pub renames: Renames,
     /// The request kinds whose replies cannot be checked by any property, each with an explanation of why not.
     pub unjudged: &'static [CoveragePoint],
+    /// Those of them that are not [discarded by the client](Subject::CLIENT_DISCARDS_WRONG_REPLIES) if they are wrong.
+    pub unchecked_replies: &'static [CoveragePoint],
     /// The properties that can be checked.
     pub properties: Vec<PropertyMetadata>,
     /// The protocol-specific quantities that can be measured.
@@ -236,6 +238,7 @@ impl ProtocolMetadata {
             flaws: S::FLAWS,
             renames: S::RENAMES,
             unjudged: S::UNJUDGED,
+            unchecked_replies: if S::CLIENT_DISCARDS_WRONG_REPLIES { &[] } else { S::UNJUDGED },
             properties,
             quantities,
             forgeries: S::FORGERIES.iter().map(|forgery| [forgery.name, forgery.about]).collect(),

@@ -25,7 +25,7 @@ use crate::run::sim::{Simulation, SimulationSetup, Workload};
 use crate::subject::{
     ArgumentLimits, CheckerFactory, HistoryCheckerOf, MeasurementFn, RequestSlot, Subject, TaskOf,
 };
-use crate::values::id::{MachineId, RequestId};
+use crate::values::id::{MachineId, NodeId, RequestId};
 use crate::values::report::PropertyResult;
 use crate::values::rng::{KeyedRng, RngKey};
 use crate::values::time::{Duration, Time};
@@ -213,6 +213,8 @@ pub struct OperationView<'a> {
     /// The kind of a randomly generated operation, as an index into the protocol's operation names. This is `None` for a
     /// scripted operation.
     pub kind: Option<usize>,
+    /// The node whose response ended the operation. Without such a response, this is the last node that the client tried.
+    pub node: Option<NodeId>,
     /// The error reply that ended the operation, if the client reported one.
     pub error: Option<&'a ErrorReply>,
     /// Whether the result [reports a failure](Subject::is_failure).

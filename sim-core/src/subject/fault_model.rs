@@ -1,6 +1,9 @@
 //! The conditions under which a protocol keeps its guarantees: see [`FaultModel`].
 
+use std::ops::Range;
+
 use super::RequiredNodes;
+use crate::values::id::NodeId;
 use crate::values::time::Duration;
 
 /// The conditions under which a protocol keeps its guarantees. A scenario with `swarm: all` injects
@@ -30,6 +33,10 @@ pub struct FaultModel {
     pub deaths: PermanentCrashTolerance,
     /// The nodes that are enough to serve requests. Set by [`needs`](Self::needs).
     pub required: Option<RequiredNodes>,
+    /// The first node whose sole loss is survived, and the one after the last.
+    expendable: (u32, u32),
+    /// The operations that a sole loss may block. Set by [`needs_every_node_for`](Self::needs_every_node_for).
+    pub needing_every_node: &'static [&'static str],
     /// Whether `deaths` was set, rather than left at its default.
     #[doc(hidden)]
     pub declares_deaths: bool,
@@ -41,6 +48,9 @@ pub struct FaultModel {
     pub unanswered: &'static [&'static str],
     /// The operations after which liveness still holds. Set by [`recovers_from`](Self::recovers_from).
     pub recoverable: &'static [&'static str],
+    /// The administrative operations that change no membership. Set by
+    /// [`keeps_members_after`](Self::keeps_members_after).
+    pub keeping_members: &'static [&'static str],
     /// The operations that may end the service. Set by [`may_stop_serving_after`](Self::may_stop_serving_after).
     pub terminal: &'static [&'static str],
     /// The properties that the protocol does not guarantee. Set by [`does_not_guarantee`](Self::does_not_guarantee).
@@ -154,11 +164,14 @@ impl FaultModel {
         sizes: &[],
         deaths: PermanentCrashTolerance::None,
         required: None,
+        expendable: (0, 0),
+        needing_every_node: &[],
         declares_deaths: false,
         config: &[],
         settings: &[],
         unanswered: &[],
         recoverable: &[],
+        keeping_members: &[],
         terminal: &[],
         unguaranteed: &[],
         latency: Duration::from_millis(100),
@@ -214,6 +227,47 @@ impl FaultModel {
         Self { required: Some(nodes), ..self }
     }
 
+    /// Declares that the system keeps serving if it loses any one of these nodes forever, as the only fault of a run. A
+    /// node is lost if it crashes, is paused, or can no longer send to or receive from the others.
+    ///
+    /// This suits a system that can only replace a node whose data has been copied, such as a primary with a backup. The
+    /// loss must not come before [`settled_after`](Self::settled_after). After any other fault, [`needs`](Self::needs)
+    /// applies. Some runs of `swarm: all` have such a loss.
+    ///
+    /// ```
+    /// use sim_core::NodeId;
+    /// use sim_core::subject::{FaultModel, RequiredNodes};
+    ///
+    /// // The first of four nodes is a coordinator, which nothing can replace.
+    /// const MODEL: FaultModel = FaultModel::CRASH_RECOVERY.needs(RequiredNodes::All).survives_sole_loss(1..4);
+    /// assert!(MODEL.can_lose(NodeId(3)) && !MODEL.can_lose(NodeId(0)));
+    /// ```
+    #[must_use]
+    pub const fn survives_sole_loss(self, nodes: Range<u32>) -> Self {
+        Self { expendable: (nodes.start, nodes.end), ..self }
+    }
+
+    /// Lists the operations that need not succeed after a [sole loss](Self::survives_sole_loss), such as a write to every
+    /// replica.
+    #[must_use]
+    pub const fn needs_every_node_for(self, operations: &'static [&'static str]) -> Self {
+        Self { needing_every_node: operations, ..self }
+    }
+
+    /// Whether the system [survives the sole loss](Self::survives_sole_loss) of this node.
+    #[must_use]
+    pub const fn can_lose(&self, node: NodeId) -> bool {
+        self.expendable.0 <= node.0 && node.0 < self.expendable.1
+    }
+
+    /// Returns the time that a new cluster has to choose its roles and copy its data, before it must survive a
+    /// [sole loss](Self::survives_sole_loss). It is the time to [start](Self::starts_within) and to
+    /// [answer](Self::answers_within).
+    #[must_use]
+    pub fn settled_after(&self) -> Duration {
+        self.startup.saturating_add(self.timeout_or_default())
+    }
+
     /// Overrides config defaults that are unsuitable for testing. Each entry is a key and a value in scenario syntax.
     #[must_use]
     pub const fn configured(self, config: &'static [(&'static str, &'static str)]) -> Self {
@@ -253,6 +307,19 @@ impl FaultModel {
     #[must_use]
     pub const fn recovers_from(self, operations: &'static [&'static str]) -> Self {
         Self { recoverable: operations, ..self }
+    }
+
+    /// Lists the operations among those of [`recovers_from`](Self::recovers_from) that leave the membership unchanged,
+    /// such as a transfer of leadership. After any of the others, the ending of a run needs every node.
+    #[must_use]
+    pub const fn keeps_members_after(self, operations: &'static [&'static str]) -> Self {
+        Self { keeping_members: operations, ..self }
+    }
+
+    /// Whether the operation is administrative, and can change which nodes are enough.
+    #[must_use]
+    pub fn changes_members(&self, operation: &str) -> bool {
+        self.recoverable.contains(&operation) && !self.keeping_members.contains(&operation)
     }
 
     /// Like [`recovers_from`](Self::recovers_from), for operations that can leave no node to serve requests, such as an

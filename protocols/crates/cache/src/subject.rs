@@ -65,7 +65,11 @@ impl Subject for CacheSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+        // A majority of a key's replicas outlasts the loss of a cache if there are at least three of them.
+        let replicas = cluster.config(NodeId(0)).replicas.min(cluster.size() - 1);
+        let caches = if replicas >= 3 { 1..cluster.size() } else { 0..0 };
+        let model = Self::FAULT_MODEL.survives_sole_loss(caches);
+        cluster.configs().iter().fold(model, |model, config| {
             let model = model.settles_within(2, config.ttl);
             match config.level {
                 CacheConsistency::Strong => model,

@@ -36,6 +36,7 @@ impl Subject for PbftStore {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = Properties::ALL;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
     const FORGERIES: &'static [MessageForgery<Self>] = Forgeries::ALL;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with_substitutes(store::LIST_SUBSTITUTES)

@@ -34,6 +34,7 @@ impl Subject for PercolatorSubject {
     const POINTS: &'static [CoveragePoint] = POINTS;
     const PROPERTIES: &'static [Property<Self>] = PROPERTIES;
     const UNJUDGED: &'static [CoveragePoint] = UNJUDGED;
+    const CLIENT_DISCARDS_WRONG_REPLIES: bool = true;
     const FAULT_MODEL: FaultModel = FaultModel::CRASH_RECOVERY
         .with(&[FaultClass::ClockJumps])
         // Each key is stored on only one node.

@@ -76,6 +76,16 @@ impl RegionMap {
         sizes.chain([self.of.len()]).min().map_or(0, |size| size / 2 + 1)
     }
 
+    /// Whether every shard can still commit a write after the loss of any one node. That takes a majority of its replicas
+    /// and, in a cluster with several regions, two regions.
+    pub(super) fn survives_any_loss(&self) -> bool {
+        let size = |region: u32| self.of.iter().filter(|of| **of == Some(region)).count();
+        let fewest = if self.regions == 2 { 2 } else { 1 };
+        self.of.len() >= 3
+            && self.of.iter().all(Option::is_some)
+            && (0..self.regions).all(|it| size(it) >= if it < self.pinned { 3 } else { fewest })
+    }
+
     /// Given each node's log length, returns the length of the longest log prefix that is stored in at least two
     /// regions. Returns `u64::MAX` if the cluster has only one region, because replication to a second region is not
     /// required in that case.
@@ -119,6 +129,15 @@ mod tests {
         assert_eq!([0, 1].map(|region| named.first(region)), [0, 3].map(NodeId));
         assert!(named.is_pinned(ShardId(2)) && named.is_in_home_region(NodeId(2), ShardId(2)));
         assert!(![3, 4].iter().any(|&node| named.is_in_home_region(NodeId(node), ShardId(2))));
+    }
+
+    #[test]
+    fn a_loss_is_survived_unless_a_row_depends_on_one_node() {
+        let survives =
+            |regions: [u16; 5], pinned| placement(&regions.map(Some), pinned).survives_any_loss();
+        assert!(survives([0, 1, 2, 0, 1], 0) && survives([0, 0, 0, 1, 1], 1));
+        assert!(!survives([0, 1, 2, 0, 1], 1), "a pinned row has only two replicas");
+        assert!(!survives([0, 0, 0, 0, 1], 0), "a write needs the second region");
     }
 
     #[test]

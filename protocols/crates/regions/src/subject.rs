@@ -57,10 +57,12 @@ impl Subject for RegionsSubject {
         .without(&[FaultClass::StoppedClocks])
         // A row may be pinned to any region, or moved to any node.
         .needs(RequiredNodes::All)
+        .needs_every_node_for(&["move"])
         .cluster_sizes(&[3, 4, 5, 6])
         .varies(&[("pinned", &["1"]), ("lease", &["300ms", "1s"]), ("hot", &["40%", "100%"])])
         .may_not_answer(&["split"])
         .recovers_from(&["split"])
+        .keeps_members_after(&["split"])
         .answers_within(Duration::from_secs(3));
     const FLAWS: &'static [subject::Flaw] = Flaw::TABLE;
     const MUTANTS: &'static [&'static str] = MUTANTS;
@@ -94,7 +96,10 @@ impl Subject for RegionsSubject {
     }
 
     fn fault_model_for(cluster: &Cluster<Config>) -> FaultModel {
-        cluster.configs().iter().fold(Self::FAULT_MODEL, |model, config| {
+        let has_spare = RegionMap::new(NodeId(0), cluster).survives_any_loss();
+        let model =
+            Self::FAULT_MODEL.survives_sole_loss(0..if has_spare { cluster.size() } else { 0 });
+        cluster.configs().iter().fold(model, |model, config| {
             // A lease counts from when it is requested, so it must cover that round trip and the one that renews it.
             let round_trip = Duration::from_nanos(config.lease.as_nanos() / 2);
             model.times_out_after(round_trip).waits_for(config.lease)

@@ -63,6 +63,9 @@ impl Subject for ReplicatedLogSubject {
         // A single broker cannot satisfy a higher `min_insync_replicas`, which is the first of the varied settings.
         let model = Self::FAULT_MODEL;
         let model = if cluster.len() > 2 { model } else { model.varies(&model.settings[1..]) };
+        // The first broker leads. If it can send but not receive, its heartbeats keep it in office.
+        let has_spare = cluster.len() - 1 > Self::quorum(cluster);
+        let model = if has_spare { model.survives_sole_loss(2..cluster.size()) } else { model };
         cluster.configs().iter().fold(model, |model, config| {
             let may_lose_records = config.acks == Acks::Leader || config.unclean_election;
             let model =

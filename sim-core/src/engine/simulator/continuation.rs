@@ -78,6 +78,8 @@ pub enum ProbeRequest {
     Repeat(usize),
     /// The protocol's [read](Subject::read_request) of an object.
     Read(Value),
+    /// The protocol's [final read](Subject::final_read_request) of an object.
+    FinalRead(Value),
     /// The client's [closing task](crate::client::Client::closing_task).
     Closing,
     /// A task that is written in the scenario.
@@ -124,6 +126,7 @@ impl<S: Subject> TypedSimulator<'_, S> {
                 None => return simulation.scripted_task(operation),
             },
             ProbeRequest::Read(ref object) => return S::read_request(object),
+            ProbeRequest::FinalRead(ref object) => return S::final_read_request(object),
             ProbeRequest::Closing => return simulation.closing_task(id.client),
             ProbeRequest::Written(task) => return Some(self.terms.task_of(task).clone()),
         };
@@ -191,6 +194,7 @@ impl<S: Subject> Continuation for TypedSimulator<'_, S> {
             ended: operation.ended,
             outcome: operation.outcome.untyped(),
             kind: log.tasks[index].and_then(|task| Some(drawn.get(task as usize)?.kind)),
+            node: log.nodes[index],
             error: log.errors.get(index).and_then(Option::as_ref),
             has_expectation: log.expected.binary_search(&index).is_ok(),
             script_line: log.line_of(index),

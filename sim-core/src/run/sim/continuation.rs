@@ -54,6 +54,8 @@ pub struct Activity {
     pub last_response: Vec<Option<Time>>,
     /// For each node, when it last sent a message to another node during the ending.
     pub last_message: Vec<Option<Time>>,
+    /// When a reply last reached one of the workload's clients during the ending, even if that client had given up.
+    pub last_backlog_reply: Option<Time>,
     /// The sender and the receiver of each request of the ending.
     pub requests: Vec<(ClientId, NodeId)>,
     /// The indexes of the operations that completed during the ending.

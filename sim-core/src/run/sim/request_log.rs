@@ -3,6 +3,7 @@
 use super::Simulation;
 use crate::contract::client::{Client, ErrorReply};
 use crate::contract::protocol::Protocol;
+use crate::values::id::{ClientId, NodeId};
 use crate::values::time::Time;
 
 /// The details of a run's operations that are not part of its history, because no checker may depend on them.
@@ -12,6 +13,8 @@ pub(crate) struct RequestLog {
     generated: u32,
     /// For each operation, the index of its task among those of the workload, or `None` if it came from the script.
     pub(crate) tasks: Vec<Option<u32>>,
+    /// For each operation, the last node that has responded to it or that it was sent to.
+    pub(crate) nodes: Vec<Option<NodeId>>,
     /// The index of each scripted operation, with its line of the script.
     pub(super) lines: Vec<(usize, u32)>,
     /// The indexes of the operations for which the script expects an outcome, in ascending order.
@@ -42,6 +45,7 @@ impl RequestLog {
     pub(super) fn clear(&mut self) {
         self.generated = 0;
         self.tasks.clear();
+        self.nodes.clear();
         self.lines.clear();
         self.expected.clear();
         self.errors.clear();
@@ -51,6 +55,14 @@ impl RequestLog {
 impl<P: Protocol, C: Client<P>> Simulation<P, C> {
     pub(crate) const fn request_log(&self) -> &RequestLog {
         &self.state.requests
+    }
+
+    /// Records that the operation of a client is now in the hands of `node`.
+    #[inline]
+    pub(super) fn log_node(&mut self, client: ClientId, node: NodeId) {
+        if let Some(operation) = self.history.open_index(client) {
+            self.state.requests.nodes[operation] = Some(node);
+        }
     }
 
     /// Returns the last time at which a fault began or ended.

@@ -19,6 +19,7 @@ macro_rules! same_declarations_as {
         const SITES: &'static [CoveragePoint] = <$other>::SITES;
         const OPT_IN_PROPERTIES: &'static [&'static str] = <$other>::OPT_IN_PROPERTIES;
         const UNJUDGED: &'static [CoveragePoint] = <$other>::UNJUDGED;
+        const CLIENT_DISCARDS_WRONG_REPLIES: bool = <$other>::CLIENT_DISCARDS_WRONG_REPLIES;
         const FAULT_MODEL: FaultModel = <$other>::FAULT_MODEL.with_substitutes(&[]);
         const FLAWS: &'static [subject::Flaw] = <$other>::FLAWS;
         const MUTANTS: &'static [&'static str] = <$other>::MUTANTS;

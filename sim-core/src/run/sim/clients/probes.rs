@@ -42,6 +42,14 @@ impl<P: Protocol, C: Client<P>> Simulation<P, C> {
         }
     }
 
+    /// Records that a reply has reached a client during the ending.
+    #[cold]
+    pub(super) fn record_reply(&mut self, client: ClientId) {
+        if !matches!(self.clients[client.index()].location, ClientLocation::Beside(_)) {
+            self.state.ending.activity.last_backlog_reply = Some(self.state.now);
+        }
+    }
+
     pub(crate) fn client_count(&self) -> u32 {
         u32::try_from(self.clients.len()).expect("a run has fewer than 2³² clients")
     }
