@@ -108,12 +108,31 @@ fn a_history_in_which_nothing_was_verified_does_not_hold() {
             format!("0 add 0; 1 read [0]; {}", twelve("0 add N")),
             "no read covered 12 acknowledged elements",
         ),
-        (twelve("0 write N; 1 read N; 2 cas [0 1] > fail :error :not-supported"), ":not-supported"),
         (twelve("0 write N; 1 read N; 2 cas [N 0] > fail"), "expected the right value"),
+        (
+            format!("0 enqueue 0; 1 dequeue 0; {}", twelve("0 enqueue N; 1 dequeue nil > fail")),
+            "could have succeeded",
+        ),
     ] {
         assert_verdict(&check(&calls, &[]), "unknown", reason);
         assert_verdict(&check(&calls, &["--evidence=optional"]), "holds", "");
     }
+}
+
+#[test]
+fn an_unknown_error_is_a_fact_but_decides_nothing() {
+    let round =
+        |number| format!("0 write {number}; 1 read {number}; 2 cas [0 1] > fail :error :nope; ");
+    let report = check(&String::from_iter((1..=12).map(round)), &[]);
+    assert_verdict(&report, "holds", "");
+    assert_eq!([&report["facts"]["succeeded"], &report["facts"]["failed"]], [24, 12]);
+}
+
+#[test]
+fn a_store_that_was_dead_during_a_fault_shows_its_outage() {
+    let report = check_text(&history(Sabotage::Intact, false), &[]);
+    // At most 16 requests in a row time out, and each has two events.
+    assert_eq!(report["facts"]["longest_outage"]["events"], 31, "{report}");
 }
 
 #[test]

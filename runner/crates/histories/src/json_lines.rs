@@ -207,6 +207,7 @@ impl JsonLinesParser {
             error: Symbol::NIL,
             node: Symbol::NIL,
             meets_fault: false,
+            times: [invoked.0, ended.unwrap_or(invoked).0],
             body,
         });
         self.moments.push([Some(invoked), ended]);
@@ -250,6 +251,7 @@ impl JsonLinesParser {
         RecordedHistory {
             format: Format::History,
             has_times: true,
+            last_time: self.calls.iter().map(|call| call.times[1]).max(),
             has_lines: true,
             requests: Vec::new(),
             has_faults: false,

@@ -83,6 +83,8 @@ use std::fmt;
 use std::io::{self, Read};
 use std::ops::Range;
 
+#[doc(hidden)]
+pub use self::answers::{RequestResult, TimedRequest};
 pub use self::checking::{
     Assumption, CheckReport, CheckSettings, ConsistencyGuarantee, inapplicable,
 };
@@ -173,6 +175,8 @@ pub struct RecordedHistory {
     has_lines: bool,
     /// Whether the file contains events from the nemesis, Jepsen's fault injector.
     has_faults: bool,
+    /// The latest `:time` in the file, if every operation has one.
+    last_time: Option<u64>,
     /// Whether an operation failed with Maelstrom's error for a key that does not exist.
     has_missing_keys: bool,
     /// Whether each value is wrapped in a `[key value]` tuple, as in tests that use `jepsen.independent`.
@@ -238,6 +242,8 @@ pub(crate) struct Call {
     pub(crate) node: Symbol,
     /// Whether the call began or ended during a fault, or during the recovery from one.
     pub(crate) meets_fault: bool,
+    /// The `:time` of the invocation and of the completion, or 0.
+    pub(crate) times: [u64; 2],
     pub(crate) body: CallBody,
 }
 

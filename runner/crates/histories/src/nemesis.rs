@@ -17,11 +17,14 @@ pub(crate) struct ActiveFaults {
     killed: BTreeSet<String>,
     first_time: Option<u64>,
     recovered_at: u64,
+    /// The time of the latest event of the nemesis, or 0.
+    pub(crate) last_time: u64,
 }
 
 impl ActiveFaults {
     /// Applies an event of the nemesis. Jepsen logs each one twice, so a repetition has no further effect on the faults.
     pub(crate) fn apply(&mut self, function: &str, time: Option<u64>) {
+        self.last_time = self.last_time.max(time.unwrap_or(0));
         let (verb, object) = function.split_once(['-', '_']).unwrap_or((function, ""));
         let is_restart = self.killed.contains(object);
         let mut end = |name: &str| self.names.retain(|active| active != name);

@@ -31,6 +31,11 @@ impl EventOrderingKeys {
         self.events as u64
     }
 
+    /// Returns the latest timestamp, if every event has one.
+    pub(super) fn last_time(&self) -> Option<u64> {
+        self.times.iter().copied().max().filter(|_| self.times.len() == self.events)
+    }
+
     /// Replaces the line numbers in `calls` with event indexes if the whole history is on a single line, where line
     /// numbers would be useless. Returns whether they were replaced.
     pub(super) fn name_events(&self, calls: &mut [Call]) -> bool {

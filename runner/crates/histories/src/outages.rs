@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::symbols::Symbol;
-use crate::{Call, CallBody, RecordedHistory};
+use crate::{Call, CallBody, Outcome, RecordedHistory, RequestResult};
 
 /// The number of consecutive failures that is more than bad luck.
 const ENOUGH_FAILURES: u64 = 10;
@@ -95,8 +95,9 @@ impl<'a> Streaks<'a> {
     fn of(history: &'a RecordedHistory) -> Self {
         let (mut streaks, mut successes, mut keys) = (Self::default(), 0, Vec::new());
         // A request that was still pending at the end may have been about to succeed.
-        for call in history.requests().filter(|call| call.ended.is_some()) {
-            let is_success = history.is_answered(call);
+        let ended = history.requests().filter(|call| call.ended.is_some());
+        for call in ended.filter(|call| !history.may_be_declined(call)) {
+            let is_success = history.result_of(call) == RequestResult::Succeeded;
             successes += u64::from(is_success);
             streaks.all.add(call, is_success, call.meets_fault);
             streaks.functions.entry(history.function(call)).or_default().add(
@@ -104,10 +105,9 @@ impl<'a> Streaks<'a> {
                 is_success,
                 call.meets_fault,
             );
-            if call.node != Symbol::NIL {
-                let is_alive = is_success
-                    || history.error_mentions(call, &["notleader", "notaleader", "redirect"]);
-                streaks.nodes.entry(call.node).or_default().add(call, is_alive, call.meets_fault);
+            // A node that rejects a request may only be pointing to its leader.
+            if call.node != Symbol::NIL && (is_success || call.outcome == Outcome::Unknown) {
+                streaks.nodes.entry(call.node).or_default().add(call, is_success, call.meets_fault);
             }
             keys_of(history, call, &mut keys);
             for key in &keys {

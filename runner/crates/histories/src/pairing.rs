@@ -137,6 +137,7 @@ impl HistoryBuilder {
                     error: Symbol::NIL,
                     node,
                     meets_fault,
+                    times: [time.unwrap_or(0); 2],
                     body,
                 });
                 Ok(())
@@ -174,6 +175,7 @@ impl HistoryBuilder {
                     })?;
                 call.lines[1] = line;
                 call.ended = Some(ended);
+                call.times[1] = time.unwrap_or(0);
                 call.outcome = outcome;
                 call.error = error;
                 call.meets_fault |= meets_fault;
@@ -219,6 +221,7 @@ impl HistoryBuilder {
                     error,
                     node,
                     meets_fault,
+                    times: [time.unwrap_or(0); 2],
                     body,
                 });
                 Ok(())
@@ -279,6 +282,7 @@ impl HistoryBuilder {
             has_lines,
             requests: Vec::new(),
             has_faults: self.has_faults,
+            last_time: self.order.last_time().map(|time| time.max(self.faults.last_time)),
             has_missing_keys: self.has_missing_keys,
             has_times: self.has_invocations || self.calls.is_empty(),
             has_tuples: self.tuples.are_used(&self.symbols, &self.calls),

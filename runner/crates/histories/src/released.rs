@@ -3,7 +3,7 @@
 use sim_core::history::DataFlow;
 
 use crate::verified::ObservationCounter;
-use crate::{Model, RecordedHistory};
+use crate::{Model, RecordedHistory, RequestResult};
 
 /// What one call achieved.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -25,7 +25,10 @@ impl RecordedHistory {
         let mut counter = ObservationCounter::new(self, model);
         self.requests().map(move |call| CallActivity {
             function: self.function(call),
-            is_answered: self.is_answered(call),
+            is_answered: matches!(
+                self.result_of(call),
+                RequestResult::Succeeded | RequestResult::Declined
+            ),
             error: self.error_of(call),
             flow: counter.add(call),
         })

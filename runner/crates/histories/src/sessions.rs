@@ -87,6 +87,7 @@ impl SessionHistoryBuilder {
                     error: Symbol::NIL,
                     node: Symbol::NIL,
                     meets_fault: false,
+                    times: [0; 2],
                     body,
                 });
                 true
@@ -99,6 +100,7 @@ impl SessionHistoryBuilder {
             }
         }
         RecordedHistory {
+            last_time: None,
             format,
             has_times: false,
             has_lines: true,

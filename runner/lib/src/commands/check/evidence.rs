@@ -64,6 +64,14 @@ fn gaps(history: &RecordedHistory, verified: &Verified) -> Vec<(String, bool)> {
         let text = "`cas` requests kept being refused, although several expected the right value";
         gaps.push((text.into(), true));
     }
+    gaps.extend(history.needlessly_declined().map(|function| {
+        (
+            format!(
+                "`{function}` requests kept being declined, although they could have succeeded"
+            ),
+            true,
+        )
+    }));
     gaps.extend(history.outage().map(|outage| (outage.to_string(), true)));
     gaps
 }
